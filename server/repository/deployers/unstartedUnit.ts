@@ -2,8 +2,8 @@ import { deferredApply } from "../../checks/rules/public.ts";
 import type { UnitDecision, UnitRun } from "./deployer.ts";
 
 /**
- * Returns the run of a unit that does not start, in which every change is deferred. Its finding is a warning if the
- * unit is blocked until the user acts.
+ * Returns the `UnitRun` for a unit whose deployer does not start applying it, so that every change is deferred. The
+ * finding that reports this is a warning if the unit stays blocked until the user acts.
  */
 export function leaveUnstarted(name: string, decision: UnitDecision): UnitRun {
   const { action, cause, reason, nextStep: advice, isRacy } = decision;

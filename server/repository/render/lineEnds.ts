@@ -6,8 +6,8 @@
 import type { GitSource } from "../../io/files/public.ts";
 
 /**
- * Whether the deployer gets LF where this content has CRLF. A clone follows `eol=crlf`, and an archive has what was
- * committed.
+ * Whether the file has CRLF line ends here, while the deployer gets it with LF. With the Git attribute `eol=crlf`, a
+ * deployer that clones gets CRLF too, but one that reads an archive gets the committed LF.
  */
 export async function hasLocalCrlf(file: string, content: Buffer, gitSource: GitSource | undefined): Promise<boolean> {
   if (gitSource?.findCrlfHandling === undefined || !content.includes("\r\n") || content.includes(0)) return false;

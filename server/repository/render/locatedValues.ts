@@ -81,7 +81,10 @@ export function locateChildren(
   return isList(value) ? assembleLocatedList(value.map(locate), parent) : parent;
 }
 
-/** Gives the value that results from expanding a template the source locations of the template's matching fields. */
+/**
+ * Attaches source locations to `value`, which is the result of expanding `template`. Each field gets the location of
+ * the matching field in the template.
+ */
 export function attachTemplateLocations(template: LocatedValue, value: Value): LocatedValue {
   if (!isCollection(value))
     return value === template.value ? template : { ...template, value, text: locateGeneratedText(template) };

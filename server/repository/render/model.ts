@@ -21,8 +21,8 @@ export interface Rendering {
   /** The texts of all input files. Source ranges are offsets into these. */
   readonly files: ReadonlyMap<string, string>;
   /**
-   * Inputs that set values without belonging to the unit: variable ConfigMaps, and patches of its Flux or Argo CD
-   * object.
+   * The input files that set values in the unit's objects but are not part of the unit: ConfigMaps that supply
+   * variables, and patches of the unit's Flux or Argo CD object.
    */
   readonly outside?: ReadonlySet<string>;
   /**
@@ -57,7 +57,7 @@ export interface Rendering {
   readonly leftOut?: readonly RenderProblem[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
   readonly errors?: readonly (DeployerRejection & FileRange)[];
-  /** The objects that the deployer must read from the cluster, and that nothing is known to put there. */
+  /** The objects that the deployer must read from the cluster, and that nothing is known to create. */
   readonly requiredObjects?: readonly RequiredObject[];
   /** The cached sources that were rendered although they could not be refreshed. */
   readonly staleSources?: readonly StaleSource[];
@@ -70,13 +70,14 @@ export interface Rendering {
   /** A chart's hooks that this operation does not run. They are not in `objects`. */
   readonly idleHooks?: readonly IdleHook[];
   /**
-   * Set if `helm upgrade` would reuse the values of the last release. `unread`: the chart's defaults were rendered
-   * instead. `discarded`: they were not read either, and flags such as `--set` are all that replaces them.
+   * Set if the values of the last release matter to `helm upgrade`. `read`: the upgrade reuses them, and they were
+   * read. `unread`: the upgrade reuses them, but they were not read, so the chart's defaults were rendered instead.
+   * `discarded`: they were not read, and the upgrade replaces them with nothing but flags such as `--set`.
    */
   readonly storedValues?: "read" | "unread" | "discarded";
   /** For a chart: lists the values that may stop its templates from printing a key. */
   readonly listFieldSwitches?: (key: string) => readonly ChartSwitch[];
-  /** For a chart: examines the user's values. The result renders again on demand. */
+  /** For a chart: creates a probe that lists the user's values, and tests their effect by rendering again on demand. */
   readonly probeValues?: () => ValuesProbe;
   /** The key paths of the last release's values that the upgrade discards. */
   readonly droppedValues?: readonly string[];
@@ -86,7 +87,7 @@ export interface Rendering {
   readonly helmMajor?: number;
 }
 
-/** `file` and `range` locate the hook annotation. */
+/** A Helm hook that the current operation does not run. `file` and `range` locate the hook annotation. */
 export interface IdleHook extends FileRange {
   readonly key: ObjectKey;
 }
@@ -99,12 +100,12 @@ export interface OversizedRelease {
   readonly parts: readonly { readonly name: string; readonly bytes: number; readonly isFile: boolean }[];
 }
 
-/** `file` and `range` locate the reference. */
+/** An object that the deployer must read from the cluster. `file` and `range` locate the reference to the object. */
 export interface RequiredObject extends FileRange {
   readonly key: ObjectKey;
   /** A clause that says what may still create the object, such as "secrets.yaml is applied first". */
   readonly doubt: string | undefined;
-  /** The ancestor units that have pruning on, and so delete the object if they applied it earlier. */
+  /** The ancestor units that have pruning enabled. Such a unit deletes the object if it applied the object earlier. */
   readonly pruners: readonly Pick<ObjectKey, "name" | "namespace">[];
 }
 
@@ -121,11 +122,14 @@ export interface ValuesProbe {
   readonly defaults: ReadonlyMap<string, GivenValue>;
   /** Whether any template contains the last two keys in a row, such as `.image.tag`. */
   isMentioned(keys: readonly string[]): boolean;
-  /** Whether the output depends on the value; undefined if renderings cannot tell, or too many were needed. */
+  /**
+   * Renders the chart again to test whether the value at `keys` affects the output. Undefined if the test is
+   * inconclusive, or if the limit on runs of Helm is reached.
+   */
   hasEffect(keys: readonly string[]): Promise<boolean | undefined>;
 }
 
-/** A chart value, with the setting that inverts the conditions on it. */
+/** A chart value that template conditions test. Setting `keys` to `value` flips those conditions. */
 export interface ChartSwitch {
   readonly keys: readonly string[];
   readonly value: boolean | null;
@@ -148,7 +152,8 @@ export interface RenderedObject {
   /** The entry of `helmCharts` that renders the object, and the kustomization that holds it. */
   readonly chartEntry?: { readonly file: string; readonly value: Value; readonly isFetched?: true };
   /**
-   * Locates a field in a CRD's schema, if `sources` leaves those out. They are most of the fields of many repositories.
+   * Locates a field in a CRD's schema on demand. Set if `sources` omits the schema's fields, which in many repositories
+   * make up most of all fields.
    */
   readonly locateInSchema?: (pointer: string) => FieldSource | undefined;
 }
@@ -174,7 +179,10 @@ export interface FieldSource {
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
   readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
-  /** The chart value that sets the field, where a values file can override it without replacing a list. */
+  /**
+   * The chart value that sets the field. Present only if a values file can override that value without replacing a
+   * list.
+   */
   readonly chartValue?: {
     /** The value's key path in the release's values, including the subchart's name. */
     readonly path: readonly string[];
@@ -209,8 +217,8 @@ export function findFieldSource(
   if (keys === undefined) return undefined;
   const pointer = toJsonPointer(keys);
   const schemaSource = locateInSchema?.(pointer);
-  // Ignore the schema's location if the object's sources were moved to another file, as happens for a remote base or a
-  // chart.
+  // `locateInSchema` points into the CRD's original file. Ignore its result if the object's sources have since been
+  // relocated to another file, as happens for a remote base or a chart.
   return sources.get(pointer) ?? (schemaSource?.file === sources.get("")?.file ? schemaSource : undefined);
 }
 
@@ -266,16 +274,19 @@ export type FileRange = Pick<RenderProblem, "file" | "range">;
 export interface CertainFailure {
   /** The text for the finding, in place of the problem's message. */
   readonly detail?: string;
-  /** The input is sound, but the chart refuses it because of what it looks up in the cluster. */
+  /** Set if the chart and its values are valid, but the chart stops the release because of the result of a `lookup`. */
   readonly isGuard?: true;
   /**
-   * The kind of a `lookup` that the cluster does not serve. `withClusterProblems` checks that nothing installs it
-   * first.
+   * The kind that a `lookup` asks for, if the cluster does not serve that kind. `withClusterProblems` checks that
+   * nothing installs the kind's CRD before Helm renders.
    */
   readonly missingKind?: Pick<ObjectKey, "apiVersion" | "kind"> & { readonly isInChartCrds: boolean };
   /** The missing file or folder that causes the failure. `confirmFailures` checks that the deployer lacks it too. */
   readonly missingPath?: string;
-  /** The chart that fails, for a deployer that renders it only if it starts an upgrade. */
+  /**
+   * The identity of the failing chart. Set for a deployer that renders the chart, and so fails, only when it starts an
+   * upgrade.
+   */
   readonly chart?: ChartIdentity;
 }
 

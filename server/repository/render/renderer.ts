@@ -18,9 +18,9 @@ export interface RenderContext {
   /** The texts of unsaved files by absolute path. They take precedence over the files on disk. */
   readonly open?: ReadonlyMap<string, string>;
   /**
-   * How much to trace to the sources; by default all of it. `fields` may leave the schemas of CRDs to `locateInSchema`.
-   * `objects` locates where each object begins (the source of pointer "") and at most its `kind`, which needs just one
-   * run of the tool.
+   * Which source locations to compute; by default all. With `fields`, the fields in CRD schemas may be left for
+   * `locateInSchema` to locate on demand. With `objects`, only the start of each object (the pointer "") and possibly
+   * its `kind` are located, which takes just one run of the tool.
    */
   readonly trace?: "objects" | "fields";
   /** Set if a deployer gets the files from Git, which limits what may be read. */

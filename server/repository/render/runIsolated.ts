@@ -36,8 +36,8 @@ const maxCpuSeconds = 10;
 /** Limits the number of concurrent kustomize and Helm processes, counted together. */
 const processSlots = createSemaphore(os.availableParallelism());
 /**
- * Limits concurrent temporary folders. There are more than process slots so that inputs can be copied while other
- * renders run, without copying a whole monorepo at once.
+ * Limits the number of temporary folders in use at once, so that a whole monorepo is not copied at the same time. The
+ * limit is higher than that on processes, so that inputs can be copied while other renders run.
  */
 const folderSlots = createSemaphore(4 * os.availableParallelism());
 /**

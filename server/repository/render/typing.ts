@@ -34,8 +34,8 @@ export function mapRangeThroughEdit(range: Range, oldText: string, newText: stri
 interface TextChange extends Range {
   readonly lengthDelta: number;
   /**
-   * Whether the inserted text has a line break. At the start of a value, such text moves the value; other text becomes
-   * part of it.
+   * Whether the inserted text has a line break. Text that is inserted at the start of a value shifts the value if it
+   * has a line break, and otherwise becomes part of the value.
    */
   readonly insertsNewline: boolean;
 }

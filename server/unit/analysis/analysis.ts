@@ -106,7 +106,7 @@ const timeSliceMs = 10;
 const maxLoggedReasons = 1_000;
 
 interface BuildLookup {
-  /** A partial build holds only part of its unit, and is not analyzed together with other files. */
+  /** Whether the file is a build that holds only part of its unit. Such a build is not analyzed with other files. */
   isPartial(file: OpenFile): boolean;
   findBuild(file: OpenFile): RenderedUnit | undefined;
 }
@@ -347,8 +347,9 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     for (;;) {
       if (file.parts.some((part) => part.text.length > deferredParseMinLength && part.summary === undefined))
         await waitForDebounce(file, sources.debounceMs);
-      // The editor computes findings while each document is still parsed, then redoes those that depend on
-      // cross-document results. A batch run has parsed its documents already, to read their live objects.
+      // In the editor, compute each document's findings while its parse is still cached. Findings that depend on
+      // cross-document results are recomputed below. A batch run skips this first pass, since it has already parsed its
+      // documents to read their live objects.
       if (!sources.isBatch && !(await runInTimeSlices(file, analyzeInSteps(file)))) continue;
       if (!(await publishCrossDocumentResults(file))) continue;
       if (sources.isBatch && file.parts.length > 1 && !deriveFile(file).allAnalyses.isFresh())

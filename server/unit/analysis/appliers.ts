@@ -48,7 +48,8 @@ export interface ApplierResolver {
   /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
   countApplierVotes(file: OpenFile): void;
   /**
-   * Reads who applies the objects in the nearest files, if the applier in one of the file's `outcomes` depends on that.
+   * Finds out which tools apply the manifests nearest to this file. Does so only if that is needed to infer the applier
+   * of one of the file's objects, as given by `outcomes`.
    */
   consultNeighbours(file: OpenFile, outcomes: readonly (ObjectOutcome | undefined)[]): Promise<void>;
   /** Call on save: drops cached appliers of objects that the file no longer contains. */
@@ -155,7 +156,8 @@ export function createApplierResolver(sources: SessionSources, placements: Place
     // If only one of the candidate deployers exists in this cluster, it applies the object, even if another deployer
     // applied it last.
     const deployersInCluster = deployers.filter(isInCluster);
-    // A file's only deployer also applies the object if the cluster does not have that deployer yet, as after a rename.
+    // If the file has a single deployer, choose it even if its Flux or Argo CD object is not in the cluster yet, as
+    // after that object was renamed.
     const onlyKey = deployers.length === 1 && deployers[0] ? getControllerKey(deployers[0]) : undefined;
     if (onlyKey !== undefined && live.answer(target, onlyKey).state === "absent") return deployers[0];
     return deployersInCluster.length === 1 ? deployersInCluster[0] : findTrackingController(deployersInCluster, object);
@@ -197,7 +199,8 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         applierFromEntries;
       const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
       const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
-      // A simulated object whose manifest has only a name gets no managedFields, so treat it as a first apply too.
+      // With `--base`, a simulated object has no managedFields if its manifest holds only a name. Nothing then shows
+      // its applier, so treat it like an object that is applied for the first time.
       const isBareInBase = answer.state === "live" && isSimulated(answer) && answer.live.managedFields.length === 0;
       const isFirstApply =
         !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);

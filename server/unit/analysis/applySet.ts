@@ -15,7 +15,7 @@ export interface ApplySet {
   readonly duplicates: ReadonlyMap<YamlDocument, ReadonlyMap<number, DuplicateObject>>;
   /** The namespaces and kinds that the set creates; see `ObjectSummary.definedNamespaceAndKindIds`. */
   readonly provided: ReadonlySet<string>;
-  /** The objects that come before the Namespace that they are in; see `getIdInFile`. */
+  /** The objects that are declared before their own Namespace, each identified by `getIdInFile`. */
   readonly beforeNamespace: ReadonlySet<string>;
   readonly podPolicies: readonly PodPolicyChange[];
 }
@@ -119,7 +119,10 @@ export function buildApplySet(
   return { ...names, podPolicies, duplicates: indexDuplicates(locationsById.values(), documentCache) };
 }
 
-/** Lists the files' pod policies. Copies that differ may be for different clusters, so that policy gets no value. */
+/**
+ * Lists the pod policies (Namespaces, quotas and LimitRanges) that the files declare. If a policy is declared several
+ * times with different content, its `value` is undefined, since the copies may be for different clusters.
+ */
 function listPodPolicies(files: readonly OpenFile[], documentCache: DocumentCache): readonly PodPolicyChange[] {
   const policies = files
     .filter(

@@ -34,8 +34,8 @@ const maxObjects = 5_000;
 const maxRounds = 10;
 
 /**
- * Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects, which it adopts
- * before it prunes.
+ * Finds the objects that `removals` delete by cascade. `renderedKeys` are the unit's current objects. The deployer
+ * adopts those objects before it prunes, which can keep them out of the cascade.
  */
 export function findCascadedRemovals(
   live: Pick<LiveObjectStore, "answer">,

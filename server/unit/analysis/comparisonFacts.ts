@@ -29,7 +29,10 @@ import {
 } from "../../repository/deployers/public.ts";
 import type { ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
 
-/** Undefined for an object that has a name, and is neither a hook nor compared by its deployer before the apply. */
+/**
+ * Collects the facts on how the deployer's diff treats an object. Returns undefined unless the deployer diffs before it
+ * applies, or the object is a hook or has no name.
+ */
 export function collectComparisonFacts(snapshot: Snapshot, action: PlanAction): ComparisonFacts | undefined {
   const { object, kind } = snapshot;
   const hasHookAnnotation = describeHelmOrArgoHook(object.value) !== undefined;
@@ -79,8 +82,8 @@ export function collectControllerSpecs(snapshot: Snapshot): Pick<ObjectOutcome, 
   const after = valueAt(predict(snapshot).result?.object, "spec");
   const isCompared = findDeployer({ controller: toControllerObject(object.value) })?.decidesByComparison;
   if (isProject || isCompared) return { specs: { before: valueAt(getUpToDateLiveObject(live), "spec"), after } };
-  // Other units are planned with their written spec, even if it is applied later. Add only the fields that other
-  // managers keep in the live spec.
+  // For other deployers, the unit is planned with the spec as written, even if that spec is applied only later. Add to
+  // it only the fields of the live spec that stay because other field managers own them.
   const written = valueAt(object.value, "spec");
   const isKept = (key: string): boolean =>
     // Leave out `suspend`: `Deployer.decide` must tell a suspension in the cluster from one in the file.

@@ -17,7 +17,10 @@ import type { FileConfig } from "../openFiles/openFile.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 
 export interface DataScope extends Pick<FileConfig, "target" | "dataKinds"> {
-  /** The names of the volumes that the same apply gives the reclaim policy `Delete`, whatever they have now. */
+  /**
+   * The names of the PersistentVolumes whose reclaim policy the same apply sets to `Delete`, regardless of their
+   * current policy.
+   */
   readonly deletingVolumes?: readonly string[] | undefined;
 }
 
@@ -53,7 +56,8 @@ export function judgeRemovals(
     if (removal.notPrunedReason !== undefined) return removal;
     const { key, live, successor } = removal;
     const liveClaims = listDeletedClaims(sources, target, removal);
-    // A renamed object does not get the retained volume, and starts empty.
+    // Ignore a retained volume if the object is being renamed: the new object does not get that volume, and starts
+    // empty.
     const claims = liveClaims?.map(
       (claim): DeletedClaim => ({
         name: stringAt(claim, "metadata", "name") ?? "",
@@ -109,7 +113,10 @@ function needsClaimList({ source, live, notPrunedReason }: RemovedObject): boole
   );
 }
 
-/** Undefined if the cluster's claims could not be listed. */
+/**
+ * Lists the PersistentVolumeClaims that a removal deletes: the object itself, or the claims that it owns. Undefined if
+ * the cluster's claims could not be listed.
+ */
 function listDeletedClaims(
   sources: SessionSources,
   target: ClusterTarget,

@@ -43,8 +43,9 @@ export function isCreatedHook(sources: HookSources, file: OpenFile, summary: Obj
 }
 
 /**
- * Returns a hook's live state, which is "absent" even if an earlier run left it behind. A hook that cannot be looked up
- * counts as absent too, if its deployer object could be read.
+ * Returns the live state to check a hook against. The state is "absent" even if an earlier run left the hook in the
+ * cluster. If the hook cannot be looked up, it also counts as absent, provided that the lookup of the file's deployer
+ * object succeeded.
  */
 export function getHookAnswer(
   { live }: HookSources,
@@ -75,13 +76,15 @@ export function isHook(sources: HookSources, file: OpenFile, summary: ObjectSumm
   const { hook } = summary;
   if (hook === undefined) return false;
   const tools = listPossibleTools(sources, file, summary);
-  // Without a known tool, kubectl is assumed, except for a test or an object that Argo CD is told to skip.
+  // If no tool is known, assume kubectl, which applies hooks like ordinary objects. A test hook, or an object that Argo
+  // CD is told to skip, still counts as a hook.
   return tools.length === 0 ? hook.isNeverDeployed : tools.every((deployer) => deployer?.hooks?.runs(hook));
 }
 
 /**
- * Takes the tool from the configured field manager, else from the file's deployers or release, else from the last apply
- * of the live object or its neighbours. An undefined entry is kubectl or another tool without hooks.
+ * Lists the tools that may apply the object. The evidence is, in this order: the configured field manager, the file's
+ * deployers or release, and the last apply of the live object or of other objects in the file. An undefined entry
+ * stands for kubectl or another tool without hooks.
  */
 function listPossibleTools(
   sources: HookSources,

@@ -7,7 +7,10 @@ import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.t
 import { memoize } from "../../../shared/util/collections.ts";
 import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 
-/** `isFinal`: the object is rendered as its deployer sends it, so no later step can substitute anything. */
+/**
+ * Records on the object which of its placeholder-like strings are sent literally. `isFinal` means that the object is
+ * rendered exactly as its deployer sends it, so that no later step can substitute anything.
+ */
 export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {
   if (!mayHavePlaceholder(object)) return object;
   if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };

@@ -1,6 +1,6 @@
 /**
- * Returns the key of a custom resource's CRD if its managedFields have entries at other API versions. Only then is the
- * CRD read from the cluster.
+ * Decides which CRDs to read from the cluster. A custom resource's CRD is read only if the resource's managedFields
+ * have entries at other API versions.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";

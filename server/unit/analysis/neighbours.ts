@@ -25,7 +25,10 @@ import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId, withoutNamespace } from "../openFiles/targets.ts";
 
 export interface NeighbourReader {
-  /** Returns one applier for each of the nearest objects that show theirs. */
+  /**
+   * Returns the applier of each of the objects nearest to the file, leaving out objects whose live state does not
+   * reveal one.
+   */
   readAppliers(file: OpenFile): Promise<readonly Applier[]>;
   clear(): void;
 }

@@ -73,7 +73,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "fail" &&
       isRecreatedByDeployer(snapshot) &&
       predict(snapshot).verdict !== "refused" && { isDeletedFirst: true }),
-    // List what a reinstall deletes, unless the release moves to another namespace: only the rendered chart shows that.
+    // List the objects that a reinstall deletes. Skip this if the release moves to another namespace, since only the
+    // rendered chart shows what is deleted then.
     ...(snapshot.reinstall &&
       snapshot.reinstall.newNamespace === undefined && {
         uninstalledKeys: snapshot.reinstall.deletedObjects.flatMap(({ key, live }) => (live ? key : [])),
@@ -164,8 +165,8 @@ function listCaveats(
       reason: `${question}, and that release was not read`,
       nextStep: readReleaseAdvice,
     });
-  // Without a schema, a conflict inside a list goes unnoticed. That takes a change, and a list in which another manager
-  // owns items.
+  // Without a schema, a conflict inside a list cannot be detected. Such a conflict is possible only if the apply
+  // changes the object, and another manager owns items in one of its lists.
   if (
     action === "update" &&
     kind.schemaSource === "deduced" &&
@@ -224,7 +225,8 @@ function classifyNonHelmWrites(snapshot: Snapshot): ObjectOutcome["otherWrites"]
   const entries = live.state === "live" ? live.live.managedFields : [];
   const otherEntries = entries.filter((entry) => entry.subresource !== "status" && !isHelmManager(entry.manager));
   if (otherEntries.length === 0) return undefined;
-  // Only a server-side apply records every field that it sends.
+  // Look for fields that Helm sends but no longer owns. That works only for server-side apply, since no other method
+  // records every field that it sends in managedFields.
   const ownEntry =
     applier.decided && applier.with === "server-side" ? findAppliersManagedFieldsEntry(snapshot) : undefined;
   const lostFields = ownEntry && difference(computeAppliedLeafFields([object.value], kind), ownEntry.fields);
@@ -292,7 +294,8 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
     return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
   const inputStep = renderFacts?.unknownInputs?.find(({ name }) => reason.endsWith(name))?.nextStep;
   if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
-  // Suggest the deployer's dry run: this tool's own would send the same rendering, with the same unknown fields.
+  // Suggest the deployer's own dry run. A dry run by this tool would not help, since it would send the same rendering
+  // with the same unknown fields.
   if (policy?.advice?.dryRunCommand !== undefined && renderFacts?.unknownInputs)
     return { cause: "unknown-input", reason, nextStep: `Compare with ${policy.advice.dryRunCommand}` };
   return {

@@ -1,8 +1,10 @@
 /**
- * Finds the release, Kustomization, HelmRelease or Application of another tool that has deployed an object, and whether
- * it still lists it. Nothing is read for an object that only its own deployer has applied.
- * Invariant: a unit that is not found is `unknown`, never gone, because Flux and Argo CD can deploy from another
- * cluster.
+ * Finds out whether another tool has also deployed an object, through a Helm release, Kustomization, HelmRelease or
+ * Application, and whether that unit still lists the object. Nothing is read for an object that only its own deployer
+ * has applied.
+ *
+ * Invariant: a unit that is not found counts as `unknown`, never as deleted, because Flux and Argo CD can deploy from
+ * another cluster.
  */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
@@ -63,10 +65,13 @@ function toRelease({ deployer, owner: { name, namespace } }: TrackingUnit): Helm
   return deployer.kind === undefined && namespace !== undefined ? { name, namespace } : undefined;
 }
 
-/** Limits the reads that a file's live objects can cause by naming units. */
+/** Limits how many other units are read from the cluster for one file, since its live objects can name any number. */
 const maxUnitsPerFile = 20;
 
-/** Lists what `findOtherUnits` needs to be read, for the file's objects that were read from a cluster. */
+/**
+ * Lists the deployer objects and Helm releases that must be read before `findOtherUnits` is called. Only those of the
+ * file's objects that were read from a cluster are considered.
+ */
 export function listOtherUnitReads(
   { live, appliers }: SessionSources & { readonly appliers: ApplierResolver },
   file: OpenFile,

@@ -25,7 +25,10 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import { getTargetId, withoutNamespace } from "../openFiles/targets.ts";
 
 export interface PlacementResolver {
-  /** Undefined if no deployer applies the file, or the cluster does not show where it runs. */
+  /**
+   * Returns whether the file's deployer deploys to the cluster that the file is compared with. Undefined if the file
+   * has no deployer, or if the cluster gives no evidence.
+   */
   getPlacement(file: OpenFile): Placement | undefined;
   findOtherCluster(file: OpenFile): OtherCluster | undefined;
   /** Lists the file's deployers, except those for other clusters. */
@@ -79,7 +82,8 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
     const liveAnswer = readController(target, deployer);
     const deploysToOwnCluster =
       liveAnswer !== undefined && "live" in liveAnswer && findDestination(liveAnswer.live.object) === undefined;
-    // If the live deployer object still deploys to its own cluster, its labels here do not prove the new destination.
+    // The file may give the deployer a new destination while the live deployer object still deploys to its own cluster.
+    // Tracking labels in this cluster then do not prove that the new destination is this cluster.
     const isDestinationHere = (): boolean =>
       contextMatches.get(getDeployerId(target, deployer)) === true ||
       (!deploysToOwnCluster && tracksLiveObject(target, deployer));
@@ -139,7 +143,8 @@ export function createPlacementResolver(sources: SessionSources): PlacementResol
         const deployerContext = deployer.file && files.getRules(deployer.file)?.context;
         const isMatch =
           description !== undefined &&
-          // A context that is set for the whole repository does not tell one destination from another.
+          // A context that is configured for the file counts only if the deployer's own file has a different one. A
+          // context that is set for the whole repository says nothing about a particular destination.
           (namesCluster(destination, description) ||
             (ownContext === description.context && ownContext !== deployerContext));
         contextMatches.set(getDeployerId(target, deployer), isMatch);

@@ -34,8 +34,8 @@ export interface PodPolicySources extends SessionSources {
 }
 
 /**
- * The namespace in which an object starts pods or is charged to a quota; undefined for any other object, or if that is
- * not known.
+ * Returns the namespace in which an object starts pods or counts against a quota. Undefined if the object does neither,
+ * or if its namespace is unknown.
  */
 export function findPodNamespace(
   { live, placements }: PodPolicySources,

@@ -75,8 +75,8 @@ export interface Removals {
    */
   readonly objects: readonly RemovedObject[];
   /**
-   * The removals that get no finding: the remaining objects deleted by cascade, and generated objects that only get
-   * another hash.
+   * The removals that get no finding: the other objects that are deleted by cascade, and generated objects that are
+   * only replaced by a copy with a different hash in its name.
    */
   readonly expected: readonly RemovedObject[];
   /** The objects that the caller must read: those of a cascade, and the volumes of deleted claims. */
@@ -143,8 +143,8 @@ export function createPruneAnalyzer(
         : inventories.getForController(target, deployer, controller);
     }, isSameJson);
     const diff = graph.derived<InventoryDiff>(() => {
-      // Helm puts an object without a namespace into the release's, which may differ from that of the uninstalled
-      // release.
+      // Helm puts an object that has no namespace into the release's namespace. After a reinstall, that may be another
+      // namespace than the one of the uninstalled release.
       const withNamespace = (key: RenderedObjectKey): RenderedObjectKey => ({
         ...key,
         namespace: key.namespace ?? subject.newNamespace,
@@ -192,7 +192,8 @@ export function createPruneAnalyzer(
       const hook = findHookOfSameName(summary, key);
       if (hook !== undefined) {
         const { file, range } = hook;
-        // If the upgrade keeps the object and runs the hook, the hook's own entry in the plan reports the effect.
+        // The object has become a hook. If the upgrade does not delete the object and runs the hook, report no removal,
+        // since the hook's own entry in the plan describes the effect.
         return resolvePrunedObjects(config, [object], { hook, dataKinds: subject.dataKinds })
           .filter(({ notPrunedReason }) => notPrunedReason === undefined || hook.running === undefined)
           .map((pruned) => ({
@@ -223,7 +224,7 @@ export function createPruneAnalyzer(
       }));
     });
     const isPruningEnabled = deployer.getPrunePolicy(config, null).notPrunedReason === undefined;
-    // All gaps are listed, so that putting one out of scope hides no other.
+    // List every gap rather than only the first, so that the others still show if the user declares one out of scope.
     const gaps = isPruningEnabled
       ? [
           ...Array.from(unreadKeysByCause, describeUnreadObjects),

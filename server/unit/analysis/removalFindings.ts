@@ -51,7 +51,7 @@ interface RemovalLocation {
 
 export interface RemovedObject extends NoLongerRenderedObject, PrunedObject, RemovalLocation {
   readonly source: LiveSource;
-  /** The object whose deletion takes this one along. */
+  /** For a cascaded deletion, the object whose deletion causes this object to be deleted. */
   readonly owner?: ObjectKey;
 }
 
@@ -70,8 +70,8 @@ export interface RenderedUnitSummary {
   /** See `Rendering.hasKnownSource`. */
   readonly isSourceAssumed: boolean;
   /**
-   * Whether SOPS has encrypted an input of Flux, which hashes the decrypted text, so a generated object's name is not
-   * known here.
+   * Whether an input of a Flux build is encrypted with SOPS. Flux computes the hash in a generated object's name from
+   * the decrypted text, so that name is unknown here.
    */
   readonly hasEncryptedInput: boolean;
   /** See `RenderFacts.hasGuessedValues`. */
@@ -94,8 +94,8 @@ export interface RemovalFindings {
    */
   listFindingsIn(file: OpenFile, appliedFile: OpenFile): readonly ObjectFinding<FileFinding>[];
   /**
-   * Lists the findings that belong in `originPath` and that `listFindingsIn` omits for `file`, relocated to the top of
-   * `file`.
+   * Lists the removal findings that are located in the file at `originPath`, moved to the top of `file`. Findings that
+   * `listFindingsIn` already returns for `file` are left out.
    */
   listRelocatedFindings(
     originPath: string,
@@ -119,7 +119,8 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
   const members = rendering.objects.filter(({ value }) => !isHelmHook(value) && deployer?.hooks?.drops(value) !== true);
   const objects = members.map(({ value, sources }) => ({ ...readObjectKey(value), file: sources.get("")?.file }));
   const file = files.has(path) ? path : release === undefined ? objects[0]?.file : undefined;
-  // The file of a deployer object may hold other documents above it.
+  // If the file declares the deployer object, point at that object rather than at the top of the file, since other YAML
+  // documents may come before it.
   const isDeclaration = file === undefined || (unit.declaration !== undefined && file === unit.declaredAt.file);
   // Create the finder lazily, so that the templates are read only if an object is missing.
   const getFinder = memoize((chart: NonNullable<typeof release>) => createDisablingValueFinder(chart, files));

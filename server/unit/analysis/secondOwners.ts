@@ -1,6 +1,6 @@
 /**
- * Looks up what shows a second owner outside a file's own objects: the Secret that an ExternalSecret takes over, the
- * ExternalSecret that writes a Secret, a release's HelmRelease, and the manifests of other releases.
+ * Looks for a second owner of a file's objects by reading related objects: the Secret that an ExternalSecret takes
+ * over, the ExternalSecret that writes a Secret, a release's HelmRelease, and the manifests of other releases.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -105,8 +105,8 @@ function findReplacedSecret(sources: SessionSources, object: LocatedObject): Sna
 }
 
 /**
- * Names a Flux HelmRelease that upgrades the same release as the helm command. Only one object of the release gets the
- * name, so that it is reported once.
+ * Names the Flux HelmRelease that upgrades the same release as the helm command, if there is one. The name is returned
+ * for only one object of the release, so that the finding is reported once.
  */
 function findUpgradingHelmRelease(sources: SessionSources, { file, summary }: LocatedObject): string | undefined {
   const trace = findHelmReleaseTrace(sources, file);

@@ -109,7 +109,10 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
   readonly installsCrdFirst?: true;
   /** Set for a hook that is checked like a new object. */
   readonly isHook?: true;
-  /** Set where the prediction itself depends on Git: for an object that Helm 3 patches, while its release is unread. */
+  /**
+   * The object's Git history. Set only if the prediction depends on it, which is when Helm 3 patches the object and the
+   * last release was not read.
+   */
   readonly decisiveHistory?: CommitHistory | undefined;
   readonly storedLiveAnswer: SavedObjectOrLiveAnswer;
   readonly duplicate: DuplicateObject | undefined;
@@ -259,7 +262,10 @@ function findReleaseHistory(
     : releases.getHistory(target, { name: release.name, namespace: release.namespace });
 }
 
-/** Whether the object's CRD is one that only the first install applies, while the release already has live objects. */
+/**
+ * Whether the object's CRD is skipped: only a first install applies that CRD, and the release already has live objects,
+ * so this apply is an upgrade.
+ */
 function isCrdSkippedOnUpgrade(sources: SnapshotDependencies, { file, summary }: LocatedObject): boolean {
   return file.renderFacts?.[getObjectId(summary.key)]?.crdOnUpgrade === "skip" && hasLiveObjects(sources, file);
 }
@@ -272,8 +278,8 @@ function installsChartCrd(sources: SnapshotDependencies, { file, summary }: Loca
 }
 
 /**
- * Whether the apply leaves an existing CRD of the chart's `crds/` as it is. Among first installs, only a server-side
- * install by Helm 4 overwrites it.
+ * Whether the apply leaves a CRD from the chart's `crds/` folder unchanged if the cluster already has it. A first
+ * install overwrites such a CRD only if Helm 4 installs server-side.
  */
 function keepsLiveCrd(
   sources: SnapshotDependencies,
@@ -396,15 +402,17 @@ function findInLastRelease(
 ): Pick<Snapshot, "released" | "isInLastRelease"> {
   const releasedManifest = lastRelease?.findManifest(key);
   if (releasedManifest !== undefined) return { released: releasedManifest, isInLastRelease: true };
-  // For an object that is not in the last release, Helm adopts it and uses the new manifest as the old one.
+  // Helm adopts an object that is not in the last release, and then uses the object's new manifest in place of the
+  // missing old manifest.
   return lastRelease && releases.isManifestOf(target, release, lastRelease)
     ? { released: manifest, isInLastRelease: false }
     : {};
 }
 
 /**
- * Falls back on the file's only controller if the config names none. A controller is not chosen as the deployer of an
- * object that another controller tracks, but that is exactly the case of an object shared between units.
+ * Returns the config of the file's only controller if `config` names no controller. `config` names none when a
+ * different controller tracks the live object. That is exactly the case for an object that two units share, so
+ * detecting such an object needs this fallback.
  */
 function fallBackToOnlyController(live: LiveObjectStore, file: OpenFile, config: DeployerConfig): DeployerConfig {
   return config.controller === undefined && file.deployers.length === 1

@@ -23,7 +23,8 @@ export function locateRenderProblem({ declaredAt }: ApplyUnit, { file, range }: 
 }
 
 /**
- * `isNamed` says whether the user asked for this unit, which matters for an overlay that nothing is known to deploy.
+ * Creates a finding for each render problem on which the real tool fails too. `isNamed` says whether the user asked for
+ * this unit. If not, the failure of an overlay that has no known deployer is only a warning.
  */
 export function listBuildFailures(
   renderedUnit: RenderedUnit,

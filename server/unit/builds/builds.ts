@@ -31,13 +31,19 @@ import {
 export type { UnitBuild };
 
 export interface UnitBuilds {
-  /** The file's units, its own first. A plain manifest has none of its own. */
+  /**
+   * Lists the units that use the file, starting with those that apply or may apply it. A plain manifest has no unit of
+   * that first sort.
+   */
   listUnits(file: OpenFile): readonly FileUnit[];
-  /** The build of the unit that `applies` the file. */
+  /** Returns the build of the file's unit that has the relation `applies`. */
   getBuild(file: OpenFile): UnitBuild | undefined;
   /** The values of the `overlay` setting that the user can choose from. */
   listOverlayPaths(file: OpenFile): RenderedUnit["folders"];
-  /** Every build that reads the file, also those that `listUnits` rules out by their live objects. */
+  /**
+   * Lists every build that reads the file, including the builds that `listUnits` omits because the live objects rule
+   * them out.
+   */
   listAllBuilds(file: OpenFile): readonly UnitBuild[];
   /** Whether the file is a source of a unit, even one that fails to render. */
   isBuildSource(file: OpenFile): boolean;
@@ -68,8 +74,8 @@ export interface UnitBuilds {
    */
   appliedBy(file: OpenFile, deployer: DeployerObject | undefined): Promise<RenderedUnit | "unfinished" | undefined>;
   /**
-   * Renders the kustomization that lists a manifest without changing it. Undefined if there is none, or if it does not
-   * render.
+   * Renders the kustomization that lists this manifest and leaves it unmodified. Undefined if there is no such
+   * kustomization, or if it fails to render.
    */
   renderListing(file: OpenFile): Promise<RenderedUnit | undefined>;
   /**
@@ -103,7 +109,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   const isUnitInput = (file: OpenFile): boolean =>
     isSourceFile(file) && renderings?.isUnitInput(file.path ?? "", file.role.kind) === true;
   const listOpenSourceFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isSourceFile);
-  /** Queries with the same map share their renderings. */
+  /** Returns the same map until a text changes, because queries that pass the same map share their renderings. */
   const getOpenTexts = (): ReadonlyMap<string, string> =>
     (openTextsByPath ??= new Map(listOpenSourceFiles().map(({ path = "", text }) => [path, text])));
   const findOpenFileUri = (path: string): string | undefined =>
@@ -133,8 +139,9 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     }));
 
   /**
-   * The file's own units, narrowed by the live objects. These show whether an overlay that another one includes is also
-   * applied by itself, and may single out one of several candidate overlays.
+   * Derives the units that apply the file, using the live objects to narrow them down. The live objects show whether an
+   * overlay that is included by another overlay is also applied by itself. They may also identify one of several
+   * candidate overlays.
    */
   const deriveOwnUnits = memoize((file: OpenFile) =>
     graph.derived<readonly FileUnit[]>(() => {

@@ -25,9 +25,9 @@ export interface ChartCrd {
 }
 
 /**
- * Lists the chart's CRDs that the apply may create or change. Unless Flux starts an upgrade, lists only those whose
- * kinds the release needs and the cluster lacks, so that checking an installed release normally reads and parses no
- * CRDs.
+ * Lists the chart's CRDs that the apply may create or change. For an installed release that Flux is not about to
+ * upgrade, it lists only the CRDs that the release needs and the cluster lacks. Checking an installed release therefore
+ * normally reads and parses no CRDs.
  */
 export function listChartCrds(sources: SnapshotDependencies, build: UnitBuild): readonly ChartCrd[] {
   const { file, release, rendering, omittedObjectCount } = build;

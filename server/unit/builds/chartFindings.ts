@@ -1,6 +1,6 @@
 /**
- * Rewords or drops the findings at the line that names a remote or packed chart, since the user has no file with their
- * field.
+ * Rewords or drops findings about fields that come from a remote or packed chart. The user has no file that contains
+ * such a field, so these findings are shown on the line that names the chart.
  */
 
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
@@ -41,7 +41,10 @@ export interface TracedFinding {
   readonly finding: Finding;
 }
 
-/** The rules that only tell a chart's author how to write it, unless the apply fails or other managers are affected. */
+/**
+ * The rules whose findings matter only to a chart's author, unless the apply fails or other field managers are
+ * affected.
+ */
 const authoringRuleCodes: ReadonlySet<string> = new Set([
   "null-value",
   "unknown-field",
@@ -66,7 +69,8 @@ const correctionRuleCodes: ReadonlySet<string> = new Set([
 export function isChartNoise(traced: TracedFinding): boolean {
   const { object, snapshot, finding } = traced;
   const { code, severity, managers } = finding;
-  // Until the fields are traced, every source is the chart's line, even that of the user's own values.
+  // Keep the finding if the object's fields are not traced yet (it has a single source). Until then, every field points
+  // to the line that names the chart, even a field that the user's own values set.
   if (severity === "error" || object.sources.size === 1 || !isSetByRemoteOrPackedChart(traced)) return false;
   // A new chart version is expected to drop fields. Within one version, only the user's values can be the cause.
   if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
@@ -90,7 +94,10 @@ function keepsChartVersion({ object, live }: Snapshot): boolean {
   });
 }
 
-/** Returns the parts of a finding's statement to replace; none unless its source is the chart's line. */
+/**
+ * Returns a new detail and advice for a finding whose field comes from a remote or packed chart. Returns an empty
+ * object for any other finding.
+ */
 export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatement> {
   const { snapshot, finding } = traced;
   if (!isSetByRemoteOrPackedChart(traced)) return {};
@@ -105,7 +112,8 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
 }
 
 /**
- * Returns how a conflict's advice words an edit of a remote or packed chart, whose templates the user cannot change.
+ * Returns the wording with which a conflict's advice tells the user to change a field of a remote or packed chart, such
+ * as "set it in your values". The user cannot edit such a chart's templates.
  */
 export function describeChartEdits(traced: TracedFinding): AdviceContext {
   const { build, object, snapshot, finding } = traced;
@@ -130,7 +138,10 @@ export function describeChartEdits(traced: TracedFinding): AdviceContext {
   };
 }
 
-/** Replaces advice to write a value in the manifest with an edit of the deployer's object. */
+/**
+ * Returns the advice for a chart's field that stays out of sync. The usual advice is to write a value in the manifest,
+ * which the user cannot edit here, so this mostly suggests an edit of the deployer's object.
+ */
 function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): string | undefined {
   const cause = findUnsettledField(snapshot, finding.path)?.cause;
   const controller = build.deployer;
@@ -149,7 +160,7 @@ function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): 
   return `The chart sets this. ${patchMethod === undefined ? ignoreAdvice : `Correct it ${patchMethod}`}`;
 }
 
-/** Advises on a chart's null that deletes what others set. */
+/** Returns the advice for a field that the chart sets to null, which deletes a value that other managers have set. */
 function adviseOnNulledField({ build, object, snapshot, finding }: TracedFinding): Advice | undefined {
   const { code, path, managers, removalResult, verdict } = finding;
   if (removalResult !== undefined || code !== nullValue.code || verdict !== "changes" || managers.length === 0)

@@ -34,12 +34,14 @@ export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rival
     const other = rivalObjects.get(id);
     return other === undefined ? [] : { own, other };
   });
-  // Units that merely include a few common objects are different applications.
+  // If the units share at most half of the smaller unit's objects, they are different applications that merely include
+  // a few common objects.
   if (2 * pairs.length <= Math.min(listOwnObjects(unit).length, listOwnObjects(rival).length)) return "apart";
   if (unit.isUpToDate || pairs.length < ownObjects.size) return "confirmed";
   if (isTracked(unit) !== isTracked(rival)) {
     if (isTracked(unit)) return "confirmed";
-    // Without a deployer of its own, the unit may be the rival's base, or how the rival was first installed.
+    // Only the rival tracks the live objects. That rules out this unit only if it has a deployer. A unit without one
+    // may be the rival's base, or may have been used to install the rival in the first place.
     if (unit.deployer !== undefined) return "contradicted";
   }
   const hasField = (test: (own: boolean | undefined, other: boolean | undefined) => boolean): boolean =>
@@ -52,7 +54,8 @@ export function compareWithRival(unit: UnitEvidence, rival: UnitEvidence): Rival
     });
   if (hasField((own, other) => own === true && other !== true)) return "confirmed";
   if (hasField((own, other) => other === true && own !== true)) return "contradicted";
-  // The rival may be the plain base, to which this unit only adds fields.
+  // The rival may be a plain base, and this unit an overlay that only adds fields. If the live objects do not have
+  // those added values, the cluster does not run this unit.
   const addsFields = hasField((own, other) => own === false && other === undefined);
   return addsFields && !hasField((own, other) => other === false && own === undefined) ? "contradicted" : "tied";
 }

@@ -63,8 +63,8 @@ function judgeMissingKind(
 }
 
 /**
- * Checks that an object which the deployer reads exists. If RBAC denies the read, returns a note (a string) instead of
- * a gap, so that `--strict` still passes for such a role.
+ * Checks that an object that the deployer reads exists in the cluster. If RBAC denies the check, returns a note (a
+ * string) instead of a gap, so that `--strict` still passes for a user without that permission.
  */
 function judgeRequiredObject(
   { key, doubt, pruners, ...location }: RequiredObject,
@@ -104,7 +104,8 @@ function judgeRequiredObject(
       )
     );
   }
-  // A reference that is already deployed is not part of this change.
+  // Report nothing if the live deployer object already refers to this object, since the reference is then not part of
+  // this change.
   const deployedReferences =
     controller && findDeployer({ controller })?.listRequiredObjects?.({ ...controller, value: liveController ?? null });
   if (deployedReferences?.some((reference) => getObjectId(reference.key) === getObjectId(key))) return undefined;

@@ -15,7 +15,10 @@ import { locateObjects } from "../openFiles/documentCache.ts";
 import type { UnitBuild } from "./builds.ts";
 import { isFirstInstallWithCrds, parseChartCrds } from "./chartCrds.ts";
 
-/** Empty unless the helm command installs the release server-side and without force. */
+/**
+ * Lists the CRDs in the chart's `crds/` folder that a first install applies, each with its predicted conflicts. The
+ * list is empty unless the helm command installs the release server-side and without forcing conflicts.
+ */
 export function listInstalledCrds(sources: SnapshotDependencies, build: UnitBuild): readonly InstalledCrd[] {
   const { file, unit, rendering } = build;
   if (unit.deployer !== undefined || rendering.helmMajor === 3 || !isFirstInstallWithCrds(sources, build)) return [];

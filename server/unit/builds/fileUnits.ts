@@ -13,8 +13,8 @@ export interface UnitBuild extends RenderedUnit {
   /** Returns the URI of the open file at a path. */
   readonly findOpenFileUri: (path: string) => string | undefined;
   /**
-   * The path of the `.field-ownership.yaml` that sets the chart's version, if the editor does not show that file's
-   * findings. They are then shown in the values files.
+   * The path of the `.field-ownership.yaml` that sets the chart's version. Set only if the editor shows no findings for
+   * that file. The findings that belong there are then shown in the values files.
    */
   readonly unopenedProjectConfigPath?: string | undefined;
 }
@@ -28,12 +28,12 @@ export interface UnitBuild extends RenderedUnit {
  */
 export type UnitRelation = "applies" | "candidate" | "configures" | "declares" | "unindexed";
 
-/** A unit without `build` is a gap in the file's plans. */
+/** A unit that uses an open file. If the unit has no `build`, the file's plans report it as not checked. */
 export interface FileUnit extends Partial<Pick<RenderedInnerUnit, "isAppliedAlone">> {
   readonly unit: ApplyUnit;
   readonly relation: UnitRelation;
   readonly build?: UnitBuild;
-  /** The rendering, if it was refused or left out all that the file affects. */
+  /** The unit's rendering, if rendering failed or omitted every object that the file affects. */
   readonly failed?: RenderedUnit;
   /** Why it is not known how the file is applied. */
   readonly problem?: string;
@@ -55,7 +55,7 @@ export function listBuilds(units: readonly FileUnit[], ...relations: readonly Un
   );
 }
 
-/** Why no single build applies the file, although it is the input of a unit. */
+/** Returns the reason why no single build is known to apply the file, even though the file is an input of a unit. */
 export function findUnitProblem(units: readonly FileUnit[]): string | undefined {
   return units.find(({ problem }) => problem !== undefined)?.problem;
 }
@@ -85,7 +85,7 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
     folders,
     rendering,
   }: UnitBuild): unknown => [
-    // More units that use the file may be discovered later.
+    // Compare these too, since they can change when more units that use the file are discovered later.
     [name, folders, chosen, omittedObjectCount],
     [
       unopenedProjectConfigPath,
@@ -148,8 +148,8 @@ export function toConfiguredUnits(
 }
 
 /**
- * Whether a unit gets a build. A chart without objects does, since its upgrade deletes those of the last release, and
- * so does a unit whose required objects must be read from the cluster.
+ * Whether a rendered unit needs a build. A chart needs one even if it renders no objects, since its upgrade deletes the
+ * objects of the last release. A unit also needs one if it has required objects, which must be read from the cluster.
  */
 function needsBuild({ rendering, release, deployerFindings = [] }: RenderedUnit): boolean {
   return (
@@ -166,7 +166,10 @@ export function toCandidates(units: readonly FileUnit[]): readonly FileUnit[] {
   return units.map((unit) => ({ ...unit, relation: "candidate", problem: `it is part of ${names.join(", ")}` }));
 }
 
-/** Lists the parts of a unit whose identity changes whenever the unit does. */
+/**
+ * Lists the values to compare by reference to detect a change of the unit. At least one of them is replaced whenever
+ * the unit changes.
+ */
 export function listUnitParts({ unit, relation, problem, build, failed }: FileUnit): readonly unknown[] {
   return [relation, problem, build ?? failed ?? unit];
 }

@@ -106,7 +106,8 @@ function findRejectedValue(error: string, { chart, layers, release }: HelmInputs
   const readers = listTemplateActions(template.file).filter((action) => getLine(action) === template.line);
   const innermostBlock =
     listOpenBlocks(listTemplateActions(template.file).filter((action) => getLine(action) < template.line)).at(-1) ?? [];
-  // `required` fails because of its own argument, so the enclosing condition is not searched for the rejected value.
+  // The value that made the chart fail may be on the failing line, or in the condition of the block around that line. A
+  // `required` call fails because of its own argument, so ignore the condition in that case.
   const conditions = readers.some(({ code }) => /\brequired\b/.test(code)) ? [] : innermostBlock.slice(-1);
   return [...readers, ...conditions]
     .flatMap(({ code }) => findValueReferences(code))

@@ -29,8 +29,8 @@ export interface Chart {
   readonly declaredAt: DeclarationLocation;
   readonly notes: readonly string[];
   /**
-   * The chart's gaps: files that may not be read, and reasons why `helm dependency build` would fail. In that case the
-   * chart is assembled as `helm dependency update` would leave it.
+   * The problems found while assembling the chart: files that the read policy forbids, and reasons why `helm dependency
+   * build` would fail. If that command would fail, the chart is assembled as `helm dependency update` would leave it.
    */
   readonly leftOut: readonly RenderProblem[];
 }

@@ -49,7 +49,10 @@ export interface ChartReader {
   /** Reads a folder or an archive. */
   readChart(location: string, root: string): Promise<ChartFiles>;
   readFile(file: string, root: string): Promise<ChartFile>;
-  /** The files that were left out of the charts read so far, if a template may depend on them. */
+  /**
+   * The files that the read policy excluded from the charts read so far, each with the reason. Only files that may
+   * affect the rendering are listed.
+   */
   readonly omissions: ReadonlyMap<string, ReadRefusal>;
 }
 
@@ -157,7 +160,8 @@ export function createChartReader(
     readChart,
     omissions,
     async readFile(file, root) {
-      // The user may give the helm command a values file from anywhere.
+      // Skip the read policy for a values file that the user passed in, since the helm command accepts values files
+      // from any folder.
       const isGiven = gitSource === undefined && unsavedTexts.has(file);
       const refusal = isGiven
         ? undefined
@@ -168,7 +172,10 @@ export function createChartReader(
   };
 }
 
-/** Packs subcharts again for Helm, which would apply the parent's .helmignore to them as folders. */
+/**
+ * Turns subcharts that were unpacked from archives back into archives. If they were passed to Helm as folders, Helm
+ * would apply the parent chart's .helmignore to their files.
+ */
 export function packSubcharts(files: ReadonlyMap<string, string | Buffer>): ReadonlyMap<string, string | Buffer> {
   const packedFiles = new Map<string, string | Buffer>();
   const filesByArchive = new Map<string, Map<string, string | Buffer>>();

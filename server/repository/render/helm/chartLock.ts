@@ -8,7 +8,10 @@ import { parseChartYamlFile } from "./yaml.ts";
 
 export interface ChartLock {
   readonly name: "Chart.lock" | "requirements.lock";
-  /** The locked version of each declared dependency. Undefined if the lock was made for other dependencies. */
+  /**
+   * The locked version of each declared dependency. Undefined if the lock file does not match the declared
+   * dependencies.
+   */
   readonly versions: readonly string[] | undefined;
 }
 

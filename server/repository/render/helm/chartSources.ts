@@ -56,8 +56,8 @@ export function locateFieldSources(
       (tracedValue) => values.findValueOfField(decode(tracedValue), decode(value)) ?? [],
     );
     const [firstMatch] = matches;
-    // If the field joins several values, as in "repository:tag", prefer a later value that is empty, since the tag is
-    // what the user would set.
+    // A field may join several chart values, as in "repository:tag". If the first match is followed by more text,
+    // prefer a later chart value that is still empty, such as the tag, since that is what the user would set.
     const bestMatch =
       (firstMatch?.around?.after
         ? matches.find(({ written, around }) => isEmptyStringOrNull(written.locatedValue.value) && around?.before)
@@ -70,8 +70,8 @@ export function locateFieldSources(
   }
 
   /**
-   * Finds the chart value that a scalar field came from. `sibling` is the value with the same key in the values map
-   * that the field's parent came from.
+   * Finds the chart value that a scalar field came from. If the field's parent was traced to a map in the chart values,
+   * `sibling` is the entry of that map with the same key as the field.
    */
   function findScalarSource(
     field: TracedField,
@@ -94,7 +94,8 @@ export function locateFieldSources(
   }
 
   /**
-   * Finds the map or list in the chart values that a rendered one came from, by looking for a child that kept its key.
+   * Finds the map or list in the chart values that a rendered map or list was copied from. It looks for a child field
+   * that came from a chart value with the same key, and returns the parent of that chart value.
    */
   function findSourceCollection(field: TracedField): ChartValueNode | undefined {
     if (field.valueTracedValues.length === 0) return undefined;
@@ -124,7 +125,8 @@ export function locateFieldSources(
     if (foundValue !== undefined) {
       sources.set(pointer, locator.locateValue(foundValue, value, line));
     } else if (enablingValue !== undefined) {
-      // The value only turns the field on, so no fix may write the field's contents there.
+      // A value such as `persistence.enabled` only turns the field on. Drop `chartValue`, so that no fix writes the
+      // field's contents to that value.
       const { chartValue: _, ...source } = locator.locateValue(
         { written: enablingValue, around: undefined },
         value,
@@ -174,8 +176,8 @@ function listChildFields({ pointer, value, lineTracedValue, valueTracedValues }:
     name: typeof key === "string" ? key : "",
     value: child,
     lineTracedValue: typeof key === "string" ? tracedFields?.get(key) : tracedItems?.[key],
-    // A traced value that equals the plain one holds no sentinel. Dropping it saves searching the whole schema of a CRD
-    // at every depth.
+    // Drop each traced value that equals the value from the plain run, because it cannot contain a sentinel. Otherwise
+    // the whole schema of a CRD would be searched for sentinels again at every depth.
     valueTracedValues: counterparts
       .map((counterpart) => valueAtKeyPath(counterpart, [key]))
       .filter((traced): traced is Value => traced !== undefined && !equalValues(traced, child)),

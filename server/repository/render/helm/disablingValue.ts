@@ -13,8 +13,8 @@ type TextsByFile = ReadonlyMap<string, string>;
 
 export interface DisablingChartValue extends FileRange {
   /**
-   * `empty` if Helm treats the value as false, and otherwise `set`. A `set` value may be secret: under
-   * `if not .Values.password`, it is the password.
+   * `empty` if Helm treats the value as false, and otherwise `set`. The value itself is not recorded, since it may be
+   * secret: for the condition `if not .Values.password`, it is the password.
    */
   readonly causeValue: "empty" | "set";
 }

@@ -69,8 +69,8 @@ function describeFailureWithoutQuoting(stderr: string): string {
 }
 
 /**
- * Finds the templates that Helm's error message names, each with its line number, or 1 if none is given. Undefined if
- * the chart lacks it.
+ * Finds the templates that Helm's error message names, each with its line number, or 1 if the message gives none. An
+ * entry is undefined if the chart has no template of that name.
  */
 export function findTemplatesInHelmError(stderr: string, chart: Chart): readonly (TemplateInError | undefined)[] {
   return stderr.split(/[\s()"]/).flatMap((word) => {

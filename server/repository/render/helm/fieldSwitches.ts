@@ -43,7 +43,8 @@ export function listFieldSwitches(inputs: ChartInputs, key: string): readonly Ch
         return findChartScopesOfFile(chart, name).map((scope) =>
           toReleaseKeyPath(scope, keys.slice(keys.indexOf("Values") + 1)),
         );
-      // Under `with`, or through a variable, a template names only the end of a key path.
+      // Inside a `with` block or through a variable, a template names only the end of a key path, such as `.enabled`.
+      // Return every known key path that ends with these keys.
       return knownKeyPaths.filter((knownKeys) =>
         keys.every((part, index) => part === knownKeys.at(index - keys.length)),
       );
@@ -73,7 +74,7 @@ function listConditionsOfKey(file: ChartFile, key: string): readonly (readonly T
   );
 }
 
-/** The first actions of the named template that a condition includes. */
+/** If a condition calls `include`, returns the first few actions of the included named template. */
 function listIncludedActions({ templates }: ChartInputs, { text }: TemplateAction): readonly TemplateAction[] {
   const name = /\binclude ("[^"]{1,200}")/.exec(text)?.[1];
   if (name === undefined) return [];

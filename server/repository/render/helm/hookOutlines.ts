@@ -9,7 +9,10 @@ import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { type Chart, findTemplate } from "./chart.ts";
 import type { HelmObject } from "./yaml.ts";
 
-/** Leaves out test hooks, which deploy nothing. A hook that differs in `secondRun` has random values. */
+/**
+ * Summarizes each hook as its identity and a digest. Test hooks are left out, since they deploy nothing. A hook is
+ * taken to contain random values if Helm printed it differently in `secondRun`.
+ */
 export function outlineIdleHooks(
   hooks: readonly HelmObject[],
   chart: Chart,

@@ -10,7 +10,10 @@ import { formatList } from "../../../../shared/util/text.ts";
 import type { Release } from "./release.ts";
 import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
-/** Whether the hooks of the release's operation are objects of its rendering. */
+/**
+ * Whether the rendering includes the hooks that the install or upgrade runs. False for `helm template`, and if hooks
+ * are turned off for the operation.
+ */
 export function plansHooks({ operation, skipsHooksOn }: Release): boolean {
   return operation !== "template" && skipsHooksOn?.includes(operation ?? "upgrade") !== true;
 }

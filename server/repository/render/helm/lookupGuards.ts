@@ -46,7 +46,8 @@ export async function findLookupGuard(
   });
   if (guards.length === 0) return undefined;
   const trapEdits = replaceInActions([...listWithIncludes(guards.map(({ body }) => body))], lookupCallPattern, "fail");
-  // Without edits, the `lookup` is in a value that the template passes to `tpl`.
+  // If the templates contain no `lookup` call to replace, the call is inside a chart value that a template passes to
+  // `tpl`.
   if (trapEdits.length === 0) return guards[0];
   const result = await runHelm({ edits: [...trapEdits, ...edits] });
   if ("output" in result) return undefined;

@@ -32,7 +32,7 @@ const unservedApiCode = "(dict )";
 
 export interface LookupResolution {
   readonly lookups: AnsweredLookups;
-  /** Each request that the chart made, with its answer as template code. */
+  /** Each `lookup` request that the chart made, with its answer written as a Go template expression. */
   readonly answers: readonly LookupAnswer[];
 }
 
@@ -58,8 +58,9 @@ const maxAnswerLength = 1024 * 1024;
 const missPattern = /own-lookup:(\d{1,9}):([\w+/=]{1,4000}):/;
 
 /**
- * Finds and answers the requests of a chart; undefined if it has no call to answer. `previous` is the result for the
- * same inputs, and is returned without running Helm if its answers still hold.
+ * Finds the objects that a chart's `lookup` calls ask for, and reads them. Returns undefined if the chart has no call
+ * that can be answered. `previous` is an earlier result for the same inputs. It is returned without running Helm if
+ * reading the objects again gives the same answers.
  */
 export async function resolveLookups(
   inputs: HelmInputs,
@@ -151,9 +152,11 @@ function printTemplateValue(value: Value): string {
 }
 
 /**
- * Rewrites the `lookup` calls whose requests were all answered. In mode `reportMisses`, a request without an answer
- * fails the run with its arguments in the error. Mode `reached` leaves calls without any request as written, for a run
- * that failed before it reached them.
+ * Rewrites each `lookup` call to read its result from a table of the known answers. A call stays as written if one of
+ * its requests could not be answered.
+ *
+ * In mode `reportMisses`, a request that is not in the table makes Helm fail, with the request's arguments in the
+ * error. Mode `reached` is for a run that failed early: calls that have made no request yet also stay as written.
  */
 function rewriteCalls(
   { templates }: HelmInputs,

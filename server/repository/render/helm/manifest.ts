@@ -170,14 +170,17 @@ function locateInTemplate(chart: Chart, template: string, range: Range): FileRan
   return { ...location, name: template.slice(scope?.folder.length) };
 }
 
-/** The template edits for the first run of Helm. `ReleaseManifest.edits` has more only if that run fails. */
+/**
+ * Lists the template edits for the first run of Helm. If that run fails, its retries add further edits, which end up in
+ * `ReleaseManifest.edits`.
+ */
 function listInitialTemplateEdits(inputs: HelmInputs): TemplateEdits {
   return disableLookupValidations(findUnknownInputs(inputs));
 }
 
 /**
- * Starts further runs of Helm without waiting for the first. They are repeated if it turns out to need more than the
- * initial edits.
+ * Starts `work`, which runs Helm further times, without waiting for the first run of Helm to finish. If the first run
+ * turns out to need more than the initial template edits, `work` is repeated with all the edits.
  */
 export async function runAlongsideFirstHelmRun<T>(
   inputs: HelmInputs,

@@ -19,7 +19,10 @@ export interface HelmInputs {
   readonly lookups?: AnsweredLookups | undefined;
 }
 
-/** The edits that make `lookup` calls return their answers, and the actions in which no other `lookup` remains. */
+/**
+ * The template edits that make `lookup` calls return their answers, and the template actions that those edits fully
+ * resolve.
+ */
 export interface AnsweredLookups {
   readonly edits: TemplateEdits;
   /** The actions whose `lookup` calls are all answered, each as `OFFSET TEMPLATE`. */
@@ -50,8 +53,8 @@ export interface HelmRunChanges {
 }
 
 /**
- * Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts, unless they are left in
- * `output`.
+ * Helm's output, or its failure. `crds` holds the `crds/` files of the enabled charts if those files were split off
+ * from `output`.
  */
 export type HelmResult = { readonly output: string; readonly crds?: readonly string[] } | HelmFailure;
 

@@ -61,8 +61,8 @@ export async function markNullDependentFields(
         if (own && other) collectDifferences(own.locatedValue.value, other.locatedValue.value, "", differences);
       }
       if (differences.fields.length + differences.incomplete.length === 0) return object;
-      // A random value also differs between the runs. Append this input last, because a field is attributed to the
-      // first input that lists it.
+      // Random fields also differ between the two runs, but are not caused by the Helm version. A field is attributed
+      // to the first unknown input that lists it, so append the Helm version last.
       return { ...object, unknownInputs: [...(object.unknownInputs ?? []), { ...input, ...differences }] };
     }),
   };

@@ -41,8 +41,8 @@ export interface MarkerRunResult {
 }
 
 /**
- * Runs Helm with marker comments, in parallel with the first run. Waits for that run's `objects` only if they decide
- * whether another run is needed.
+ * Runs Helm on templates with marker comments, in parallel with the first run. `objects` is the result of the first
+ * run, and is awaited only if it is needed to decide whether to run Helm again.
  */
 export async function runHelmWithMarkers(
   inputs: HelmInputs,
@@ -242,7 +242,8 @@ function compareWithMarkerRun(
       if (!hasMarker) randomValueFields.fields.push(pointer);
       return unknownValuePlaceholder;
     }
-    // The value differs because a marker comment went into a checksum or an encoding.
+    // No random value is involved, so the value differs only because a marker comment became part of a checksum or of
+    // encoded text.
     dependentFieldsPerInput[0]?.fields.push(pointer);
     return value;
   }
@@ -250,8 +251,9 @@ function compareWithMarkerRun(
 }
 
 /**
- * Whether two runs of Helm on the same files print the same. Any text with an action counts, since `tpl` can evaluate
- * values, flags and the chart's other files.
+ * Whether two runs of Helm on the same files give the same output, which requires that the chart uses neither random
+ * values nor the time. Values, flags and non-template files are searched for random calls too, since `tpl` can evaluate
+ * them.
  */
 export const isRepeatable: (inputs: HelmInputs) => boolean = memoize((inputs) => {
   const { chart, layers, release } = inputs;

@@ -39,7 +39,10 @@ export interface Release {
   readonly upgradesCrds?: "create" | "replace";
   /** A first install leaves `crds/` out, as with `--skip-crds`. */
   readonly skipsCrds?: boolean;
-  /** The hooks that a tool which only templates the chart takes from it: all, or those of an install or upgrade. */
+  /**
+   * Which hooks to keep in the output for a tool that only runs `helm template`. `true` keeps all hooks, and
+   * "deploying" keeps those that run on an install or upgrade.
+   */
   readonly includeHooks?: boolean | "deploying";
   /**
    * Set if the deployer passes the cluster's version to Helm without a vendor suffix. Some Argo CD versions also drop

@@ -14,7 +14,10 @@ export interface HelmCommand {
 
 type RunResult = ProgramResult | { readonly unusable: string };
 
-/** By the digest of its command, the result of a run. It is undefined if the run has failed. */
+/**
+ * Caches the result of each run of Helm by the digest of its command. The promise resolves to undefined if the run
+ * failed.
+ */
 export type SharedHelmRuns = LRUCache<string, Promise<ProgramResult | undefined>>;
 
 /** A larger output is not cached. It is shared only with the callers that already wait for it. */

@@ -24,7 +24,7 @@ export interface TaintedTemplateBody {
   /** Whether the body has literal text outside of template actions. */
   readonly hasLiteralText: boolean;
   readonly taintedLines: Map<YamlKeyLine, TaintExtent>;
-  /** The template actions that read the unknown input, or that run only under a condition that reads it. */
+  /** How much is tainted by output that is not nested under any YAML key that this template body writes. */
   readonly actions: Set<TemplateAction>;
   /** The named templates that the tainted `actions` include. */
   readonly includedTemplates: Set<TaintedTemplateBody>;
@@ -145,8 +145,8 @@ interface ControlBlock {
 }
 
 /**
- * Matches an `include` whose lines are printed unchanged apart from indentation, so that marker comments on them
- * survive.
+ * Matches an `include` whose output is printed unchanged apart from indentation, so that the marker comments in the
+ * included template reach Helm's output.
  */
 const verbatimIncludePattern = /^\{\{-?\s*(?:include|template) [^|]*(?:\| *(?:n?indent \d+|trim) *){0,3}-?\}\}$/;
 

@@ -96,8 +96,8 @@ export function readControlKeyword({ code }: TemplateAction): string | undefined
 }
 
 /**
- * Lists the blocks that are open after these actions, outermost first. Each has its opening action and then its `else`
- * actions.
+ * Lists the template blocks, such as `if` or `range`, that are still open after these actions, outermost first. Each
+ * block is a list of its opening action followed by its `else` actions.
  */
 export function listOpenBlocks(actions: readonly TemplateAction[]): readonly (readonly TemplateAction[])[] {
   const openBlocks: TemplateAction[][] = [];

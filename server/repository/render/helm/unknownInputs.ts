@@ -93,7 +93,8 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
       name: "the cluster's version",
       nextStep: "Connect to the cluster, or pass --kube-version",
     });
-  // A comparison of versions rarely depends on the patch number, so only an action that just prints the version counts.
+  // Only the patch number of the cluster's version is unknown. Version comparisons rarely depend on it, so match only
+  // the actions that print the version.
   else if (release.hasUnknownKubePatch)
     addInputIfUsed(
       /(?:^|\{\{)[-\s]{0,9}\$?\.Capabilities\.KubeVersion(?:\.(?:Git)?Version)?(?: ?\| ?s?quote)?[-\s]{0,9}(?:$|\}\})/,
@@ -130,7 +131,10 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
   return taintedInputs;
 });
 
-/** The values that must be true for a condition to hold: its only operand, or those of an outermost `and`. */
+/**
+ * Returns the key paths of the values that must be truthy for an `if` to hold. That is `a` for `if .Values.a`, and both
+ * `a` and `b` for `if and .Values.a .Values.b`. Nested expressions are ignored.
+ */
 function findValuesRequiredTruthy({ code }: TemplateAction): readonly (readonly string[])[] {
   const operands = /^\{\{-? *if (and [^|]*|\$?\.Values[.\w]+ *-?)\}\}$/.exec(code)?.[1] ?? "";
   let depth = 0;
@@ -203,7 +207,8 @@ export function disableFailAndRequiredCalls(bodies: readonly ActionsInTemplate[]
 }
 
 /**
- * Disables the `fail` and `required` calls next to a `lookup`, which fail only because `lookup` finds nothing offline.
+ * Disables the `fail` and `required` calls that depend on a `lookup`. They would fail here only because `lookup` finds
+ * nothing offline.
  */
 export function disableLookupValidations(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
   return listLookupTaintedBodies(taintedInputs).flatMap(disableLookupValidationsInBody);
@@ -278,7 +283,10 @@ export function replaceLookupsWithFail(inputs: HelmInputs): TemplateEdits | unde
   return replaceInActions(listAllActions(inputs), lookupCallPattern, "fail");
 }
 
-/** Makes `lookup` find a stub, for templates that read its result without testing it. */
+/**
+ * Returns edits that make `lookup` return a stub object. They are for templates that read fields of the result without
+ * first checking that an object was found.
+ */
 export function stubLookups(taintedInputs: readonly UnknownChartInput[]): TemplateEdits {
   return listLookupTaintedBodies(taintedInputs).flatMap((body) =>
     replaceInActions([body], lookupCallPattern, createLookupStub(body.actions)),

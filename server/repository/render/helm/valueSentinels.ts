@@ -48,7 +48,8 @@ export function createValueSentinels(): ValueSentinels {
         ? value
         : firstSentinelNumber + replacedNumbers.push(writtenValue) - 1;
     const id = replacedStrings.push(writtenValue) - 1;
-    // Templates pass versions to semverCompare, which fails on anything else.
+    // Give a version or a tag a sentinel that is a valid version, since templates pass such values to `semverCompare`,
+    // which fails on other text.
     return hasVersionOrTagKey(writtenValue) ? `999.710.${id}` : `ownval${id}z`;
   }
 

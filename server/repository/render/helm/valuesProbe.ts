@@ -39,8 +39,8 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
   let runCount = 0;
 
   /**
-   * Renders the chart with one value changed, and returns the output's lines. Undefined if Helm fails, and null if it
-   * was not run.
+   * Renders the chart with one value changed, and returns the lines of the output. Returns undefined if Helm reports an
+   * error, and null if Helm did not start or did not finish.
    */
   async function renderLines(keys: readonly string[], change: (value: Value) => Value | undefined) {
     if (++runCount > maxRuns) return null;
@@ -89,8 +89,8 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
 }
 
 /**
- * Lists the values at all depths, each map before its children. A value with an anchor may exist only for its aliases,
- * and is left out.
+ * Lists the values at all depths, each map before its children. A user's value that has a YAML anchor is left out,
+ * since it may exist only so that aliases can refer to it.
  */
 function listValues(layers: readonly ValuesLayer[]): readonly GivenValue[] {
   const values: GivenValue[] = [];

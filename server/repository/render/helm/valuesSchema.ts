@@ -94,8 +94,8 @@ export function parseValuesSchemaViolations(
 }
 
 /**
- * Below a line such as "'oneOf' failed", Helm indents the reasons. The one about the deepest value is the most
- * specific.
+ * Returns the most specific reason for the schema violation on line `index`. Helm lists indented reasons below a line
+ * such as "'oneOf' failed", and the reason about the most deeply nested value is chosen.
  */
 function findReasonLine(lines: readonly string[], index: number): string {
   const line = lines[index] ?? "";

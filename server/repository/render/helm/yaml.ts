@@ -95,7 +95,10 @@ export function readRestOfFieldLine(text: string, { key, node }: LocatedValue): 
   return text.slice(node.kind === "scalar" && node.end <= end ? node.end : keyEnd, end);
 }
 
-/** Helm prints a List within a List, but cannot read it back into objects when it installs them. */
+/**
+ * Whether a `List` object has another `List` among its items. Helm prints such a document, but cannot parse it into
+ * objects during an install.
+ */
 function hasNestedList({ value }: LocatedValue): boolean {
   return listAt(value, "items").some((item) => isList(valueAt(item, "items")));
 }

@@ -78,8 +78,8 @@ export function createKustomizeBuild(
     async runWithoutSentinels(repositoryRoot) {
       const plainOutput = await build("plain", createSanitizedTree(root, isOmittedFromCopy));
       if ("objects" in plainOutput) return plainOutput.objects;
-      // The plain copy concatenates files, so build the copy with origin annotations, which keeps them separate, to
-      // learn which file is broken.
+      // The plain copy concatenates manifest files, so its error does not show which file is broken. To find that file,
+      // build the copy with origin annotations, which keeps the files separate.
       const perFileOutput = /object\d+\.yaml/.test(plainOutput.problem) ? await runWithOrigins() : plainOutput;
       if (root.isComponent && !plainOutput.isToolUnavailable)
         throw new RenderError("failed", "no kustomization uses this component", root.file);

@@ -54,7 +54,8 @@ export function createBuildQueue(): QueueBuild {
     isMerging ||= runCount + waitingBuilds.length >= minBuildsToMerge;
     while (waitingBuilds.length > 0 && runCount < cores) {
       const isFull = waitingBuilds.reduce((sum, { objectCount }) => sum + objectCount, 0) >= maxObjectsPerRun;
-      // Hold back a run that is not full while half the cores are busy: the running builds will lead to more requests.
+      // While at least half the cores are busy, delay a merged run that still has room. The running builds will lead to
+      // more build requests, which can then join it.
       if (isMerging && !isFull && runCount >= Math.ceil(cores / 2)) return;
       if (isMerging && !isFull && !isIdle && performance.now() - (waitingBuilds[0]?.queuedAt ?? 0) < maxWaitMs) {
         startRunsWhenIdle();

@@ -16,8 +16,9 @@ import { listDuplicateKeys } from "./duplicateKeys.ts";
 import { type KustomizeLayer, listDocuments, listEntries } from "./layerModel.ts";
 
 /**
- * Returns what to add to the refusal. `problem` is kustomize's error with Secret values masked. It still has the copy's
- * file names.
+ * If every version of kustomize reports this error, returns the detail, next step and location to add to the render
+ * problem. `problem` is kustomize's error text with Secret values masked. Its file names are still those of the
+ * sanitized copy.
  */
 export function explainCertainFailure(
   problem: string,

@@ -8,7 +8,7 @@ import type { RenderProblem } from "../model.ts";
 
 interface DuplicateKey {
   readonly name: string;
-  /** Whether kustomize fails on it in a build that has no patch and no generator. */
+  /** Whether kustomize fails on this duplicate key, assuming that the build has no patch and no generator. */
   readonly isRefused: boolean;
   readonly problem: RenderProblem;
 }
@@ -30,7 +30,8 @@ export function listDuplicateKeys(document: LocatedValue): readonly DuplicateKey
       file: text.file,
       range: text.toFileRange(key),
     } as const;
-    // kustomize compares keys as they are written, so that `y` and `yes` differ.
+    // kustomize compares keys as they are written. Keys that parse to the same boolean or number, such as `y` and
+    // `yes`, may therefore not be duplicates to kustomize.
     return { name, isRefused: !isAnnotation && !/^(?:true|false|[-\d.]+)$/.test(name), problem };
   });
 }

@@ -13,7 +13,8 @@ import { listExternalReferences } from "./localPart.ts";
 type ReadInput = (name: string, role: "yaml" | "raw") => Promise<ReferencedFile>;
 
 /**
- * Fails as kustomize does without plugins, if an entry of `generators`, `transformers` or `validators` configures one.
+ * Throws if an entry of `generators`, `transformers` or `validators` configures a plugin, since kustomize fails on such
+ * an entry when plugins are disabled.
  */
 export async function refusePlugin(entry: LocatedValue, tool: string, readInput: ReadInput): Promise<void> {
   const isPlugin = (config: Value): boolean => /^(?!builtin$)[\w./-]+$/.test(stringAt(config, "apiVersion") ?? "");
@@ -38,8 +39,8 @@ function ignoreRenderError(error: unknown): undefined {
 }
 
 /**
- * Replaces an entry of `generators` with the files that can be built as resources instead, and a problem for each
- * output that is missing.
+ * Returns what stands in for an entry of `generators`: the files that can be built as ordinary resources, and a problem
+ * for each generator output that cannot be reproduced.
  */
 export async function replaceGenerator(
   entry: LocatedValue,
@@ -143,8 +144,8 @@ function canBuildEncrypted(object: Value): boolean {
 }
 
 /**
- * Marks the references to objects that the build lacks as unknown, since kustomize gives a generated object a prefix or
- * a hash.
+ * Marks a field as unknown if it refers to an object that is missing from the build. A generator plugin may create that
+ * object, and kustomize would then add a prefix or a hash to the name in the reference.
  */
 export function markGeneratedReferences(objects: readonly RenderedObject[]): readonly RenderedObject[] {
   const builtNames = new Set(

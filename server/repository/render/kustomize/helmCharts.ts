@@ -49,7 +49,10 @@ export interface ChartInflater {
   hasInflated(): boolean;
   /** Renders a chart into an in-memory file of objects for kustomize. Throws `RenderError`. */
   inflate(entry: HelmChartsEntry): Promise<InMemoryManifestFile>;
-  /** Maps the built objects back to the charts' files, and adds what the charts left out. */
+  /**
+   * Maps the source locations of the built objects back to the charts' files, and adds the gaps, errors and notes from
+   * rendering the charts.
+   */
   restoreChartSources(rendering: Rendering): Rendering;
 }
 
@@ -147,7 +150,8 @@ async function toRelease(chart: HelmChartsEntry, overrides: DeployerBuildOptions
     operation: "template",
     includeCrds: valueAt(value, "includeCRDs") === true,
     includeHooks: overrides === undefined && valueAt(value, "skipHooks") !== true,
-    // Without a kubeVersion, the cluster's is used instead of the default of whichever Helm runs the real build.
+    // If the entry sets no `kubeVersion`, render with the cluster's version. The real build would use the default
+    // version of whichever Helm it runs.
     ...(!overrides?.passesCapabilities && { capabilities: { apiVersions, ...(kubeVersion && { kubeVersion }) } }),
   };
 }
@@ -239,7 +243,8 @@ function relocatePulledChartSources(
   const declaration = locateDeclaration(locateValueOnly(fields.get("version") ?? fields.get("name") ?? entry));
   const relocateSource = (source: FieldSource): FieldSource => {
     const { chartValue, writtenBy = source } = source;
-    // Keep a source that counts as the user's values: the entry may name a file inside the chart as its values file.
+    // Do not relocate a source in the user's values, even if it lies inside the chart: the `helmCharts` entry may name
+    // a file of the chart as its values file.
     if (!isWithin(source.file, chart) || chartValue?.isChartDefault === false) return source;
     return { ...declaration, writtenBy, ...(chartValue && { chartValue }) };
   };

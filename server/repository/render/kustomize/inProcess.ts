@@ -29,7 +29,7 @@ import { isLayer, type KustomizeLayer, listDocuments, listEntries, listKustomize
 import { getImageName } from "./sentinels.ts";
 import { mapFieldSourcesAsWritten, toValueSource } from "./sources.ts";
 
-/** Fields that don't affect CRDs unless they target one. */
+/** The kustomization fields that leave a CRD unchanged, unless one of their entries targets the CRD. */
 const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
   ...["namePrefix", "nameSuffix", "replicas", "vars", "configMapGenerator", "secretGenerator"],
   ...["patches", "patchesStrategicMerge", "patchesJson6902", "replacements"],
@@ -39,7 +39,9 @@ const fieldsNotAffectingCrds: ReadonlySet<string> = new Set([
 export interface TransformedObject extends Pick<RenderedObject, "locateInSchema"> {
   value: Value;
   readonly sources: Map<string, FieldSource>;
-  /** True once a kustomization has set its namespace. kustomize then rewrites the references to it. */
+  /**
+   * True once a kustomization has set the object's namespace. kustomize then also rewrites references to the object.
+   */
   isMoved?: boolean;
   /** Why kustomize fails when it prints the object. */
   readonly problem?: RenderProblem | undefined;
@@ -55,8 +57,8 @@ interface RenderScope {
 const needsKustomizeError = new Error("kustomize is needed");
 
 /**
- * Renders the objects without running kustomize; undefined if the kustomization needs kustomize. Unless
- * `tracesSchemas`, the fields in a CRD's schema are located on demand.
+ * Renders the objects without running kustomize. Returns undefined if the kustomization needs kustomize. If
+ * `tracesSchemas` is false, the source of a field in a CRD's schema is computed only on demand.
  */
 export function renderWithoutKustomize(
   root: KustomizeLayer,
@@ -66,8 +68,8 @@ export function renderWithoutKustomize(
 }
 
 /**
- * Renders only the files that hold nothing but CRDs. They are large and rarely modified, and kustomize is several times
- * faster without them. Returns undefined if one needs kustomize.
+ * Renders, without kustomize, the files that contain only CRDs. Such files are large and rarely modified, and kustomize
+ * is several times faster without them. Returns undefined if any of them needs kustomize.
  */
 export function renderCrdFiles(root: KustomizeLayer, tracesSchemas: boolean): readonly RenderedObject[] | undefined {
   return [...listKustomizeLayers(root)].some(mayTargetCrds)
@@ -151,7 +153,10 @@ function assertNoDuplicateObjects(objects: readonly TransformedObject[]): void {
   }
 }
 
-/** To kustomize, two versions of an object are two objects, and no namespace is the same as `default`. */
+/**
+ * Returns the identity by which kustomize tells objects apart. It includes the API version, and treats a missing
+ * namespace as `default`.
+ */
 function getResourceId(object: Value): string {
   const namespace = isClusterScoped(object) ? "" : stringAt(object, "metadata", "namespace") || "default";
   return [
@@ -219,8 +224,8 @@ function dropEmptyAnnotations(object: Value): Value {
 }
 
 /**
- * The kinds that kustomize knows to have no namespace. It sets one on all others, which the API server ignores where
- * there is none.
+ * The kinds that kustomize knows to be cluster-scoped. kustomize sets a namespace on every other kind. If such a kind
+ * is in fact cluster-scoped, the API server ignores that namespace.
  */
 const clusterScopedKinds: readonly RegExp[] = [
   /^v1 (?:Namespace|Node|PersistentVolume|ComponentStatus)$/,
@@ -245,7 +250,7 @@ function setNamespace(object: TransformedObject, namespaceField: LocatedValue): 
   const namespace = namespaceField.value;
   if (apiVersion === "v1" && kind === "Namespace")
     setFieldWithSource(object, ["metadata", "name"], namespace, toValueSource(namespaceField, namespace));
-  // kustomize gives a namespace to any subject named `default`.
+  // kustomize sets the namespace of any RBAC subject named `default`, even if the subject is a User or a Group.
   const isRewritten = (reference: Value): boolean =>
     valueAt(reference, "namespace") !== namespace &&
     (!/^(?:User|Group)$/.test(stringAt(reference, "kind") ?? "") || stringAt(reference, "name") === "default");
@@ -271,8 +276,9 @@ function listReferences(object: Value): readonly Value[] {
 }
 
 /**
- * Whether kustomize would rewrite a reference, because it names an object whose namespace was set, and has another
- * namespace. The reference may be in a kustomization that sets no namespace itself.
+ * Whether kustomize would rewrite the namespace in a reference. It does so if a kustomization has set the namespace of
+ * the referenced object, and the reference names a different namespace. The referring object may belong to a
+ * kustomization that sets no namespace itself.
  */
 function hasReferenceToRewrite(objects: readonly TransformedObject[]): boolean {
   const movedObjects = objects.filter(

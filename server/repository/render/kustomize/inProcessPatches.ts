@@ -69,7 +69,8 @@ function hasSchemaComment(root: KustomizeLayer): boolean {
  * plain names are supported here, with a dot matching any character. Undefined for anything else.
  */
 function readTarget(target: Value | undefined): ((object: Value) => boolean) | undefined {
-  // kustomize also matches the name that a Namespace had before `namespace` renamed it.
+  // Leave a target of kind Namespace to kustomize, which also matches the name that the Namespace had before the
+  // `namespace` field renamed it.
   if (!isMap(target) || !/^(?!Namespace$)\w+$/.test(stringAt(target, "kind") ?? "")) return undefined;
   const tests: ((object: Value) => boolean)[] = [];
   for (const [name, pattern] of target) {
@@ -142,7 +143,8 @@ function mergeField(object: PatchedObject, path: readonly string[], patch: Locat
   const current = valueAt(object.value, ...path);
   if (isMap(current) && isMap(patch.value))
     return [...getFields(patch)].every(([name, field]) => mergeField(object, [...path, name], field));
-  // A new scalar takes over the quoting of the old one, which can change its type.
+  // When kustomize replaces a scalar, the new value keeps the quoting of the old value, which can change the new
+  // value's type. Leave such a patch to kustomize.
   const keepsType = !isCollection(patch.value) && typeof current === typeof patch.value;
   if (current !== undefined && !(keepsType && (typeof patch.value !== "string" || isSafeText(patch.value))))
     return false;

@@ -69,8 +69,8 @@ const hasKnownFields = mapOf({
 });
 
 /**
- * Whether a kustomization's fields, apart from the ignored ones, have known shapes, and those that it includes are of
- * the right kinds.
+ * Whether a kustomization can be rendered in process. Its fields, apart from `ignoredFields`, must have known shapes.
+ * It must list only Components under `components`, and no Component under `resources`.
  */
 export function isKnownKustomization(layer: KustomizeLayer, ignoredFields: ReadonlySet<string>): boolean {
   const fields = new Map<string, Value>();

@@ -114,8 +114,8 @@ export const listFieldNames: readonly string[] = [
 ];
 
 /**
- * kustomize matches keys case-insensitively (`Path` is a path too), so any key not spelled exactly as here refuses the
- * build.
+ * The top-level keys that a kustomization may have. kustomize matches keys case-insensitively (it reads `Path` as
+ * `path`), so the build is refused if a key is not spelled exactly as here.
  */
 const allowedKeys: ReadonlySet<string> = new Set([
   ...listFieldNames,
@@ -162,7 +162,10 @@ export function assertOnlySupportedKeys(fields: ReadonlyMap<string, LocatedValue
   }
 }
 
-/** Refuses what kustomize would reject but never sees, because the copy on which it runs has its lists regenerated. */
+/**
+ * Throws if a list field is not a list, or if an entry that must be a path is not one. kustomize would reject these
+ * mistakes too, but it runs on a copy in which the lists are regenerated, and so never sees them.
+ */
 export function refuseMalformedLists(fields: ReadonlyMap<string, LocatedValue>): void {
   const refuseNonLists = (mapFields: ReadonlyMap<string, LocatedValue>, names: readonly string[]): void => {
     for (const [name, field] of mapFields)
@@ -213,7 +216,7 @@ export function listPathReferences(fields: ReadonlyMap<string, LocatedValue>): r
   return [
     ...toReferences("resource", listEntries(fields, "resources", "bases")),
     ...toReferences("component", listEntries(fields, "components")),
-    // Raw inputs come first, so that a file that is also a patch is read as a patch.
+    // List raw inputs before patches, so that a file that is used in both roles ends up being read as a patch.
     ...toReferences("raw", pickField("path", [fields.get("openapi")])),
     ...toReferences("raw", [...pickField("envs", generators).flatMap(listItems), ...pickField("env", generators)]),
     ...toReferences(

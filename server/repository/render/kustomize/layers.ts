@@ -51,9 +51,9 @@ interface UnresolvedLayer extends Omit<KustomizeLayer, "resources" | "components
   /** The listed resources. A string is the path of a nested kustomization's folder. */
   readonly resources: readonly (string | ReferencedFile)[];
   readonly components: readonly string[];
-  /** The folders of both, each with the entry that names it. */
+  /** The folders in `resources` and `components`, each with the kustomization entry that names it. */
   readonly folders: readonly (readonly [folder: string, by: LocatedValue])[];
-  /** Why the first chart, or else the first resource, was omitted. */
+  /** The error for the first chart that was omitted or, if no chart was, for the first omitted resource. */
   readonly leftOut: RenderError | undefined;
   readonly generatorGaps: readonly RenderProblem[];
   readonly unreadSecretInputs: readonly UnreadSecretInput[];
@@ -260,7 +260,8 @@ function createLayerReader(
     referrer: LocatedValue | undefined,
     overrides: DeployerBuildOptions | undefined,
   ): Promise<Pick<KustomizeLayer, "file" | "fields">> {
-    // Flux generates a kustomization if its artifact lacks one, as it does if Git ignores the file.
+    // Flux generates a kustomization if its source artifact contains none. A kustomization file that Git ignores is not
+    // in the artifact, and so counts as missing.
     const scope = { root: options.top, gitSource: overrides?.listResources && options.gitSource };
     const isPresent = async (file: string): Promise<boolean> =>
       (await isFile(file)) && !(await isLackedByDeployer(file, scope));

@@ -45,7 +45,8 @@ const treeWideFieldNames: readonly string[] = [
  */
 export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemotes | undefined {
   const layers = [...listKustomizeLayers(root)];
-  // A component works on the objects of the layer that lists it.
+  // Collect the layers that can act on remote objects: those with a missing resource, and their components. A component
+  // transforms the objects of the layer that lists it.
   const exposedLayers = collectReachable(
     layers.filter(({ isIncomplete }) => isIncomplete),
     ({ components }) => components,
@@ -60,7 +61,10 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
   const leftOut: RenderProblem[] = [];
   let hasLocalAndRemotePatch = false;
 
-  /** Whether to keep a patch: it matches a local object, or has a `target`, which may match nothing. */
+  /**
+   * Whether a patch, `replicas` or generator entry can stay once the remote objects are gone. An entry stays unless it
+   * needs a remote object. A patch with a `target` always stays, since kustomize allows a `target` to match nothing.
+   */
   function shouldKeepEntry(layer: KustomizeLayer, name: string, entry: LocatedValue): boolean {
     if (name === "replicas") return isLocalName(valueAt(entry.value, "name"));
     if (name.endsWith("Generator"))
@@ -97,8 +101,8 @@ export function extractTreeWithoutRemotes(root: KustomizeLayer): TreeWithoutRemo
     components: layer.components.map(toLocalLayer),
   }));
   const localRoot = toLocalLayer(root);
-  // If a layer renames objects, a dropped entry may have targeted a local object by its new name, so the result is
-  // uncertain.
+  // If a layer renames objects, an entry that was dropped as remote may in fact have targeted a local object by its new
+  // name. The result is then uncertain.
   return hasLocalAndRemotePatch || (renamingLayers.length > 0 && leftOut.length > 0)
     ? undefined
     : { root: localRoot, leftOut };
@@ -164,8 +168,8 @@ export function listExternalReferences(
   const kind = kindByReferenceKey.get(key);
   const name = stringAt(value, "name");
   const secretName = stringAt(value, "secretName");
-  // Only some of these keys are references that kustomize rewrites: not an Ingress's `service`, which has no namespace,
-  // nor a subject that is a user.
+  // kustomize does not rewrite every reference under these keys. It skips an Ingress's `service`, which has no
+  // namespace, and any RBAC subject that is not a ServiceAccount.
   const isReference =
     key === "service" ? value.has("namespace") : key !== "subjects" || stringAt(value, "kind") === "ServiceAccount";
   const references: { readonly name: string; readonly pointer: string }[] = [];

@@ -20,7 +20,7 @@ import { isLayer, type KustomizeLayer, listEntries, type ReferencedFile } from "
 const marker = "ownmember";
 const markedNamespace = new RegExp(`^${marker}(\\d+)-(.*)$`, "s");
 
-/** The fields that count only at the top of a build, or affect all of it. */
+/** The kustomization fields that take effect only in the root kustomization, or that affect the whole build. */
 const buildWideFields: readonly string[] = [
   "sortOptions",
   "buildMetadata",
@@ -30,7 +30,10 @@ const buildWideFields: readonly string[] = [
   "crds",
 ];
 
-/** How many objects a tree has, or undefined if it needs a run of its own. `layers` begins with the root. */
+/**
+ * Counts the objects of a kustomization tree. Returns undefined if the tree cannot share a run of kustomize with other
+ * trees. `layers` begins with the root.
+ */
 export function countMergeableObjects(
   layers: readonly KustomizeLayer[],
   isOmittedFromCopy: (documents: ReferencedFile["documents"]) => boolean,
@@ -99,7 +102,7 @@ export function mergeTrees(members: readonly KustomizeFiles[]): KustomizeFiles {
   return { folder: ".", files: files.set("kustomization.yaml", JSON.stringify({ resources: folders })) };
 }
 
-/** The index of the member that an error of kustomize names. */
+/** Returns the index of the merged tree that kustomize's error message names. */
 export function findFailingMember(stderr: string): number | undefined {
   const [, index] = new RegExp(`${marker}(\\d+)`).exec(stderr) ?? [];
   return index === undefined ? undefined : Number(index);
@@ -127,13 +130,15 @@ export function splitObjects(objects: readonly Value[]): ReadonlyMap<number, rea
 function isUnaffectedByPrefix(objects: readonly Value[]): boolean {
   const namespaces = new Set(objects.map((object) => stringAt(object, "metadata", "namespace")));
   return (
-    // kustomize treats a missing namespace as `default`, but the two differ once they have the prefix.
+    // kustomize treats a missing namespace as equal to `default`, but the two are no longer equal once the merged run
+    // has prefixed them.
     !(namespaces.has(undefined) && namespaces.has("default")) &&
-    // The prefix turns any scalar into a string, and an unusual first character sorts differently.
+    // Each namespace must be an ordinary name. Prefixing would turn a number or a boolean into a string, and a name
+    // with an unusual first character would sort differently.
     [...namespaces].every(
       (namespace) => namespace === undefined || (/^[a-z$]/.test(namespace) && isSafeText(namespace)),
     ) &&
-    // A YAML alias of the namespace would have the prefix too.
+    // No other string may contain the prefix, as happens if a field is a YAML alias of the namespace.
     !someString(objects, (text) => text.includes(marker))
   );
 }

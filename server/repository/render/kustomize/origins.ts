@@ -85,7 +85,7 @@ function listObjectDeclarations({ resources, fields }: KustomizeLayer): readonly
   ];
 }
 
-/** A non-editable source, for fields that a patch may also set. */
+/** The source for a field whose exact location is unknown, since a patch may also set the field. No fix can edit it. */
 const unknownSource = { value: { start: 0, end: 0 }, key: undefined, isText: false, around: undefined };
 
 function toDeclaration(document: LocatedValue): ObjectDeclaration {
@@ -97,8 +97,8 @@ function toDeclaration(document: LocatedValue): ObjectDeclaration {
 }
 
 /**
- * Lists the matches, the longest name first. They match by substring, since kustomize may add a prefix, a suffix or a
- * hash to a name.
+ * Lists the declarations that may have produced the object, the longest name first. A declaration matches if the
+ * object's name contains its name, since kustomize may add a prefix, a suffix or a hash.
  */
 function rankDeclarations(object: Value, declarations: readonly ObjectDeclaration[]): readonly ObjectDeclaration[] {
   const objectKind = stringAt(object, "kind");

@@ -40,7 +40,8 @@ export function createRemoteResourceResolver({ sources, signal }: RenderContext)
     },
     findFetchedRoot: (file) => [...entriesByFetchedPath.keys()].find((root) => isWithin(file, root)),
     relocateFetchedSources(rendering) {
-      // Relocate later entries first: one may be inside an earlier checkout.
+      // Relocate in reverse order. A remote entry may itself be written in a checkout that was fetched earlier, so that
+      // its location has to be relocated again.
       const relocatedRendering = [...entriesByFetchedPath].reduceRight(
         (partlyRelocated, [root, entry]) => relocateSourcesToEntry(partlyRelocated, root, entry, true),
         rendering,

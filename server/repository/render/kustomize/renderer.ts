@@ -49,7 +49,8 @@ export function createKustomizeRenderer(): Renderer<string, KustomizeRenderOptio
     const { generatorGaps, unreadSecretInputs } = tree;
     const firstGap = generatorGaps[0] ?? unreadSecretInputs[0]?.problem;
     if (firstGap === undefined) return buildTree(folder, options, tree);
-    // The build may fail only because a patch or replacement misses a generated object or key.
+    // A patch or replacement may refer to a generated object or key that is missing here. The real build would not fail
+    // on that, so report the gap instead of kustomize's error.
     const builtRendering = await buildTree(folder, options, tree).catch((error: unknown) => {
       if (!(error instanceof RenderError) || error.refusal.code !== "failed") throw error;
       if (generatorGaps.length > 0 || hasReplacements(tree.root)) throwRenderError(firstGap);
@@ -164,7 +165,8 @@ function explainRemoteDependency(
 function hashBuildInputs(layers: readonly KustomizeLayer[], files: ReadonlyMap<string, string>, top: string): string {
   const shorten = (file: string): string => (file.startsWith(top) ? `.${file.slice(top.length)}` : file);
   const hash = createHash("sha256");
-  // A symbolic link can change which files a kustomization gets, while all of them are still read.
+  // Hash which files each kustomization uses. Changing a symbolic link can alter that, even though the same set of
+  // files is read overall.
   for (const { file, resources, components, inputs } of layers)
     hash.update(
       JSON.stringify([{ file }, ...resources, ...components, ...inputs.values()].map((part) => shorten(part.file))),

@@ -35,7 +35,8 @@ export function isSecretInput(fields: KustomizationFields, entry: LocatedValue):
 }
 
 /**
- * Returns the placeholder for a file whose read failed with `error`. Rethrows unless the real apply may have the file.
+ * Returns a placeholder for a secretGenerator input file that could not be read. Rethrows the read's `error`, unless
+ * the file may exist when the real apply runs.
  */
 export async function standInForSecretInput(
   error: unknown,
@@ -44,14 +45,15 @@ export async function standInForSecretInput(
   scope: { readonly root: string; readonly gitSource: GitSource | undefined },
 ): Promise<UnreadSecretInput> {
   const { root, gitSource } = scope;
-  // A deployer that gets only what is committed fails without the file.
+  // Use no placeholder if the deployer gets only committed files, since its build fails without the file too.
   if (!(error instanceof RenderError) || gitSource?.isIgnored !== undefined) throw error;
   const isMissing = error.refusal.failure?.missingPath === file;
   const mayExistAtApply = isMissing
     ? gitSource === undefined || (await mayBeMissingOnlyHere(file, root))
     : (await findReadRefusal(file, scope).catch(() => undefined))?.cause === "ignored";
   if (!mayExistAtApply) throw error;
-  // The marker must be the same in the base of a change, which lies in another folder.
+  // Derive the marker from the relative path, so that it is the same in the base revision, which is checked out in
+  // another folder.
   const marker = `UNREAD_${createHash("sha256").update(path.relative(root, file)).digest("hex").slice(0, 16)}`;
   const text = `${marker}=${marker}\n`;
   const problem: RenderProblem = {

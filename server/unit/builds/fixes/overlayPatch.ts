@@ -298,7 +298,8 @@ function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: Valu
   const testOperations = keys.flatMap((key, depth) => {
     const itemKeys = keys.slice(0, depth + 1);
     const item = typeof key === "number" ? valueAtKeyPath(object.value, itemKeys) : undefined;
-    // An item without a name cannot be tested whole, since an earlier operation may have changed it.
+    // Add no `test` for an enclosing list item that has no name. The test would have to compare the whole item, which
+    // an earlier operation may have changed.
     return isMap(item) && !item.has("name") && depth < keys.length - 1 ? [] : testItem(itemKeys, item);
   });
   const oldValue = valueAtKeyPath(object.value, keys);

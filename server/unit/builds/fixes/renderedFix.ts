@@ -35,7 +35,7 @@ export interface RenderedObjectFix {
 
 export interface ValueChange {
   readonly keys: KeyPath;
-  /** The location in `keys`, as a JSON pointer. */
+  /** The same path as `keys`, written as a JSON pointer. */
   readonly jsonPointer: string;
   /** Undefined if the field is removed. */
   readonly value: Value | undefined;
@@ -126,9 +126,9 @@ export function stripPrefixAndSuffix(value: Value, around: FieldSource["around"]
 }
 
 /**
- * Whether every field that is rendered from the same source would get its live value. One label or image tag can set
- * many fields, but the fix was simulated for only one. `isSameSource` selects those fields, among scalars or among
- * lists and maps, depending on `sourceValue`.
+ * Whether writing `sourceValue` gives every field that is rendered from the same source its live value. One label or
+ * image tag can set many fields, but the fix was simulated for only one of them. `isSameSource` selects those fields.
+ * Only lists and maps are considered if `sourceValue` is a list or map, and only scalars otherwise.
  */
 export function doAllUsesMatchLiveValue(
   { analysis, build }: RenderedObjectFix,

@@ -29,7 +29,7 @@ interface ValueWrite {
   readonly value: Value | undefined;
 }
 
-/** The writes that are tried together. */
+/** One candidate edit: a set of writes to chart values that are tried together. */
 type Guess = readonly ValueWrite[];
 
 interface ChartField {
@@ -71,7 +71,8 @@ export function guessChartValueEdits(chartField: ChartField): readonly EditedTex
     for (const { keys, value } of writes) {
       if (text === undefined) break;
       const keysInFile = [...location.keys, ...keys];
-      // Helm's `toYaml` sorts the keys, so their order is taken from the value as it is written.
+      // Keep the key order that the existing chart value has. The rendered value has lost that order, because Helm's
+      // `toYaml` sorts keys.
       text =
         value === undefined
           ? removeValueFromYamlText(text, location.offset, keysInFile)
@@ -153,8 +154,8 @@ function listWritesIntoLists(field: ProbedField): readonly Guess[] {
 }
 
 /**
- * What `part`, a run of `items`, must become for the list to be `wantedItems`. Undefined if the items around it differ
- * too.
+ * Returns the items that must replace `part`, a contiguous slice of `items`, to turn `items` into `wantedItems`.
+ * Undefined if the two lists also differ outside that slice.
  */
 function replacePart(items: ValueList, part: ValueList, wantedItems: ValueList): ValueList | undefined {
   const hasRunAt = (list: ValueList, start: number, run: ValueList): boolean =>
@@ -208,7 +209,10 @@ function listKeysNamedLike(
     );
 }
 
-/** The ways to put a value that lies at the path `below` into a chart value, which is now `current`. */
+/**
+ * Lists the possible ways to write the `live` value into the chart value at `keys`. `current` is that chart value's
+ * present content, and `below` is the path of the field relative to it.
+ */
 function listWritesInto(keys: KeyPath, current: Value, below: FieldPath, live: Value): readonly Guess[] {
   const names = below.flatMap((element) => (element.kind === "field" ? [element.name] : []));
   const items =

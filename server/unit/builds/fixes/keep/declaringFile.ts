@@ -86,7 +86,10 @@ function transferItemChanges(written: ValueList, rendered: ValueList, wanted: Va
 
 interface PlainTemplate {
   readonly text: string;
-  /** Undefined if the edit has moved or removed a line of actions, which may hold the `if` or `end` of other lines. */
+  /**
+   * Puts the template actions back into the edited text. Returns undefined if the edit moved or removed a line that
+   * consists of actions, since that line may hold the `if` or `end` for other lines.
+   */
   readonly restoreActions: (editedText: string) => string | undefined;
 }
 

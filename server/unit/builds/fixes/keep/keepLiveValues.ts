@@ -69,7 +69,7 @@ export interface KeepScope {
   readonly analysis: FileAnalyzer;
   readonly build: UnitBuild;
   readonly fileAt: (path: string, text: string) => OpenFile;
-  /** Edits that the result builds on. */
+  /** The file texts produced by earlier edits. The new edits are made on top of them. */
   readonly earlierTexts: CandidateTexts;
 }
 
@@ -87,7 +87,7 @@ interface Candidate {
    * checksums.
    */
   readonly isGuess: boolean;
-  /** An edited file that renders as before for the other units that use it. */
+  /** An edited file that other units also use, but whose edit does not change what those units render. */
   readonly neutralFile?: string | undefined;
 }
 
@@ -202,7 +202,10 @@ function hasWantedValue({ snapshot, field, fixedObject }: PendingChange, editedO
   return isEmptied || hasLiveValue(editedObject, { path, live }, type);
 }
 
-/** The list that gains an item, if that item is not at its live position. */
+/**
+ * If the edit adds a list item at a different position than the item has in the live object, returns the path of that
+ * list.
+ */
 function findReorderedList(
   { snapshot, field, object, fixedObject }: PendingChange,
   editedObject: Value,
@@ -258,8 +261,9 @@ function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
 }
 
 /**
- * The edits of the places that set the field: an override comes first unless the user's own, unshared file sets the
- * field.
+ * Lists the edits of the places to which the field was traced, in order of preference. An edit in place comes first if
+ * the field is set in a file of the user's that is not shared. Otherwise an override in an overlay patch or a values
+ * file comes first.
  */
 function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: PendingChange): readonly EditedText[] {
   const { unit, object, snapshot, field, fixedObject } = change;
@@ -334,7 +338,10 @@ export function findCounterpart(build: UnitBuild, objectIndex: number, unit: Ren
   return unit.rendering.objects.find(({ value }) => identifyWithoutHash(value) === identifyWithoutHash(known));
 }
 
-/** Names what an edit changes besides the field. Another field of the same object may take its live value too. */
+/**
+ * Names the fields and objects that an edit changes besides the target field. Another field of the same object is not
+ * listed if the edit gives it its live value.
+ */
 function listOtherChanges(
   build: UnitBuild,
   before: RenderedUnit,

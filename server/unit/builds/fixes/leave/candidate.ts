@@ -1,6 +1,6 @@
 /**
- * The edits that may leave a field to its owner. The modules of this folder propose them, and `search.ts` tries them by
- * rendering.
+ * Defines the candidate edits that may leave a field to the manager that owns it. The other modules in this folder
+ * propose such edits, and `search.ts` tests each by rendering the unit.
  */
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import type { KeyPath } from "../../../../../shared/manifest/setValue.ts";
@@ -28,9 +28,9 @@ export interface CandidateEdit {
   readonly instruction: string;
   /** The whole new text of each edited file. */
   readonly texts: CandidateTexts;
-  /** An edited file that renders as before for the other units that use it. */
+  /** An edited file that other units also use, but whose edit does not change what those units render. */
   readonly neutralFile?: string;
-  /** What `texts` add to the deployer's object. */
+  /** The list items that the edit adds to the deployer's object. */
   readonly additions?: readonly ListAddition[];
   /** Set if the field is still rendered, and the deployer ignores it. */
   readonly keepsField?: boolean;

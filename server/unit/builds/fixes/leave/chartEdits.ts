@@ -39,7 +39,10 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
     });
 }
 
-/** Deletes the field's own value, which is enough if a template copies its map and no other file sets it. */
+/**
+ * Proposes deleting the chart value that sets the field. That removes the field if a template copies the whole
+ * enclosing map, and no other values file sets the value.
+ */
 export function listValueRemovals(field: RenderedField, release: Release): readonly CandidateEdit[] {
   const { unit, source, name } = field;
   const keys = source?.chartValue?.path;
@@ -66,7 +69,8 @@ function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwit
   const switches = (unit.rendering.listFieldSwitches?.(name) ?? []).toSorted(
     (a, b) => countCommonKeys(b) - countCommonKeys(a),
   );
-  // A template that copies a map with toYaml has no condition for the field.
+  // Also try setting the field's own value to null. A template that copies a whole map with `toYaml` has no condition
+  // for the field, so no switch is found for it.
   const isListed = switches.some(({ keys }) => keys.join(".") === valueKeys.join("."));
   return valueKeys.at(-1) === name && !isListed
     ? [...switches.slice(0, maxSwitches - 1), { keys: valueKeys, value: null }]
@@ -158,7 +162,10 @@ function locateEntryLines(text: string, keyOffset: number): Range {
   return { start, end };
 }
 
-/** Adds the key above an entry if that is its only one, since the key would be left with a null. */
+/**
+ * Extends the lines to remove to the parent key above them, if they hold the parent's only entry. The parent would
+ * otherwise be left with a null value.
+ */
 function includeEmptiedParent(text: string, lines: Range): Range {
   const parentStart = startOfLine(text, Math.max(0, lines.start - 2));
   const indentation = /^( *)[\w.-]+:\s*$/.exec(text.slice(parentStart, lines.start))?.[1];

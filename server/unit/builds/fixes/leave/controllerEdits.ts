@@ -30,7 +30,10 @@ export function findFieldHandover({
   return ignore === undefined || hasPendingEdit(snapshot, fieldPath) ? removals : { ...removals, ignore };
 }
 
-/** Lists the edits that make the additions, one for each file that declares or patches the deployer's object. */
+/**
+ * Lists the edits that add these list items to the deployer's object. There is one alternative for each file that
+ * declares or patches that object.
+ */
 export function listControllerEdits(
   field: RenderedField,
   name: string,

@@ -15,7 +15,8 @@ import { type CandidateTexts, editFile, type RenderedField } from "./candidate.t
 const maxValuesFiles = 4;
 
 /**
- * Adds the removals to `texts`, the edit that leaves the field out. `rendersTheSame` tries other texts in their place.
+ * Extends `texts`, the edit that leaves the field out, so that it also removes the chart values that are now unused.
+ * `rendersTheSame` tests whether the release renders the same objects with other texts as with `texts`.
  */
 export async function removeDeadValues(
   field: RenderedField,
@@ -73,7 +74,10 @@ function namesValue(template: string, keys: readonly string[]): boolean {
   return [`.${name}`, `"${name}"`, ...parentUses].some((use) => template.includes(use));
 }
 
-/** Undefined for a value that is not a key of its file's YAML, such as one inside a string. */
+/**
+ * Finds the YAML document and key path at which a chart value is written. Undefined if the value is not a key in the
+ * file's own YAML, for example because it is embedded in a string.
+ */
 function locateGivenValue(files: CandidateTexts, { file, range, keys }: GivenValue): YamlLocation | undefined {
   const yamlDocument = parseYamlDocumentAt(files.get(file) ?? "", range.start);
   if (yamlDocument?.root === undefined) return undefined;

@@ -48,7 +48,10 @@ export type LeavingResult = FieldLeaving | { readonly reason: string; readonly i
  */
 const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
 
-/** `earlierTexts` are edits that the result builds on. */
+/**
+ * Finds the source edit that leaves a field to its owner. The edit is made on top of `earlierTexts`, the file texts
+ * that earlier edits produced.
+ */
 export async function leaveFieldToOwner(
   unit: RenderedUnit,
   snapshot: Snapshot,

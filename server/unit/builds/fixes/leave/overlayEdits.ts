@@ -29,7 +29,8 @@ export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[]
   ];
   return [
     ...edits.flatMap(({ texts, isPatch }) =>
-      // A manifest that lacks the field needs no edit.
+      // If the manifest was not edited because it lacks the field, removing the transformer entry alone may be enough.
+      // A patch that could not be written gives no candidate.
       texts === undefined && isPatch ? [] : toCandidates(removeTransformerEntry(field, texts ?? new Map()), isPatch),
     ),
     ...edits.flatMap(({ texts, isPatch }) => toCandidates(texts, isPatch)),
@@ -37,8 +38,8 @@ export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[]
 }
 
 /**
- * Removes the entry of `replicas` or the JSON patch operation that sets the field. It may run after a new patch, and
- * undo it.
+ * Removes the `replicas` entry or the JSON patch operation that sets the field. kustomize may run that entry after a
+ * newly added patch, which would undo the patch.
  */
 function removeTransformerEntry(
   { unit, source, object }: RenderedField,
@@ -73,7 +74,8 @@ function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: Render
 }
 
 /**
- * Selects the object by its rendered name, for objects whose written name is unknown, such as those of `helmCharts`.
+ * Adds a JSON patch that removes the field. The patch selects the object by its rendered name, so it also works if the
+ * name in the source is unknown, as for objects from `helmCharts`.
  */
 function addJsonPatch({ unit, object, keys }: RenderedField): CandidateTexts | undefined {
   const overlay = findOverlayDocument(unit, unit.rendering.files);

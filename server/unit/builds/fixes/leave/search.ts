@@ -23,10 +23,14 @@ import { removeDeadValues } from "./deadValues.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
 
 export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path"> {
-  /** Why the field must stay in the rendering, if it must. Only an ignore rule can then leave it. */
+  /**
+   * Set to the reason if the field must stay in the rendered output. Only an ignore rule can then leave the field to
+   * its owner.
+   */
   readonly reasonToKeep: string | undefined;
   /**
-   * The field, and the fields of the same name that one template line prints in a loop and that may be removed with it.
+   * The paths that the edit may remove: the field itself, and fields of the same name that the same template line
+   * prints in a loop.
    */
   readonly samePaths: readonly FieldPath[];
 }
@@ -44,7 +48,10 @@ export type SearchResult = FoundEdit | { readonly reason: string };
 const maxTrials = 16;
 const textChangedReason = "the text has changed";
 
-/** `earlierTexts` are edits that the result builds on. */
+/**
+ * Tries the candidate edits until one leaves the field to its owner. Each is made on top of `earlierTexts`, the file
+ * texts that earlier edits produced.
+ */
 export async function searchLeavingEdit(
   knownUnit: RenderedUnit,
   request: SearchRequest,
@@ -101,7 +108,10 @@ export async function searchLeavingEdit(
   return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
 }
 
-/** `edited` is the unit as rendered with the edit. */
+/**
+ * Extends the edit so that it also removes the chart values that it leaves unused. `edited` is the unit as rendered
+ * with the edit.
+ */
 async function withoutDeadValues(
   knownUnit: RenderedUnit,
   field: RenderedField,
@@ -174,7 +184,7 @@ function isIgnoredByDeployer({ snapshot, path, keys }: RenderedField, { deployer
   const ignoringSnapshot: Snapshot = { ...snapshot, policy: { ...policy, ignore } };
   const predictRest = (state: Snapshot): Value => {
     const result = predictObjectAfterApply(state);
-    // The last-applied annotation differs in any case.
+    // Skip the comparison for a field in `metadata`, since the last-applied annotation there always differs.
     return keys[0] === "metadata" || result === undefined
       ? null
       : (valueAt(withoutFields(result, [path], kind.type), String(keys[0])) ?? null);
