@@ -42,8 +42,11 @@ export async function listBranches(git: ReadGit): Promise<readonly Branch[]> {
 }
 
 /**
- * Finds the branch that the current one will be merged into; undefined if the repository has no commit or cannot be
- * read. The branch's own copy on a remote comes last: compared with that, a pushed pull request would have no changes.
+ * Finds the branch that the current branch will be merged into. Returns undefined if the repository has no commit or
+ * cannot be read.
+ *
+ * The remote copy of the current branch is the last choice, because a pull request that is fully pushed has no changes
+ * relative to that copy.
  */
 export async function findChangeBase(git: ReadGit): Promise<ChangeBase | undefined> {
   const branches = await listBranches(git);
@@ -67,15 +70,18 @@ export async function findChangeBase(git: ReadGit): Promise<ChangeBase | undefin
   return ownCopy === undefined ? { ref: "HEAD" } : { ref: ownCopy, coversOnlyUnpushed: true };
 }
 
-/** Lists the branches that the current one is recorded to come from, by VS Code or by its upstream. */
+/**
+ * Lists the branches from which the current branch may have been created: the merge base that VS Code has recorded, and
+ * the upstream branch if the current branch started from it.
+ */
 async function listParents(git: ReadGit, current: Branch, upstream: Branch | undefined): Promise<readonly string[]> {
   const mergeBase = (await git(["config", "--get", `branch.${current.name}.vscode-merge-base`]))?.trim() ?? "";
   return upstream !== undefined && (await isParent(git, current, upstream)) ? [mergeBase, upstream.name] : [mergeBase];
 }
 
 /**
- * Whether the current branch started from its upstream branch. An upstream with another name may instead be the branch
- * that it was pushed to, which the reflog shows.
+ * Whether the current branch was created from its upstream branch. An upstream with a different name may also be just
+ * the target of a push, so the reflog is read to tell the two cases apart.
  */
 async function isParent(git: ReadGit, current: Branch, { name, remote }: Branch): Promise<boolean> {
   if (remote === undefined || [...mainBranchNames, developBranchName].some((known) => name === `${remote}/${known}`))

@@ -52,7 +52,8 @@ export const maxFileBytes: Readonly<Record<ReadPurpose, number>> = {
   openUnit: 10 * mebibyte,
   commandLineInput: 100 * mebibyte,
   savedObjects: 100 * mebibyte,
-  // Exceeds the largest bundles of CRDs, which repositories often hold and which must not count as gaps.
+  // This limit is above the size of the largest CRD bundles. Repositories often hold such files, which must not be
+  // reported as too large to check.
   repositoryIndex: 32 * mebibyte,
   crdIndex: 8 * mebibyte,
   kustomizationIndex: mebibyte,

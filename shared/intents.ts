@@ -1,4 +1,7 @@
-/** What a user can want for a field that is contested with another manager, in the words that every surface uses. */
+/**
+ * The ways in which a user can resolve a dispute with another manager over a field. The editor and the command line use
+ * the same words for them.
+ */
 
 export const intents = ["keep-mine", "take-theirs", "merge", "leave", "take-over"] as const;
 
@@ -20,7 +23,10 @@ export function labelIntent(intent: Intent): string {
 export interface FieldResolutions {
   /** Identifies the field within one apply, across edits of its files. */
   readonly id: string;
-  /** What the apply does to the field unless it fails, to follow "Apply will" or "won't": "overwrite their 5". */
+  /**
+   * What the apply does to the field if it succeeds, such as "overwrite their 5". The text completes "Apply will …" or
+   * "Apply won't …".
+   */
   readonly applyEffect?: string | undefined;
   /** The recommended one first. */
   readonly offers: readonly Offer[];
@@ -28,11 +34,17 @@ export interface FieldResolutions {
 
 export interface Offer {
   readonly intent: Intent;
-  /** The intent's label and its step, without flags: "Take theirs: set replicas to 5". */
+  /** The intent's label followed by its action, without command-line flags: "Take theirs: set replicas to 5". */
   readonly title: string;
-  /** The resulting value or the step, in a few words that follow the label: "5", "stop setting it". Sanitized. */
+  /**
+   * A few words that are shown after the intent's label: the resulting value ("5") or the action ("stop setting it").
+   * The text is already sanitized.
+   */
   readonly hint: string;
-  /** What it does, for a place that already names the field: "Copies the live 5 into your files". Sanitized. */
+  /**
+   * What the offer does, without the field's name: "Copies the live 5 into your files". It is shown where the field is
+   * already named. The text is already sanitized.
+   */
   readonly effect: string;
   readonly isRecommended: boolean;
   /** False if it only edits files, and can be carried out with one click. */

@@ -1,8 +1,9 @@
 /** The custom LSP messages between the extension and its language server, and the server's launch options. */
 
 /**
- * Node's flags for the server's heap, in MB. Parsing a long file would grow the young generation to 130 MB for good.
- * With a limit under 2 GB, V8 lets the old generation grow to twice its live size, instead of four times.
+ * Node's flags that limit the language server's heap, in MB. Without the first flag, parsing a long file would
+ * permanently grow V8's young generation to 130 MB. The second flag is under 2 GB, because V8 then lets the old
+ * generation grow to twice its live size, instead of four times.
  */
 export const serverHeapLimits: readonly string[] = ["--max-semi-space-size=16", "--max-old-space-size=2000"];
 
@@ -335,7 +336,7 @@ export interface ClusterHelmRelease {
   readonly namespace: string;
   /** The chart's name and version, such as "shop-1.2.0". */
   readonly chart?: string | undefined;
-  /** The two parts of that label. */
+  /** The name and the version in `chart`, as separate values. */
   readonly chartName: string | undefined;
   readonly chartVersion: string | undefined;
 }
@@ -379,11 +380,14 @@ export interface ApplyFixParams extends DocumentPositionParams {
 export const copyToClipboardCommand = "fieldOwnership.copyText";
 export interface CopyToClipboardParams {
   readonly text: string;
-  /** Set if a file was edited too, and applying it without this command would reset a field. */
+  /**
+   * Set if the fix also edits a file, and the command must run before that file is applied. Otherwise the apply would
+   * reset a field.
+   */
   readonly runsBeforeApply?: boolean;
   /** See `saveEditedCommand`. */
   readonly editedUris?: readonly string[] | undefined;
-  /** What the command leads to, which the user confirms before it is copied. */
+  /** The consequences of running the command. The user confirms them before the command is copied. */
   readonly preview?: { readonly title: string; readonly sentences: readonly string[] };
 }
 

@@ -1,5 +1,7 @@
 /**
- * Why the API server refuses an apply before it merges, or right after.
+ * Finds the errors with which the API server refuses an apply, either before or right after it merges the manifest into
+ * the live object.
+ *
  * Invariant: status codes and messages match the server's, except for Go internals. Only the server's first error is
  * returned. Counterpart in Go: managedfields/internal structuredmerge.go, apiserver's patch handler.
  */
@@ -112,8 +114,9 @@ function formatGroupSuffix(apiVersion: string): string {
 }
 
 /**
- * Entries at other API versions make the server convert the live object, which fails on duplicate keys and removed
- * versions.
+ * Returns the server's error if it cannot convert the live object to another API version. The server converts the
+ * object whenever a managedFields entry has an API version other than the manifest's. The conversion fails if the
+ * object has duplicate keys, or if the entry's version has been removed.
  */
 function refuseFailedVersionConversion({
   live,
@@ -123,7 +126,7 @@ function refuseFailedVersionConversion({
 }: ServerSideApplyRequest): ApplyRefusal | undefined {
   const apiVersion = stringAt(config, "apiVersion") ?? "";
   const isBuiltIn = findBundledKind(apiVersion, stringAt(config, "kind") ?? "") !== undefined;
-  // The server silently drops a built-in kind's entries from another API group.
+  // For a built-in kind, the server silently drops the managedFields entries of another API group, so skip them.
   const otherVersionEntries =
     live?.managedFields.filter(
       (entry) => entry.apiVersion !== apiVersion && (!isBuiltIn || isInSameApiGroup(entry, apiVersion)),

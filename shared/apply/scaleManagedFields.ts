@@ -32,8 +32,11 @@ export function toScaleManagedFields(
 }
 
 /**
- * Merges the Scale's managedFields back into the parent's after a write at `parentVersion`. Managers are matched by
- * full identity, so an Update entry, whose API version differs on the two sides, is always replaced by one without a
+ * Merges the managedFields of the Scale subresource back into those of its parent object, after a write at
+ * `parentVersion`.
+ *
+ * Entries are matched by their full manager identity, which for an Update entry includes the API version. The Scale and
+ * its parent have different API versions, so an Update entry never matches, and is replaced by a new entry without a
  * timestamp.
  */
 export function fromScaleManagedFields(

@@ -1,9 +1,11 @@
 import { binarySearch } from "../util/collections.ts";
 
 /**
- * Exact reimplementations of Go's two sort algorithms. With an inconsistent comparator the result depends on the
- * algorithm: kubectl sorts lists with duplicate merge keys, and the server sorts partially ordered lists.
- * Counterpart in Go: the package `sort`, whose `Sort` and `Stable` these are.
+ * Exact reimplementations of Go's two sort algorithms. They must be exact because, with an inconsistent comparator, the
+ * result depends on the algorithm. That happens when kubectl sorts a list with duplicate merge keys, and when the
+ * server sorts a list whose order is only partly given.
+ *
+ * Counterpart in Go: `sort.Sort` and `sort.Stable`.
  */
 
 /** A less-than comparator that may be inconsistent: it can be true in both directions. */

@@ -18,8 +18,9 @@ export interface ListItemIdentity {
 }
 
 /**
- * Orders a merged list. Items in the patch follow the patch's order and the rest follow the live order. The two are
- * interleaved: a live-only item comes first only if it did in the live list.
+ * Orders a merged list. The items that the patch names follow the patch's order, and the other items follow the live
+ * order. The two sequences are then interleaved: a live-only item goes before a patch item only if it also preceded
+ * that item in the live list.
  */
 export function orderMergedItems(
   walk: PatchTraversal,
@@ -118,7 +119,8 @@ export function dedupeScalarsInPlace(items: Value[]): number {
   const indexesByValue = groupBy(items.keys(), (index) => items[index]);
   for (let i = 0; length > distinctCount; i++) {
     const item = items[i] as Value;
-    // Indexes recorded for items that have since moved are stale. They lie beyond the new length, so they are skipped.
+    // `indexesByValue` still has the old index of each item that was moved. Such an index lies beyond the new length,
+    // so it is skipped.
     for (const index of (indexesByValue.get(item) ?? []).sort((a, b) => a - b)) {
       if (index <= i || index >= length) continue;
       while (index < length && items[index] === item) items[index] = items[--length] as Value;

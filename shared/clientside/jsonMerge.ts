@@ -16,7 +16,7 @@ export function applyJsonMergePatch(current: ValueMap, patch: ValueMap): ValueMa
   for (const [key, patchValue] of patch) {
     const currentValue = result.get(key);
     if (patchValue === null) result.delete(key);
-    // A list that replaces a map keeps its nulls, unlike any other new value.
+    // Nulls are removed from every new value, with one exception: a list that replaces a map keeps the nulls inside it.
     else if (isMap(currentValue))
       result.set(key, isMap(patchValue) ? applyJsonMergePatch(currentValue, patchValue) : patchValue);
     else result.set(key, withoutNulls(patchValue));

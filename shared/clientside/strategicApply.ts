@@ -84,13 +84,13 @@ interface MergeTraversal extends PatchTraversal {
   /** Whether two patches are being combined, in which case directives are kept. */
   readonly isMergingPatches: boolean;
   /**
-   * Go may apply a list's changes and deletions in either order, so both orders are tried. This counts the enclosing
-   * lists for which that is in progress.
+   * The number of enclosing lists that are currently being merged twice. Go may apply a list's changes and its
+   * deletions in either order, so both orders are tried.
    */
   readonly bothOrdersDepth: number;
   /**
-   * The lists whose result depends on whether Go applies changes or deletions first. A definite error elsewhere takes
-   * precedence.
+   * The lists whose result depends on whether Go applies their changes or their deletions first. They make the patch
+   * unpredictable, unless another part of the patch is certain to fail, in which case that error is reported.
    */
   readonly orderDependentLists: PatchTraversal[];
 }
@@ -108,8 +108,8 @@ function mergeMap(walk: MergeTraversal, current: ValueMap, patch: ValueMap, type
       if (walk.isMergingPatches && key.startsWith(deleteDirectivePrefix)) mergedMap.set(key, value);
       continue;
     }
-    // A list that also has a `$deleteFromPrimitiveList` directive is merged in the next loop instead. An empty key
-    // never names a list.
+    // A list that also has a `$deleteFromPrimitiveList` directive is merged in the next loop instead. The directive
+    // never applies to a field whose name is the empty string.
     const hasNoDeletions = walk.isMergingPatches || key === "" || !patch.has(`${deleteDirectivePrefix}/${key}`);
     if (hasNoDeletions) setOrDelete(mergedMap, key, mergeField(walk, mergedMap.get(key), key, value, type));
   }
@@ -225,8 +225,8 @@ function validateSetElementOrder(walk: MergeTraversal, changes: ValueList, order
     if (mergeKey !== "" && !isMap(item))
       failPatch(walk, `expected a ${goMapTypeName}, but received a ${getGoTypeName(item)}`);
     const directive = isMap(item) ? item.get(patchDirectiveKey) : undefined;
-    // An item with a directive other than `$patch: delete` is skipped only while `$setElementOrder` entries remain.
-    // After that, it counts as missing from the order.
+    // An item with a directive other than `$patch: delete` is skipped only until the end of the `$setElementOrder` list
+    // is reached. After that, such an item counts as missing from that list.
     if ((mergeKey !== "" && directive === "delete") || (directive !== undefined && index < order.length)) continue;
     while (
       index < order.length &&
@@ -385,7 +385,10 @@ function applyDeletionList(
 
 interface MergedList {
   readonly merged: ValueList;
-  /** The live list as Go sees it when ordering: through slice aliasing, new items occupy the slots of deleted ones. */
+  /**
+   * The live list as Go sees it when it orders the merged items. Go merges in the live slice's backing array, so new
+   * items have overwritten the slots of deleted items.
+   */
   readonly live: ValueList;
 }
 
@@ -469,8 +472,8 @@ function splitChangesFromDirectives(
 }
 
 /**
- * Deletes the list items with the given merge keys. Also returns the slots that this vacates in Go's backing array,
- * each of which still holds the item that was last in the list at that deletion.
+ * Deletes the list items with the given merge keys. `vacated` holds the stale items that Go's in-place deletion leaves
+ * behind the end of the slice: each deletion leaves a copy of the list's last item in the backing array.
  */
 function deleteItemsByKey(
   walk: MergeTraversal,

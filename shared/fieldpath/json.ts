@@ -84,7 +84,10 @@ function printJsonValue(value: Value, escapeHtml: boolean): string {
   return `${text}]`;
 }
 
-/** Returns the value as it is read back from `printJson`. The parts that are already sorted are not copied. */
+/**
+ * Sorts the keys of every map in a value, which gives the same result as parsing the output of `printJson`. The parts
+ * that are already sorted are not copied.
+ */
 export function sortKeysRecursively(value: Value): Value {
   if (isMap(value)) return mapValues(sortByKey(value), sortKeysRecursively);
   return isList(value) ? mapItems(value, sortKeysRecursively) : value;

@@ -301,8 +301,8 @@ function replaceBrokenSurrogates(quotedText: string): string {
 }
 
 /**
- * Skips up to a bracket or a string with an escape. The repetition is bounded because each one takes stack in the regex
- * engine.
+ * Matches the text up to the next bracket, or up to the next string that contains an escape. The repetition is limited
+ * to 64, because each repetition uses stack space in the regex engine.
  */
 const skipToBracketPattern = /(?:[^"[\]{}]+|"[^"\\]*"){0,64}/y;
 const controlCharPattern = /[^ -\uffff]/;

@@ -21,7 +21,7 @@ export type PathElement =
   | { readonly kind: "key"; readonly keys: readonly MergeKeyField[]; readonly decoded?: boolean }
   /** An item of a set, by its value. */
   | { readonly kind: "value"; readonly value: Value; readonly decoded?: boolean }
-  /** An item of any other list, by index; a bigint beyond 2^53. */
+  /** An item of any other list, identified by its index. The index is a bigint only if it exceeds 2^53. */
   | { readonly kind: "index"; readonly index: number | bigint };
 
 export interface MergeKeyField {

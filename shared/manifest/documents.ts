@@ -59,8 +59,8 @@ export interface DocumentSyntaxTrees {
 }
 
 /**
- * Parses a document, treating its last line as terminated. `withSeparator`: kubectl also parses the leading separator
- * line as YAML, which matters only for `---#comment`.
+ * Parses one document, as if its last line ended with a line break. Set `withSeparator` where kubectl also passes the
+ * leading `---` line to its YAML parser. That changes the result only for a line such as `---#comment`.
  */
 export function parseDocumentTrees(text: string, withSeparator = false): DocumentSyntaxTrees {
   if (looksLikeJson(text)) {

@@ -1,6 +1,8 @@
 /**
- * Moves a YAML collection towards another value entry by entry, so that comments and untouched lines stay.
- * Invariant: text that an anchor shares is never edited.
+ * Edits the text of a YAML map or list, entry by entry, until it has a wanted value. This preserves comments and
+ * unchanged lines.
+ *
+ * Invariant: text that is shared through a YAML anchor is never edited.
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { field } from "../fieldpath/pathElement.ts";
@@ -32,9 +34,12 @@ export function hasEntries(node: YamlNode): node is CollectionNode {
 }
 
 /**
- * One round of edits. The caller parses the text again and repeats this until it has the value, so that no edits
- * overlap: a collection first changes its children, then gains entries, and then loses entries. Undefined if the node
- * must be replaced as a whole.
+ * Lists the next round of edits that bring a node closer to the `wanted` value. Returns undefined if the node must be
+ * replaced as a whole.
+ *
+ * The caller applies the edits, parses the text again, and repeats until the text has that value. Separate rounds keep
+ * edits from overlapping: a collection's children are changed first, then entries are added, and then entries are
+ * removed.
  */
 export function listNextEdits(source: EditedSource, node: YamlNode, wanted: Value): readonly TextEdit[] | undefined {
   if (!hasEntries(node)) return undefined;

@@ -11,7 +11,7 @@ const gapCauses = [
   "stale",
   /** The cluster refused a request for lack of permission. */
   "not-permitted",
-  /** Some kinds may not be listed, so a Helm upgrade may delete objects of them unnoticed. */
+  /** The user lacks permission to list some kinds, so a Helm upgrade may delete objects of those kinds unnoticed. */
   "unlisted-kinds",
   /** The cluster did not answer, or did not accept the credentials. */
   "unreachable",
@@ -35,7 +35,7 @@ const gapCauses = [
   "other-target",
   /** No Application or Kustomization reads the file. */
   "undeployed",
-  /** The editor planned only the open file's share of the unit. */
+  /** The editor checked only the open file, and the result also depends on other files of its apply unit. */
   "other-files",
   /** A limit on size or nesting was reached. */
   "too-large",

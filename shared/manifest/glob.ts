@@ -44,7 +44,10 @@ export function parseGlob(glob: string): Glob {
   };
 }
 
-/** For a glob that takes all files with one ending below a fixed folder, that folder with its slash. */
+/**
+ * Returns the fixed folder, with its trailing slash, of a glob that only searches that folder recursively for a file
+ * name suffix such as `.yaml`. Returns undefined for any other glob.
+ */
 function findPlainSearchPrefix(globSegments: readonly string[]): string | undefined {
   const folders = globSegments.slice(0, -2);
   const [stars, name = ""] = globSegments.slice(-2);

@@ -37,8 +37,8 @@ export function findKeyPathAtOffset(node: YamlNode, offset: number): KeyPath {
 }
 
 /**
- * Returns the file's text without a value of the document at `offset`, its own comment, and the parents that this
- * empties.
+ * Removes the value at `keys` from the YAML document at `offset`, and returns the file's new text. The comment that
+ * describes the value is removed too, and so are the parents that become empty.
  */
 export function removeValueFromYamlText(fileText: string, offset: number, keys: KeyPath): string | undefined {
   const yamlDocument = parseYamlDocumentAt(fileText, offset);

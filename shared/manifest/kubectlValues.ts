@@ -99,8 +99,8 @@ function* parseYamlOrJsonStream(
     if (json.roots.length === 1) yield { roots: json.roots, error: undefined };
     yamlText = text.slice(json.parseEndOffset).replace(/^(?:[^\S\n\ufeff]|\x85)*\n?/, "");
   }
-  // kubectl consumes a `---` line only if it ends a document. If no content precedes it, the line stays in the next
-  // document's text.
+  // kubectl strips a `---` line only if the line ends a document that has content. Otherwise the line stays at the
+  // start of the next document's text.
   let hasPendingContent = false;
   for (const { text: document } of splitDocuments(yamlText)) {
     const keepsSeparator: boolean = document.startsWith("---") && !hasPendingContent;

@@ -1,4 +1,7 @@
-/** Turns writes below a map or list that the manifest lacks into one write of that map or list. */
+/**
+ * Handles writes to fields whose parent map or list is missing from the manifest, by combining them into one write of
+ * the whole parent.
+ */
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
@@ -36,7 +39,8 @@ export function nestValues(writes: readonly [Write, ...Write[]], depth: number):
     (group) => ({
       element: group[0].path[depth],
       value: nestValues(group, depth + 1),
-      // A write of a whole list item gets no merge keys added, since it may deliberately omit a key that has a default.
+      // If the write supplies a whole list item, do not add the path's merge keys to the item. It may deliberately omit
+      // a merge key that has a default.
       isWhole: group.some(({ path }) => path.length === depth + 1),
     }),
   );

@@ -70,8 +70,8 @@ export interface ManifestObject {
     readonly text: string;
     readonly root: MapNode;
     /**
-     * Set if the object was printed as JSON, without aliases, duplicate keys or unquoted strings. Reading `root` then
-     * costs a parse.
+     * The object's range in `text`, if this tool printed the text as JSON. Such a text has no aliases, duplicate keys
+     * or unquoted strings. It has not been parsed yet, so reading `root` costs a parse.
      */
     readonly printedRange?: Range;
   };
@@ -112,7 +112,10 @@ export interface FieldLocation {
   readonly effective: boolean;
 }
 
-/** Why no Application or Kustomization reads a file, although its place suggests that one should. */
+/**
+ * Explains why no Argo CD Application or Flux Kustomization reads a file, although the file's location in the
+ * repository suggests that it is meant to be deployed.
+ */
 export interface UndeployedFile {
   readonly reason: string;
   readonly advice: string;

@@ -21,8 +21,8 @@ export function followItemsOf(text: string, list: ListNode): YamlStyler {
 }
 
 /**
- * Gives the maps in a value the key order of those at the same place in `models`, such as the default that the value
- * overrides.
+ * Reorders the keys of each map in `value` to match the maps at the same path in `models`. For example, a model can be
+ * the default that `value` overrides.
  */
 export function orderKeysLike(value: Value, models: readonly Value[]): Value {
   if (isList(value)) {
@@ -61,7 +61,10 @@ interface Place {
   readonly isItem: boolean;
 }
 
-/** `node` is a node of the `yaml` package. `models` are the neighbours' nodes at the same place, the nearest first. */
+/**
+ * Gives a new node the flow style, key order and quotes of its neighbours, recursively. `node` is a node of the `yaml`
+ * package. `models` are the nodes at the same path within the neighbouring items, the nearest neighbour first.
+ */
 function restyleLike(node: unknown, models: readonly YamlNode[], place: Place): void {
   if (isScalar(node)) quoteLike(node, models, place);
   if (!isMap(node) && !isSeq(node)) return;
@@ -95,8 +98,11 @@ function restyleLike(node: unknown, models: readonly YamlNode[], place: Place): 
 }
 
 /**
- * Quotes a new string like its neighbours. The nearest neighbour that would be valid without quotes decides. If there
- * is none, a list item still follows its siblings. A string that needs quotes anyway gets the neighbours' quote style.
+ * Quotes a new string like its neighbours.
+ *
+ * If quotes are optional for the new string, it follows the nearest neighbour for which they are optional too. If there
+ * is no such neighbour, only a list item is quoted like its siblings. A string that needs quotes gets the quote style
+ * of the nearest quoted neighbour.
  */
 function quoteLike(node: Scalar, models: readonly YamlNode[], { isInFlow, isItem }: Place): void {
   const { value } = node;
@@ -112,7 +118,8 @@ function quoteLike(node: Scalar, models: readonly YamlNode[], { isInFlow, isItem
 }
 
 /**
- * Gives each key its position. The neighbour that shares the most keys decides, and the keys that it lacks come last.
+ * Maps each key of a new map to its position. The order is copied from the neighbouring map that has the most keys in
+ * common with the new map. Keys that this neighbour lacks come last.
  */
 function orderKeys(keys: readonly string[], neighbours: readonly (readonly string[])[]): ReadonlyMap<string, number> {
   const ownKeys = new Set(keys);
@@ -120,7 +127,8 @@ function orderKeys(keys: readonly string[], neighbours: readonly (readonly strin
     .map((names) => names.filter((name) => ownKeys.has(name)))
     .sort((a, b) => b.length - a.length);
   const isShared = new Set(sharedKeys);
-  // If the shared keys are already in the neighbour's order, keep the whole order, which may be that of the API type.
+  // If the shared keys are already in the neighbour's order, leave all keys where they are. Their present order may be
+  // the field order of the API type.
   const agrees =
     sharedKeys.length > 1 && keys.filter((key) => isShared.has(key)).every((key, index) => key === sharedKeys[index]);
   return new Map([...new Set(agrees ? keys : [...sharedKeys, ...keys])].map((key, index) => [key, index]));

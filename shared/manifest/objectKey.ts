@@ -1,4 +1,4 @@
-/** Reads which object a value is. */
+/** Reads the apiVersion, kind, namespace and name that identify an object. */
 import { stringAt, type Value } from "../fieldpath/value.ts";
 import type { ObjectKey } from "./model.ts";
 

@@ -52,14 +52,17 @@ export interface PathRule {
   readonly us?: readonly string[];
   /** Corrected roles by field manager name. */
   readonly roles?: Readonly<Record<string, ConfigurableRole>>;
-  /** The causes and kinds that need not be checked. */
+  /** The gap causes (such as `encrypted`) and the object kinds that the user accepts as not checked. */
   readonly outOfScope?: readonly string[];
   readonly dataKinds?: DataKindSettings;
-  /** False keeps the files out of the list of changed files that were not checked. */
+  /** If false, these files are left out of the report's list of changed files that were not checked. */
   readonly deploymentInput?: boolean;
 }
 
-/** Whether the objects of a kind hold data, by `Kind` or `Kind.group`. It overrides all other evidence. */
+/**
+ * The user's settings for whether the objects of a kind hold data, keyed by `Kind` or `Kind.group`. A setting overrides
+ * all other evidence.
+ */
 export type DataKindSettings = Readonly<Record<string, boolean>>;
 
 /** A suppression of findings. */

@@ -85,7 +85,10 @@ function isKnownLiteral({ literalTexts }: ManifestObject, text: string): boolean
   return literalTexts === "all" || literalTexts?.has(text) === true;
 }
 
-/** Lists the keys and strings of objects that were applied, as evidence that nothing substitutes them. */
+/**
+ * Collects all map keys and strings in objects that were already applied. A text that looks like a placeholder, but
+ * reached the cluster unchanged, is evidently not substituted.
+ */
 export function collectTexts(values: readonly Value[], texts: Set<string> = new Set()): ReadonlySet<string> {
   for (const value of values) {
     if (typeof value === "string") texts.add(value);

@@ -143,7 +143,8 @@ const createRoundTripStringTag = (maxInlineLength: number): ScalarTag => ({
     const scalar =
       text.length > maxInlineLength ? Object.assign(new Scalar(text), { type: Scalar.BLOCK_LITERAL }) : item;
     const printedText = stringTag.stringify?.(scalar, context, onComment, onChompKeep) ?? quoteString(text);
-    // Dedent the string as if it were in a top-level map.
+    // Check that the printed string parses back to the same value. The check puts the string in a top-level map, so
+    // remove its extra indentation first.
     const dedentedText = printedText.replaceAll(`\n${indent.slice(indentStep.length)}`, "\n");
     const entry = implicitKey ? `${dedentedText}: ` : `x: ${dedentedText}\n`;
     return parsesToSingleMapEntry(inFlow ? `{${entry}}` : entry, implicitKey ? text : "x", implicitKey ? null : text)
@@ -160,8 +161,8 @@ function createDocumentOptions(
     version: "1.1",
     aliasDuplicateObjects: false,
     merge: false,
-    // Otherwise every Map would print as !!omap, which kubectl does not support, and a `<<` key would not be a plain
-    // string.
+    // Remove the `omap` and `merge` tags. With them, every Map would print as `!!omap`, which kubectl does not support,
+    // and a `<<` key would not be a plain string.
     customTags: (tags) =>
       tags
         .filter((tag) => typeof tag === "string" || !/:(omap|merge)$/.test(tag.tag))

@@ -13,7 +13,10 @@ import { findMetadataTypeError } from "./kubectlValues.ts";
 import type { ManifestDocument } from "./model.ts";
 import { maxDocumentLength, parseDirectiveComments, parseDocument, readObjectIdentity } from "./parseDocument.ts";
 
-/** The last line of `text` is `printJson(value)`. Only a separator and comments may precede it. */
+/**
+ * Builds the document for a text that was printed from `value`. The last line of `text` must be `printJson(value)`, and
+ * only a `---` line and comments may precede it.
+ */
 export function readPrintedDocument(text: string, value: Value): ManifestDocument {
   const identity = readObjectIdentity(value);
   if (identity === undefined || text.length > maxDocumentLength || !isOrdinaryObject(value, identity))
@@ -41,8 +44,8 @@ export function readPrintedDocument(text: string, value: Value): ManifestDocumen
 }
 
 /**
- * Whether the value is one object without any of the defects that `parseDocument` reports, and has only one `kind` in
- * any spelling.
+ * Whether the value is a single Kubernetes object that has none of the defects that `parseDocument` reports. It also
+ * must not have a second `kind` key in another letter case, such as `Kind`.
  */
 function isOrdinaryObject(
   value: Value,

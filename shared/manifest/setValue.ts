@@ -96,7 +96,10 @@ export function setValueInYamlText(fileText: string, offset: number, keys: KeyPa
     : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
 }
 
-/** Limits the rounds of edits, since each parses the document again. A changed nesting level takes up to three. */
+/**
+ * The most rounds of edits for one document, since each round parses the document again. Each nesting level that
+ * changes takes up to three rounds.
+ */
 const maxRounds = 24;
 
 function rewriteDocument(original: ParsedYamlDocument, value: Value, allowsBlocks: boolean): string | undefined {

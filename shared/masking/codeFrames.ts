@@ -1,6 +1,9 @@
 /**
- * Redacts chart values for code frames. Any value may end up in a Secret, so only those that findings refer to are
- * shown, both in values files and inside other documents. Invariant: every character keeps its offset.
+ * Redacts Helm chart values in code frames, the source lines that are printed around a finding. Any chart value may end
+ * up in a Secret, so only the values that findings refer to are shown. This applies to values files and to values that
+ * are embedded in other documents.
+ *
+ * Invariant: every character keeps its offset.
  */
 
 import { splitDocuments } from "../manifest/documents.ts";
@@ -14,7 +17,10 @@ export interface FindingRange {
   readonly range: Range;
   readonly object: { readonly kind: string };
   readonly code: string;
-  /** Set for a deletion that is located at the chart value that causes it. */
+  /**
+   * Set if the finding reports an object's deletion and points at the chart value that causes the deletion. `empty`
+   * means that Helm treats the value as false. A `set` value may be secret.
+   */
   readonly causeValue?: "set" | "empty" | undefined;
 }
 
@@ -52,8 +58,9 @@ function getFileName(file: string): string {
 }
 
 /**
- * Whether the source line of an edit at these keys may hold a secret. Only an identifying name or path outside Helm
- * values is known to be safe. A removal never is, because it is located at a neighbouring line.
+ * Whether the source line that is shown for an edit at this key path may hold a secret. The line is known to be safe
+ * only if its key is an identifier such as `name` or `path`, outside of Helm values. A removal is never known to be
+ * safe, because a neighbouring line is shown in place of the removed line.
  */
 export function mayBeSecretEdit(keys: readonly string[], isRemoval: boolean): boolean {
   const isIdentity = !isRemoval && /^(?:name|namespace|path|releaseName|targetNamespace)$/.test(keys.at(-1) ?? "");

@@ -62,7 +62,8 @@ function listSecretsInFlag(flag: string, hasSecretName: (path: string) => boolea
   return (isLiteral ? [argument] : argument.split(/(?<!\\),/)).flatMap((assignment) => {
     const [path, value] = splitAssignment(assignment);
     if (value !== undefined && !hasSecretName(path)) return [];
-    // Text without a name is a further list item, or the rest of a value with an unescaped comma.
+    // A part without `name=` is a further list item, or the rest of a value that contains an unescaped comma. Its key
+    // is not known here, so treat it as secret.
     const text = value ?? path;
     return isLiteral ? text : [text, text.replace(/^\{|\}$/g, "").replace(/\\(.)/g, "$1")];
   });

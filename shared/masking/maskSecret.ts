@@ -75,8 +75,8 @@ function isSecretGeneratorKind(kind: Value | undefined): boolean {
 }
 
 /**
- * A Secret's public fields, each with the depth to which it stays readable. `engineVersion` and `mergePolicy` occur in
- * templates.
+ * The top-level fields of a Secret that are not masked, each with the nesting depth that its value may have (0 for a
+ * scalar). `engineVersion` and `mergePolicy` occur in the templates from which Secrets are generated.
  */
 const readableDepthByField: ReadonlyMap<string, number> = new Map(
   ["apiVersion", "kind", "type", "immutable", "engineVersion", "mergePolicy"].map((name) => [name, 0]),

@@ -35,7 +35,8 @@ export function describeSecretsInDiff(text: string, previousValue: Value | undef
  */
 function describeCiphertext(text: string, previousValue: Value | undefined, path: FieldPath): string {
   const describe = (isSame: boolean): string => (isSame || previousValue === undefined ? "(encrypted)" : "(changed)");
-  // An empty value or a placeholder that was never sealed is a mistake that a reviewer should see.
+  // Replace the value only if it looks like ciphertext. An empty value, or a placeholder that was never sealed, is a
+  // mistake that a reviewer should see.
   if (ciphertextPaths.some((parent) => isAtOrBelow(path, parent)) && /^[A-Za-z\d+/\s]{32,}={0,2}\n?$/.test(text))
     return describe(text === previousValue);
   const ciphertexts = text.match(ciphertextPattern);

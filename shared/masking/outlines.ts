@@ -46,8 +46,9 @@ export function outlineKeys(before: Scalars, after: Scalars): Outline {
 }
 
 /**
- * Prints the fields of Jsonnet like values. A function can put any field into a Secret, so if `source`, the text of
- * both sides, mentions one, only keys are shown.
+ * Prints the fields of a Jsonnet file as "key: value" lines, like `outlineValues`. `source` is the file's text before
+ * and after the change. If it contains the word "secret", only the keys are shown, because a Jsonnet function can put
+ * any field into a Secret.
  */
 export function outlineJsonnetFields(before: Scalars, after: Scalars, source: string): Outline {
   const mayHoldSecret = /secret/i.test(source);
@@ -70,7 +71,10 @@ function outlineScalars(before: Scalars, after: Scalars, hasPublicKey: (key: str
   return { before: print(before), after: print(after) };
 }
 
-/** `isRelevant` selects the entries of `resources` and similar lists. They are printed without their indexes. */
+/**
+ * Prints a kustomization before and after a change, in redacted form. Of the entries in `resources`, `bases` and
+ * `components`, only those that pass `isRelevant` are printed, and without their indexes.
+ */
 export function outlineKustomization(
   before: Value | undefined,
   after: Value | undefined,

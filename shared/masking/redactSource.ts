@@ -54,7 +54,8 @@ interface RedactionRanges {
 /** Marks keys and unmasked values as shown, and the targets of masked aliases as hidden. */
 function collectRedactionRanges(node: YamlNode, value: Value, maskedValue: Value, ranges: RedactionRanges): void {
   if (node.kind === "map" && isMap(value) && isMap(maskedValue)) {
-    // For a duplicate key, only the last value was compared.
+    // If a key is duplicated, `value` and `maskedValue` have only its last value, so only the last entry can be
+    // compared.
     const lastEntryByKey = new Map(node.entries.map((entry) => [entry.name, entry]));
     for (const entry of node.entries) {
       const { key, name = "", value: child } = entry;

@@ -18,7 +18,8 @@ export function maskRequestBody(body: Value, kind: string, digest: KeyedHashFunc
       operationValue,
     );
     if (!isMap(partialObject)) return operation;
-    // Descend by position, since masking may have renamed the key.
+    // Unwrap the masked value again. Take each map's only entry instead of looking up its key, since masking may have
+    // renamed the key.
     const maskedValue = pathSegments.reduce<Value>(
       (parentValue, _) => (isMap(parentValue) ? ([...parentValue.values()][0] ?? null) : null),
       maskPartialObject(partialObject, kind, digest),

@@ -27,9 +27,9 @@ export function createDiffLineRedactor(
 }
 
 /**
- * A line of YAML with its keys and those values that are a public text, or a part of one such as an image's tag. Other
- * values and a comment are hidden. Undefined if that hides its only value. `otherContent` is the other side of the
- * diff.
+ * Redacts a line of YAML. Keys stay visible, and so does each value that is one of `publicTexts` or a part of one, such
+ * as an image's tag. Other values and any comment are hidden. Returns undefined if the line's only value must be
+ * hidden. `otherContent` is the other side of the diff.
  */
 function showPublicValues(line: string, otherContent: string, publicTexts: readonly string[]): string | undefined {
   const isPublic = (text: string): boolean => {

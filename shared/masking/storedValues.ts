@@ -8,8 +8,8 @@ import { hasSecretKind } from "./maskSecret.ts";
 const minSecretLength = 4;
 
 /**
- * The limit on the characters searched for stored values. Beyond it, every text that the last release did not show
- * counts as secret.
+ * The most characters that are searched for a release's stored values. Once this limit is exceeded, a text counts as
+ * secret unless the last release already had it outside a Secret.
  */
 const maxSearchedCharacters = 1_000_000_000;
 
@@ -22,9 +22,11 @@ interface MaskedObject {
 }
 
 /**
- * Creates a function that replaces a rendered field with `placeholder` if it would reveal a stored value that the last
- * release had only in Secrets, or did not render at all. Map entries whose keys would reveal one become one placeholder
- * entry, so that the object does not count as unchanged.
+ * Creates a function that hides a release's stored values in a newly rendered object. A stored value counts as secret
+ * if the last release had it only in Secrets, or did not render it at all.
+ *
+ * A field that would reveal such a value is replaced with `placeholder`. Map entries whose keys would reveal such a
+ * value are replaced with a single placeholder entry, so that the object does not count as unchanged.
  */
 export function createStoredValueMask(
   storedValues: Value,
@@ -62,8 +64,8 @@ export function createStoredValueMask(
 }
 
 /**
- * Creates a test for whether a text reveals a stored value that the last release did not show. `shownTexts`: the texts
- * that anyone who may read its objects can see.
+ * Creates a predicate for whether a text contains one of the release's stored values that is not public yet.
+ * `shownTexts` are the public texts: anyone who may read the last release's objects can already see them.
  */
 function createRevealsSecretPredicate(storedValues: Value, shownTexts: readonly string[]): (text: string) => boolean {
   const publicTexts = new Set(shownTexts);

@@ -27,7 +27,10 @@ export function includesAutoscaler(context: RoleContext, managers: readonly Mana
   return managers.some((owner) => classifyManager(context, owner).kind === "autoscaler");
 }
 
-/** Whether a new cluster would lack items of the file's list or map if the file left it to its controller. */
+/**
+ * Whether the list or map at `path` has items that must stay in the manifest. If the field were removed from the
+ * manifest and left to its controller, a new cluster would lack those items.
+ */
 export function hasItemsToKeep(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, live, kind } = snapshot;
   const sent = valueAtPath(object.value, path, kind.type);
@@ -36,8 +39,8 @@ export function hasItemsToKeep(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * Whether the writer of a flat map has overwritten its keys and kept no entry of the file's, as Flagger does with a
- * Service's selector.
+ * Whether a controller has replaced a flat map of the manifest: the live map shares a key with the manifest's map, but
+ * has none of its values. Flagger does this to a Service's selector.
  */
 function isReplacedMap(sent: Value | undefined, live: Value | undefined): boolean {
   if (!isMap(sent) || !isMap(live) || ![...sent.keys()].some((key) => live.has(key))) return false;
@@ -50,8 +53,8 @@ export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolea
   if (isRequiredField(object, path)) return true;
   if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
   const withoutField = { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
-  // Simulating the creation costs as much as the rest of a keystroke's check, so skip it if the manifest without the
-  // field passes the cheaper validation of its changed parts.
+  // Simulating the creation takes as long as all other checks after a keystroke. So first validate only the changed
+  // parts of the manifest without the field, and skip the simulation if they are valid.
   if (isValidEdit(snapshot, withoutField.object.value)) return false;
   const problems = listCreationProblems(withoutField);
   return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));

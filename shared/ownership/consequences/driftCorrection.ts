@@ -19,8 +19,8 @@ export function hasCorrectedDrift(snapshot: Snapshot): boolean {
 }
 
 /**
- * Whether another manager's change makes the server refuse the dry run with which the deployer looks for drift. The
- * release is then not ready, although no upgrade starts.
+ * Whether helm-controller's drift detection fails, because another manager changed the object so that the server
+ * refuses the controller's dry run. The HelmRelease is then not ready, although no upgrade starts.
  */
 export function failsDriftCheck(snapshot: Snapshot): boolean {
   const { policy, live, applier } = snapshot;
@@ -40,7 +40,10 @@ export function failsDriftCheck(snapshot: Snapshot): boolean {
   );
 }
 
-/** The object after the correction, given the one that an upgrade would leave. Undefined if there is no correction. */
+/**
+ * Predicts the object and its managedFields after drift correction. `upgradedObject` is the object as a Helm upgrade
+ * would leave it. Returns undefined if no drift is corrected.
+ */
 export function predictDriftCorrection(
   snapshot: Snapshot,
   upgradedObject: Value,

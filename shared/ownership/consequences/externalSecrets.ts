@@ -1,8 +1,9 @@
 /**
- * What External Secrets does to the keys that others wrote into its target Secret. With the creation policies `Owner`
- * and `Orphan` it clears the data before it writes its own; the template's `mergePolicy` only chooses among its own
- * keys.
- * Counterparts in Go: its `ApplyTemplate` and `applyOwnership`.
+ * Models what the External Secrets Operator does to keys that other managers wrote into its target Secret. With the
+ * creation policies `Owner` and `Orphan`, the operator clears the Secret's data before it writes its own keys. The
+ * template's `mergePolicy` does not prevent that: it only chooses among the operator's own keys.
+ *
+ * Counterparts in Go: the operator's `ApplyTemplate` and `applyOwnership`.
  */
 
 import type { ManagerIdentity } from "../../apply/model.ts";
@@ -10,7 +11,7 @@ import { isMap, listAt, stringAt, type Value, valueAt } from "../../fieldpath/va
 import { readExternalSecretName } from "../owners/managers.ts";
 import { findControllerReference } from "./controllers.ts";
 
-/** Accepts an object's key as well as an owner reference. */
+/** Whether an object key or an owner reference refers to an ExternalSecret. */
 export function isExternalSecret({
   apiVersion,
   kind,
@@ -52,7 +53,8 @@ export function findOwningExternalSecret(secret: Value | undefined): string | un
 }
 
 /**
- * The names of the ExternalSecrets that have written a Secret. Under the policy `Orphan`, only their entries show them.
+ * Lists the names of the ExternalSecrets that have written a Secret, from the Secret's managedFields entries. Under the
+ * creation policy `Orphan`, the Secret has no owner reference, so these entries are the only evidence.
  */
 export function listWritingExternalSecrets(entries: readonly ManagerIdentity[]): readonly string[] {
   return [...new Set(entries.flatMap(({ manager }) => readExternalSecretName(manager) ?? []))];

@@ -35,8 +35,10 @@ export function predictStateAfter(snapshot: Snapshot): ObjectState | undefined {
 }
 
 /**
- * The server adds defaults before it records a patch or an update, so their writer owns them. An apply owns only what
- * it sends.
+ * Predicts the managedFields after a client-side patch or an update. Returns undefined for a server-side apply.
+ *
+ * The server adds defaults before it records the owners of a patch or an update, so the writer also owns the defaults.
+ * A server-side apply owns only the fields that it sends.
  */
 function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState["managedFields"] | undefined {
   const { applier, live, kind } = snapshot;
@@ -53,8 +55,8 @@ function predictOwnersAfterPatch(snapshot: Snapshot, object: Value): ObjectState
 }
 
 /**
- * Like `predictStateAfter`, with the further requests of the same run: kubectl takes over a client-side entry after its
- * first server-side apply, and applies again.
+ * Like `predictStateAfter`, but includes the follow-up requests of the same command. After its first server-side apply,
+ * kubectl takes over the client-side managedFields entry and then applies again.
  */
 export function predictSettledState(snapshot: Snapshot): ObjectState | undefined {
   const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];

@@ -11,7 +11,10 @@ export interface PodPolicies {
   readonly before: readonly Value[];
   /** The policy objects after the commit has been applied. */
   readonly after: readonly Value[];
-  /** False if the namespace may have further LimitRanges, whose defaults would fill in a pod's resources. */
+  /**
+   * Whether all LimitRanges of the namespace are known. If not, an unknown LimitRange may fill in defaults for a pod's
+   * resources.
+   */
   readonly knowsLimitRanges: boolean;
   /** The API server's minor version, if it was read. */
   readonly serverMinor?: number | undefined;
@@ -69,7 +72,7 @@ export function isPodPolicy({ apiVersion, kind }: KindName): boolean {
   return apiVersion === "v1" && (kind === "Namespace" || kind === "ResourceQuota" || kind === "LimitRange");
 }
 
-/** `defaultNamespace` is for an object that names none. */
+/** Creates the change record for a policy object. `defaultNamespace` is used if the object has no namespace. */
 export function toPodPolicyChange(
   { kind, name, namespace }: Omit<PodPolicyChange, "value">,
   defaultNamespace: string | undefined,

@@ -41,8 +41,8 @@ export interface ApplyPolicy {
   /** The deployer has no default namespace, so a namespaced object must name one. */
   readonly requiresNamespace?: boolean;
   /**
-   * True if the manifest is the whole object, so that fields which only another deployer owns are left over from it.
-   * False if the user has declared that the object is shared.
+   * True if this deployer's manifest describes the whole object. Fields that only another deployer owns then count as
+   * leftovers of that former deployer. False if the user has declared that the object is shared.
    */
   readonly succeedsOtherDeployers?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
@@ -107,8 +107,8 @@ export interface ManagerAdoptionPolicy {
   /** If set, the deployer adopts the entries even when it applies without force. */
   readonly adoptsWithoutForce?: true;
   /**
-   * If set, the deployer first dry-runs the manifest with the entries as they are, and stops if the server refuses the
-   * dry run.
+   * If set, the deployer dry-runs the manifest before it adopts the entries, and stops if the server refuses that dry
+   * run.
    */
   readonly followsDryRun?: true;
   /** The explanation shown to the user, such as "Flux removes what kubectl set". */
@@ -119,7 +119,10 @@ export interface ManagerAdoptionPolicy {
 export interface ObjectRecreationPolicy {
   /** The explanation shown to the user, such as "force: true in Kustomization apps tells Flux to do so". */
   readonly because: string;
-  /** `invalid`: also for any other change that fails validation. `reinstalled`: once, whatever changes. */
+  /**
+   * Other cases in which the deployer recreates the object. `invalid`: for any change that fails validation, not only a
+   * change to an immutable field. `reinstalled`: once, regardless of what changes.
+   */
   readonly when?: "invalid" | "reinstalled";
   /** True if the deployer recreates the object at every apply, regardless of what changed. */
   readonly recreatesOnEveryApply?: boolean;
@@ -131,7 +134,8 @@ export interface ObjectRecreationPolicy {
 export interface ReleaseUninstall {
   readonly release: { readonly name: string; readonly namespace: string };
   /**
-   * Set if the release moves to another namespace. The uninstall looks there for each object whose manifest names none.
+   * The release's new target namespace, if it changes. If an object's manifest has no namespace, the uninstall looks
+   * for the object in this new namespace.
    */
   readonly newNamespace?: string | undefined;
   /** The key path of the changed field in the deployer's object. */
@@ -173,8 +177,9 @@ export interface DeployerAdviceTexts {
   /** The command that renders with the cluster's inputs and applies nothing. Completes "Compare with …". */
   readonly dryRunCommand?: string;
   /**
-   * The annotation that makes the deployer create the object but never update it. It is suggested in place of a
-   * configured merge option, which cannot protect atomic lists.
+   * The annotation that makes the deployer create the object but never update it, such as Flux's `ssa: IfNotPresent`.
+   * It is suggested in place of the configured option `insteadOf`, such as `ssa: Merge`, which cannot keep an atomic
+   * list from being replaced.
    */
   readonly createOnlyAnnotation?:
     | { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string }
@@ -192,13 +197,22 @@ export interface PrunePolicy {
   readonly keepAnnotation: string;
   /** Set if `keepAnnotation` can be added to the live object by hand, because the deployer does not remove it. */
   readonly keepsManualAnnotation?: true | undefined;
-  /** The edit that keeps the object, once the deployer has applied it. Absent if no edit of a manifest does. */
+  /**
+   * The manifest edit that prevents the pruning. It takes effect only after the deployer has applied it. Absent if no
+   * manifest edit can prevent the pruning.
+   */
   readonly protection?: Protection | undefined;
   /** Why the object is deleted, if the reason is not its absence from the apply unit's files. */
   readonly cause?: string;
-  /** Set if the deletion depends on a race, or on something unread: a sentence that says which. */
+  /**
+   * Set if the deletion is uncertain, because it depends on a race or on data that was not read. The value is a
+   * sentence that explains the uncertainty.
+   */
   readonly race?: string;
-  /** The kind of unit whose earlier apply of the object keeps it from being pruned, such as "Kustomization". */
+  /**
+   * A kind of apply unit, such as "Kustomization". If the object moves to another unit of this kind, and that unit
+   * applies it before the pruning, the object is not pruned.
+   */
   readonly sparedBy?: string;
   /** Advice on preventing the deletion if no annotation can prevent it. */
   readonly preventPruneAdvice?: string;
@@ -218,7 +232,9 @@ export interface Protection {
   readonly target: "object" | "owner";
   /** What the edit does, to follow "Undo, and first": "suspend the HelmRelease". */
   readonly action: string;
-  /** A field with `options` holds a comma-separated list, to which they are added. */
+  /**
+   * The fields to edit. A field is either set to `value`, or holds a comma-separated list to which `options` are added.
+   */
   readonly fields: readonly ({ readonly keys: readonly string[] } & (
     | { readonly value: Value }
     | { readonly options: readonly string[] }

@@ -8,11 +8,11 @@ import type { DataKindSettings } from "../../manifest/pathRules.ts";
 
 export type CommandEffect = LiveObjectEffect | UnitEffect;
 
-/** A write to the live object of the finding's manifest. A patch is the very one that the command sends. */
+/** A command's write to the live object that the finding is about. A patch is exactly what the command sends. */
 export type LiveObjectEffect =
   | { readonly kind: "jsonPatch"; readonly operations: readonly Value[] }
   | { readonly kind: "mergePatch"; readonly patch: Value; readonly subresource?: "status" }
-  /** `orphans`: the objects that it owns stay. */
+  /** Deletes the object. If `orphans` is true, the objects that it owns are not deleted with it. */
   | { readonly kind: "delete"; readonly orphans: boolean };
 
 /** A write to something that has no manifest in the apply, and therefore no snapshot. */
@@ -20,8 +20,8 @@ export type UnitEffect =
   /** Deletes an object that the files no longer have. */
   | { readonly kind: "deleteRemovedObject"; readonly live: Value; readonly dataKinds?: DataKindSettings | undefined }
   /**
-   * Annotates an object that the files no longer have. The deployer's pruning has been evaluated again with the
-   * annotated object.
+   * Annotates an object that the files no longer have, to protect it from pruning. `isKeptByNextRun` says whether the
+   * deployer's next run keeps the annotated object.
    */
   | { readonly kind: "keepRemovedObject"; readonly isKeptByNextRun: boolean }
   /** A forced server-side apply of these CRDs. */

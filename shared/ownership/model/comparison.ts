@@ -21,10 +21,11 @@ export interface ComparisonPolicy {
   /** A changed value does not count if one of these field managers owns it. */
   readonly ignoredManagers: readonly string[];
   /**
-   * The fields of a custom resource that are compared as a built-in type, which is named as in the OpenAPI documents.
+   * The fields of a custom resource that the deployer compares as if they had a built-in type. `typeName` is the name
+   * of that type in the OpenAPI documents.
    */
   readonly typedFields?: readonly { readonly keys: readonly string[]; readonly typeName: string }[];
-  /** Why fields may be ignored beyond those listed here. */
+  /** Set if the deployer may ignore more fields than are listed here. The text gives the reason. */
   readonly unmodelled?: string | undefined;
   /** Set if the deployer's cluster-wide ignore rules were read. */
   readonly hasAllIgnoreRules?: boolean;
@@ -48,7 +49,7 @@ export interface ComparisonPolicy {
   readonly unsettledApply?: { readonly images: readonly string[] } | undefined;
   /** How to make the comparison include what admission changes, as a clause. */
   readonly admissionAdvice?: string;
-  /** The option that switches to the method `dry-run`, by its name: "server-side diff". */
+  /** The name of the deployer's option that makes it compare by dry run, such as "server-side diff". */
   readonly dryRunOption?: string;
 }
 

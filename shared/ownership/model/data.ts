@@ -4,8 +4,8 @@ import type { SchemaType } from "../../schema/model.ts";
 /** What deleting an object does to stored data. */
 export type DataFate =
   /**
-   * Nothing shows that the object holds data. `isCertain`: its kind is known, or named like one that only configures
-   * other things.
+   * Nothing shows that the object holds data. `isCertain` is true if its kind is known to hold none, or if the kind's
+   * name suggests that it only configures other things.
    */
   | { readonly kind: "none"; readonly isCertain: boolean }
   /** The project config exempts a kind that would otherwise count. */
@@ -16,7 +16,10 @@ export type DataFate =
    * The object shows signs of data, but what its operator does is unknown. `reason` is a clause: "it asks for storage".
    */
   | { readonly kind: "atRisk"; readonly reason: string }
-  /** The data outlives the object. `isInVolumes`: an object of another name gets new, empty volumes. */
+  /**
+   * The data outlives the object. `isInVolumes` is true if the data is kept in volumes, in which case a renamed object
+   * gets new, empty volumes instead of the old data.
+   */
   | { readonly kind: "retained"; readonly reason: string; readonly isInVolumes: boolean };
 
 /**

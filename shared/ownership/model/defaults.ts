@@ -152,7 +152,8 @@ function applyDefaults(
 }
 
 /**
- * The path from each type to a StatefulSet's `maxUnavailable`, which has a default only where its feature gate is on.
+ * The path to `maxUnavailable` from each StatefulSet type that contains it. The server sets a default for this field
+ * only if its feature gate is on.
  */
 const gatedDefaultPaths: Readonly<Record<string, readonly string[]>> = {
   "io.k8s.api.apps.v1.StatefulSetSpec": ["updateStrategy", "rollingUpdate", "maxUnavailable"],
@@ -160,7 +161,10 @@ const gatedDefaultPaths: Readonly<Record<string, readonly string[]>> = {
   "io.k8s.api.apps.v1.RollingUpdateStatefulSetStrategy": ["maxUnavailable"],
 };
 
-/** Drops the gated part of a default if the live object lacks it, which shows that this server does not set it. */
+/**
+ * Removes the feature-gated field from a default value if the live object lacks that field. Its absence shows that the
+ * feature gate is off on this server.
+ */
 function withoutGatedDefault(
   defaultsKey: string,
   key: string,
@@ -381,8 +385,8 @@ export function compareLiveValueWithDefault(snapshot: Snapshot, path: FieldPath)
 }
 
 /**
- * Whether a leaf of a managedFields entry was sent as an empty map or list. A granular map or list that is a leaf must
- * have been, because otherwise the entry would own its children too.
+ * Whether the manager sent an empty map or list at `path`, which is a leaf in its managedFields entry. If the map or
+ * list is granular (not atomic), it must have been sent empty, because otherwise the entry would own its children too.
  */
 export function wasSentEmpty({ live, kind }: Snapshot, path: FieldPath): boolean {
   const value = live.state === "live" ? valueAtPath(live.live.object, path, kind.type) : undefined;

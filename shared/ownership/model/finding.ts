@@ -19,7 +19,7 @@ const messagePrefixesByVerdict = {
    */
   possiblyFails: (apply: string) => `${apply} may fail: `,
   possiblyChanges: (apply: string) => `${apply} may `,
-  /** The server accepts the object, and it still does not run: "no pod will start: …". */
+  /** With this verdict, the server accepts the object, but the object will not work: "no pod will start: …". */
   succeedsBut: (apply: string) => `${apply} succeeds, but `,
   failsLater: "A later apply will fail: ",
   /**
@@ -66,8 +66,8 @@ export interface FindingStatement {
   /** The apply, or the obvious way to make it succeed, destroys stored data. The verdict `losesData` implies this. */
   readonly dataLoss?: boolean | undefined;
   /**
-   * The objects that the apply destroys, which may differ from the finding's object: a renamed object is reported at
-   * its successor, and a reinstall at its HelmRelease. A loss of data lists only those that hold data.
+   * The objects that the apply destroys. They may differ from the finding's object: a rename is reported on the new
+   * object, and a reinstall on its HelmRelease. A finding about data loss lists only the objects that hold data.
    */
   readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
@@ -77,16 +77,20 @@ export interface FindingStatement {
   /** The advice to show instead if `command` is withheld as harmful. Set only if `advice` depends on it. */
   readonly adviceWithoutCommand?: string | undefined;
   /**
-   * The end of the advice that states the result of removing the field, such as " to keep 5". Set only if the advice is
-   * to remove the field; it is kept separately because a patch removes a field in another way.
+   * The end of the advice, which states the result of removing the field, such as " to keep 5". Set only if the advice
+   * is to remove the field. It is stored separately so that "Remove the line" can be replaced where a field is removed
+   * in another way, as in a patch.
    */
   readonly removalResult?: string | undefined;
   /**
-   * Set if the advice is printed from the finding's resolutions, so that a later stage can regenerate it once it knows
-   * more about them.
+   * Set if the advice was generated from the finding's resolutions ("Keep mine", "Take theirs" and so on). A later
+   * stage then generates the advice again, once it knows more about those resolutions.
    */
   readonly isFromResolutions?: true | undefined;
-  /** Set for a finding about another manager's field. The resolutions in it are not simulated yet. */
+  /**
+   * The resolutions that can be offered, if the finding is about a field that another manager owns. Their effects have
+   * not been simulated yet.
+   */
   readonly contested?: FieldResolutions | undefined;
   /** The managers whose role is unknown or only guessed, if that may be why no resolution is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
@@ -114,8 +118,8 @@ export interface AdvisedCommand {
    */
   readonly prerequisites?: readonly string[];
   /**
-   * The `migrate --retire` command, without its inputs, that previews the handover of a former deployer's fields.
-   * Reports print it because the patch in `line` is too long to read.
+   * The `migrate --retire` command line, without its input arguments. It previews how the current deployer takes over a
+   * former deployer's fields. Reports print it in place of `line`, whose patch is too long to read.
    */
   readonly previewLine?: string | undefined;
   /** The line names no context, because the live object was read from a file. */
@@ -152,7 +156,10 @@ export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedC
   return `To ${purpose}, run \`${line}\`${lacksContext ? " against its cluster" : ""}`;
 }
 
-/** Like `describeAdvisedCommand`, but names the command that previews a retirement in place of its patch. */
+/**
+ * Like `describeAdvisedCommand`, but if the command has a `previewLine`, gives that `migrate --retire` command in place
+ * of the long patch.
+ */
 export function describeCommandOrPreview(command: AdvisedCommand): string {
   const { purpose, previewLine } = command;
   if (previewLine === undefined) return describeAdvisedCommand(command);
@@ -256,7 +263,8 @@ export interface Finding extends FindingStatement {
 }
 
 /**
- * The command that the editor offers to copy by itself. The command of a resolution is a step of its review instead.
+ * Returns the finding's command if the editor offers to copy it as a separate action. A command that belongs to a
+ * resolution is not returned, because the editor shows it as a step in the review of that resolution.
  */
 export function getStandaloneCommand({ command, contested, isFromResolutions }: Finding): AdvisedCommand | undefined {
   return isFromResolutions && contested !== undefined ? undefined : command;

@@ -18,7 +18,10 @@ export interface HistoryCommit {
 export interface CommittedVersion {
   /** Null if the commit lacks the object. Undefined if the commit cannot be read or rendered. */
   readonly manifest: Value | undefined;
-  /** False if an input that Git does not record was taken as it is today, such as an ignored file or a flag. */
+  /**
+   * False if the manifest was rendered with today's value of an input that Git does not record, such as a Git-ignored
+   * file or a command-line flag.
+   */
   readonly isExact: boolean;
 }
 
@@ -28,8 +31,8 @@ export interface CommitHistory {
   /** False in a shallow clone, and if older commits were left out. */
   readonly isComplete: boolean;
   /**
-   * Whether the unit's source is a tag or a commit. The revision that Flux or Argo CD reports is then that pinned one,
-   * and says nothing of the commit that declares the unit.
+   * Whether the apply unit's source is pinned to a tag or a commit. Flux or Argo CD then reports the pinned revision,
+   * which does not show which commit of the unit's own declaration was applied.
    */
   readonly isPinned: boolean;
   /** When the uncommitted changes were saved. Undefined if there are none, or if some are unsaved. */
@@ -43,14 +46,17 @@ export interface CommitHistory {
   removesLines(commitId: string): boolean | undefined;
 }
 
-/** The commits that a controller has applied last: the one that succeeded, and one that it has attempted since. */
+/**
+ * The commits that Flux or Argo CD applied most recently: the last commit that it applied successfully, and any commit
+ * that it has attempted since.
+ */
 export interface AppliedRevisions {
   /** "Flux", "Argo CD" */
   readonly tool: string;
   readonly commitIds: readonly string[];
 }
 
-/** What must still be read from Git to find an object's base. */
+/** What must still be read from Git to find the version of an object's manifest that was last applied. */
 export interface HistoryRequest {
   /** The commits whose version is needed, the most important first. */
   readonly versions: readonly string[];

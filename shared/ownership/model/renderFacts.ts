@@ -12,7 +12,10 @@ export interface RenderFacts {
   readonly crdOnUpgrade?: "skip" | "create" | "replace";
   /** Set if the chart's first install creates the object's CRD when the cluster lacks it. */
   readonly isCrdInstalledByChart?: true;
-  /** Set if the user has named neither the release nor its values, and the stored ones were not read. */
+  /**
+   * Set if the chart's values are a guess: the user has named neither the Helm release nor its values, and the values
+   * that Helm stored with the release were not read.
+   */
   readonly hasGuessedValues?: true;
 }
 
@@ -38,13 +41,13 @@ export interface UnknownTemplateInput {
   /** Set if this input decides whether the object is rendered at all, so the real apply may omit the object. */
   readonly decidesExistence?: true;
   /**
-   * Set if the input may differ from that of the last apply, so that a rendering that equals the live object proves
-   * nothing.
+   * Set if the input may have changed since the last apply, as the time or the result of a `lookup` may. A rendered
+   * object that equals the live object then does not prove that the apply changes nothing.
    */
   readonly isVolatile?: true;
   /**
-   * The keys that the chart may require the live Secret to have. `isGenerated`: no chart value supplies the key
-   * instead.
+   * The keys that the chart may require the live Secret to have. `isGenerated` is true if none of the chart's values
+   * supplies the key's content.
    */
   readonly requiredSecretKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
 }

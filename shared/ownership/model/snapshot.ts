@@ -26,19 +26,22 @@ export interface Snapshot {
   /** For a new object: the live objects of the same kind that its apply unit applied earlier and no longer contains. */
   readonly replaces?: readonly PrunedObject[];
   /**
-   * Set by `getDecisiveSnapshot` if the deployer deletes the live object before this creation. `refusedSnapshot`: its
-   * refused dry run.
+   * Set by `getDecisiveSnapshot` if this snapshot predicts a creation that follows the deployer's deletion of the live
+   * object. If a refused dry run caused the deletion, `refusedSnapshot` is the snapshot of that dry run.
    */
   readonly deletedFirst?: {
     readonly live: Value;
     readonly because: string;
     readonly refusedSnapshot: Snapshot | undefined;
   };
-  /** For a hook, which is predicted as a new object: the object of its name that the last run left. */
+  /**
+   * For a deployment hook: the live object of the same name that the hook's last run left behind. The hook itself is
+   * predicted as a new object.
+   */
   readonly formerHook?: Value | undefined;
   /**
-   * Set if the object declares a release, which this change uninstalls. `deletedObjects` lists only kinds that can hold
-   * data.
+   * Set if the object declares a Helm release, and this change makes the deployer uninstall that release.
+   * `deletedObjects` lists only the objects whose kinds can hold data.
    */
   readonly reinstall?: (ReleaseUninstall & { readonly deletedObjects: readonly UninstalledObject[] }) | undefined;
   /**
@@ -53,7 +56,7 @@ export interface Snapshot {
    * The object's history in Git. Read only for files and units with a finding that depends on the last applied version.
    */
   readonly committed?: () => CommitHistory | undefined;
-  /** From the status of the live Kustomization or Application. */
+  /** The commits that were last applied, according to the status of the live Kustomization or Application. */
   readonly appliedRevisions?: AppliedRevisions | undefined;
   /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
@@ -70,8 +73,8 @@ export interface Snapshot {
    */
   readonly failedRevision?: FailedRevision | undefined;
   /**
-   * What the release's revisions show, if they were listed. `none`: there is nothing to upgrade. `flawless`: all are
-   * listed, and none has failed.
+   * A summary of the Helm release's revisions, if they were listed. `none`: the release is not installed, so there is
+   * nothing to upgrade. `flawless`: the history is complete, and no revision has failed. `other`: any other history.
    */
   readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
@@ -79,8 +82,8 @@ export interface Snapshot {
   /** The units of other tools that have deployed the object. */
   readonly otherUnits?: readonly RetirableUnit[] | undefined;
   /**
-   * The field managers that the manager table lacks, but whose entries in any loaded object show them to be
-   * controllers.
+   * The field managers that are not in the table of known managers, but are evidently controllers, judging by their
+   * managedFields entries in any loaded object.
    */
   readonly evidentControllers?: readonly string[] | undefined;
   readonly sharedWith?: CompetingUnit | undefined;
@@ -97,8 +100,8 @@ export interface Snapshot {
   /** For an ExternalSecret: the Secret whose data it is about to replace. */
   readonly replacedSecret?: LiveLookupResult | undefined;
   /**
-   * For a Secret that an ExternalSecret has written without owning it: that ExternalSecret, whose policy decides on the
-   * other keys.
+   * For a Secret that an ExternalSecret has written but does not own: the live ExternalSecret. Its creation policy
+   * decides whether the keys that other managers wrote into the Secret are kept.
    */
   readonly writingExternalSecret?: LiveLookupResult | undefined;
   readonly undeployed?: UndeployedFile | undefined;
@@ -107,13 +110,13 @@ export interface Snapshot {
    */
   readonly namespaceProblem?: "missing" | "terminating";
   /**
-   * For a claim that grows: whether its StorageClass allows that. `pending`: the cluster's does not, but the repository
-   * has a version that does.
+   * For a PersistentVolumeClaim whose size increases: whether its StorageClass allows volume expansion. `pending` means
+   * that the StorageClass in the cluster does not allow it, but the version in the repository does.
    */
   readonly storageClass?: "expands" | "fixed" | "missing" | "pending" | "unread" | undefined;
   /**
-   * What an accepted dry run of this text has shown. `changedPaths`: the sent values that admission changed in its
-   * `object`.
+   * The result of a server-side dry run of the current manifest text, if the server accepted it. `object` is the
+   * server's response, and `changedPaths` are the fields whose sent values admission changed.
    */
   readonly dryRun?:
     | { readonly warnings: readonly string[]; readonly changedPaths: readonly FieldPath[]; readonly object: Value }
@@ -143,7 +146,10 @@ export interface Snapshot {
   readonly dataKinds?: DataKindSettings | undefined;
 }
 
-/** A release, Kustomization, HelmRelease or Application that has applied an object besides the object's own unit. */
+/**
+ * An apply unit (a Helm release, Kustomization, HelmRelease or Application) that has also applied the object, but is
+ * not the unit that is being checked.
+ */
 interface OtherUnit {
   /** "release shop", "Application shop" */
   readonly name: string;
@@ -153,13 +159,16 @@ interface OtherUnit {
 export interface CompetingUnit extends OtherUnit {
   /** The annotation that stops it from deleting the object. */
   readonly keepAnnotation: string;
-  /** Set if both units are Helm releases. `same`: the helm command has upgraded the release of this HelmRelease. */
+  /**
+   * Set if both units are Helm releases. `other`: they are two different releases. `same`: they are one release, which
+   * a HelmRelease manages and which someone has also upgraded with the helm command.
+   */
   readonly release?: "other" | "same";
 }
 
 /**
- * A unit of another tool that has applied the object at some time, and must stop managing it before that tool's
- * fields are handed over with `migrate --retire`.
+ * An apply unit of another tool that has applied the object at some time. The unit must stop managing the object before
+ * `migrate --retire` transfers that tool's fields to the current deployer.
  */
 export interface RetirableUnit extends OtherUnit {
   /** The names under which its tool has written the object. */
@@ -214,8 +223,8 @@ export interface KindInfo {
    */
   readonly schemaSource: "bundled" | "server" | "workspace" | "deduced";
   /**
-   * The schema of a workspace CRD, if the cluster has one too. Set only for open files, since a batch run knows which
-   * of the two applies.
+   * The schema from a CRD in the workspace, if the cluster also has a CRD for the kind. It is set only for files that
+   * are open in the editor, since a batch run knows which of the two CRDs will be in effect.
    */
   readonly workspaceType?: SchemaType;
   /** The cluster's schema, if `type` is that of a CRD which the same apply changes. */
@@ -238,7 +247,7 @@ export type LiveSource =
   | {
       readonly from: "cluster";
       readonly context: string;
-      /** Set if the cluster holds only what another revision would deploy. */
+      /** Set if no real cluster was read, and the live objects are simulated from what another Git revision deploys. */
       readonly isSimulated?: true;
       /** The kubeconfig path, if it is not kubectl's default. */
       readonly kubeconfig?: string;
@@ -298,7 +307,7 @@ export type LiveLookupResult =
       readonly message: string;
       /** The context that the user could connect to in order to get the live object. */
       readonly connect?: ConnectableContext;
-      /** Set if the message explains this object alone. */
+      /** What the user should do. Set only if `message` is specific to this object, and not about the whole cluster. */
       readonly nextStep?: string;
     };
 
@@ -351,8 +360,8 @@ export type Applier =
        */
       readonly isMethodAssumed?: true;
       /**
-       * Set if none of the manager's values match the file, so it may have taken the fields from the real applier. The
-       * appliers of neighbouring files then decide.
+       * Set if this manager may not be the real applier. None of its values match the file, so it may only have taken
+       * the fields from the real applier. The appliers of neighbouring files are then used to decide.
        */
       readonly isInDoubt?: true;
       /** Whether the manager applies more fields than this file contains, if configured. */

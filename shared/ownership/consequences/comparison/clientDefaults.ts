@@ -1,6 +1,7 @@
 /**
- * The defaults that are compiled into a client. They are the server's, without what it adds while it converts or
- * serializes an object. Counterpart in Go: `patchDefaultValues` of gitops-engine's pkg/diff.
+ * Models the defaults that a client such as Argo CD has compiled in. They equal the API server's defaults, minus the
+ * values that the server adds while it converts or serializes an object. Counterpart in Go: `patchDefaultValues` of
+ * gitops-engine's pkg/diff.
  */
 import { normalizeAsServerStores } from "../../../apply/asStored.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -10,7 +11,10 @@ import type { SchemaType } from "../../../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../../../schema/resolve.ts";
 import { type DefaultsContext, withDefaults } from "../../model/defaults.ts";
 
-/** Adds the defaults to both sides of a comparison. A default that is not known keeps its live value. */
+/**
+ * Adds the client's defaults to both the live and the expected object. If a field's default is unknown, the field is
+ * assumed to keep its live value.
+ */
 export function addClientDefaults(
   context: DefaultsContext,
   live: Value,
@@ -58,8 +62,8 @@ function withoutServerAdditions(
     const reduce = (keeps: boolean): Value =>
       withoutServerAdditions(child, originalChild, getFieldType(type, key), keeps);
     const reducedChild = reduce(keepsZeroValues);
-    // Argo CD adds the defaults by a patch, which replaces a changed list without a merge key as a whole. Such a list
-    // therefore keeps its zero values.
+    // Argo CD adds the defaults with a patch. If a list has no merge key and gains a default, the patch replaces the
+    // whole list, so the list keeps its zero values.
     const isReplaced =
       !keepsZeroValues &&
       isList(child) &&

@@ -43,7 +43,10 @@ import {
   removeSelectedFields,
 } from "./normalize.ts";
 
-/** Compares the snapshot's manifest with its live object. Undefined if no deployer that compares applies it. */
+/**
+ * Compares the snapshot's manifest with its live object, as its deployer would. Returns undefined if the object has no
+ * deployer, or if its deployer does not compare objects.
+ */
 export const compareAsDeployer: (snapshot: Snapshot) => DeployerComparison | undefined = memoize((snapshot) => {
   const { live, policy } = snapshot;
   if (policy?.comparison === undefined) return undefined;
@@ -84,8 +87,8 @@ export function compareWithObject(snapshot: Snapshot, live: LiveObject, policy: 
 }
 
 /**
- * The manifest with the deployer's tracking metadata. Ignored fields have the manifest's values, whatever an apply
- * would send.
+ * Returns the manifest with the deployer's tracking metadata added. Ignored fields keep the manifest's values, even if
+ * an apply would send their live values.
  */
 function getDesiredObject(snapshot: Snapshot, live: Value): Value {
   const { policy, applier, kind } = snapshot;
@@ -144,8 +147,8 @@ function compareByPatch(inputs: ComparisonInputs): ComparedSides {
   const { snapshot, policy } = inputs;
   const live = asMap(normalizeSide(inputs, withoutManagedFields(inputs.live.object)));
   const modified = asMap(withoutEmptyAnnotations(normalizeSide(inputs, inputs.desired)));
-  // The last-applied configuration does not pass through the Go type. An empty value that it still has is therefore
-  // patched away.
+  // Unlike the manifest, the last-applied configuration is not round-tripped through its Go type, which would drop
+  // empty values. An empty value that is left only there looks like a removed field, so the patch deletes it.
   const lastApplied = parseLastApplied(inputs.live.object).value;
   const original =
     lastApplied && asMap(withoutEmptyAnnotations(applyComparisonRules(normalizeCommonParts(lastApplied), policy)));

@@ -1,6 +1,6 @@
 /**
- * Why a deployer cannot compare an existing object. The comparison is a request of its own, and can fail where the
- * apply would not.
+ * Finds why a deployer cannot compare an existing object with its manifest. The comparison is separate from the apply,
+ * and can fail even if the apply would succeed.
  */
 import { stringAt } from "../../../fieldpath/value.ts";
 import { containsPlaceholder } from "../../../manifest/placeholders.ts";

@@ -24,8 +24,8 @@ export function hasClientType({ apiVersion, kind }: Pick<Snapshot["object"], "ap
 }
 
 /**
- * Passes an object through its Go type, which drops empty values. With an unknown field, the object stays as it is
- * written.
+ * Simulates a round trip of an object through its Go type, which drops empty values. An object that cannot be decoded,
+ * for example because of an unknown field, is returned unchanged.
  */
 export function remarshal(object: Value, type: SchemaType): Value {
   const isDecodable = listValidationErrors(object, type).every(({ kind, path }) => {

@@ -1,6 +1,8 @@
 /**
- * Whether an apply settles: runs the deployer's comparison again on the predicted result, and says why a difference
- * remains. Invariant: what the deployer reports about the live object outweighs this model of it.
+ * Predicts whether an object is in sync after an apply, which is called "settling". Runs the deployer's comparison
+ * again on the predicted result, and gives the cause of each difference that remains.
+ *
+ * Invariant: if the status that the deployer reports for the live object contradicts this model, the status wins.
  */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
@@ -57,11 +59,11 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
     ...listDifferencesFromStored(snapshot, comparison),
   ];
   if (differences.length === 0 || comparison.reportedState !== "same") return differences;
-  // The deployer reports no difference now, so a difference that is computed for the current live object must be hidden
-  // by deployer options that were not read. Such differences are dropped.
+  // The deployer reports that the live object is in sync. If this model still finds a difference in the live object,
+  // deployer options that were not read must be hiding it, so that difference is dropped.
   const currentPaths = new Set(getDifferences(compareAsDeployer(snapshot)).map(({ path }) => printPath(path)));
-  // A rewritten field is Synced for a moment after each apply, so the report does not contradict it. Keep such a field
-  // if all ignore rules were read.
+  // A field that another manager keeps rewriting is Synced for a moment after each apply, so a Synced status does not
+  // disprove the difference. Keep such a difference if all ignore rules were read.
   return differences.filter(
     (difference) =>
       (difference.cause === "rewritten" && comparison.hasAllIgnoreRules) ||
@@ -70,7 +72,7 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   );
 });
 
-/** A field of the manifest, with the remaining differences in it that one edit cures. */
+/** A manifest field that still differs after the apply. It groups the differences that a single edit would fix. */
 export interface UnsettledField extends Pick<RemainingDifference, "path" | "cause" | "managers"> {
   readonly differences: readonly FieldDifference[];
 }
@@ -84,8 +86,8 @@ export function findUnsettledField(snapshot: Snapshot, path: FieldPath): Unsettl
 }
 
 /**
- * Whether all fields of the map that holds this one are dropped. Without them it must be written as `{}`, or it would
- * be null.
+ * Whether every field in the parent map of `path` has the cause `dropped`. If a fix removes all those fields from the
+ * manifest, it must write the parent as `{}`, or YAML would read the parent as null.
  */
 export function emptiesParent(snapshot: Snapshot, path: FieldPath): boolean {
   const parentPath = path.slice(0, -1);
@@ -99,7 +101,10 @@ export function emptiesParent(snapshot: Snapshot, path: FieldPath): boolean {
   );
 }
 
-/** Whether the deployer itself removes the field, when it applies the unit that the object declares. */
+/**
+ * Whether the deployer's own controller removes the field from the stored object. For example, Argo CD removes some
+ * empty options from an Application when it syncs that Application.
+ */
 export function isDiscardedField({ policy }: Snapshot, path: FieldPath): boolean {
   const last = path.at(-1);
   return (
@@ -108,12 +113,13 @@ export function isDiscardedField({ policy }: Snapshot, path: FieldPath): boolean
 }
 
 /**
- * Whether the object would stay out of sync if the field's owners wrote it again. Only for owners that are programs not
- * known to revert changes.
+ * Whether the object would stay out of sync if the field's other owners wrote their value again. This is true only if
+ * all those owners are programs, and they are not already known to revert changes.
  */
 export function mayBeRewritten(snapshot: Snapshot, { path, managers }: FieldConflict): boolean {
   if (snapshot.policy?.comparison === undefined || findUnsettledField(snapshot, path) !== undefined) return false;
-  // The ApplicationSet controller owns a set's generators only because it once wrote them back with empty defaults.
+  // Do not count the ApplicationSet controller. It owns an ApplicationSet's generators only because it once wrote them
+  // back with empty defaults.
   const arePrograms = managers.every(
     (owner) => !isSetWriteBack(owner) && ["program", "platform"].includes(classifyManager(snapshot, owner).kind),
   );
@@ -135,8 +141,8 @@ const indexUnsettledFields = memoize((snapshot: Snapshot): ReadonlyMap<string, U
 });
 
 /**
- * The path under which a remaining difference is reported. Defaults in one list share a path, as do the parts of one
- * field that another manager owns.
+ * Returns the path at which a remaining difference is reported, so that related differences are grouped. All defaults
+ * within one list get the same path. So do all differences within one field that another manager owns.
  */
 function locateCause(snapshot: Snapshot, { path, cause }: RemainingDifference): FieldPath {
   if (cause === "defaulted") return getOutermostAtomicList(path) ?? path.slice(0, -1);
@@ -153,8 +159,8 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
   const { applier, policy, object, kind } = snapshot;
   const isDryRun = comparison.method === "dry-run";
   const keptLists = findListsWithLostEdits(snapshot);
-  // The apply leaves nothing for a dry run to find if it is server-side, like the dry run, or if drift correction
-  // patches whatever the dry run shows.
+  // A comparison by dry run finds no difference after a server-side apply, because the dry run is a server-side apply
+  // too. It also finds none after drift correction, which patches whatever the dry run shows.
   const agreesWithDryRun = (applier.decided && applier.with === "server-side") || policy?.correctsDrift;
   const discardsFields = (comparison.discardedFields ?? []).length > 0;
   if (isDryRun && agreesWithDryRun && keptLists.length === 0 && !discardsFields) return [];
@@ -180,7 +186,8 @@ function classifyDifference(
   { path, live, expected }: FieldDifference,
   written: Value | undefined,
 ): RemainingDifference["cause"] {
-  // The server neither drops list items nor reorders them, but a patch can fail to do what the manifest says.
+  // The server neither drops nor reorders list items. So a difference in a list's items means that the apply's patch
+  // failed to make the change, and kept the live value.
   if (path.at(-1)?.kind !== "field" || (isList(live) && isList(expected) && expected.length > 0)) return "kept";
   if (live === undefined) return "dropped";
   if (written === undefined) return expected === undefined ? "defaulted" : "converted";
@@ -200,7 +207,8 @@ export function hasEditBesideIgnoredFields(snapshot: Snapshot, path: FieldPath):
 }
 
 /**
- * The present differences in fields that the apply takes from a manager that is known, or was seen, to take them back.
+ * Lists the current differences in fields that the apply overwrites, but that another manager will then change back.
+ * That manager is either known to revert changes, or was seen to do so on this object.
  */
 function listRewrittenFields(
   snapshot: Snapshot,
@@ -224,8 +232,8 @@ function listRewrittenFields(
 }
 
 /**
- * Lists the empty `template` fields that the ApplicationSet controller adds to generators. If it has done so once, a
- * webhook refreshes the set, so the templates return after each push.
+ * Lists the empty `template` fields that the ApplicationSet controller adds to generators. The controller adds them
+ * when a Git webhook refreshes the ApplicationSet. So if it has added them once, they return after each push.
  */
 function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy): readonly RemainingDifference[] {
   const { live, object } = snapshot;
@@ -237,7 +245,10 @@ function listGeneratorTemplates(snapshot: Snapshot, { method }: ComparisonPolicy
     .map((difference) => ({ ...difference, cause: "defaulted", managers }));
 }
 
-/** The fields in which admission changes the manifest's present value, as a dry run or the last apply has shown. */
+/**
+ * Lists the fields in which admission changes the value that the manifest has now. The evidence is a dry run, or else
+ * the result of the last apply.
+ */
 function listMutatedFields(snapshot: Snapshot, comparison: ComparisonPolicy): readonly RemainingDifference[] {
   const { dryRun } = snapshot;
   const differences =
@@ -250,8 +261,9 @@ function listMutatedFields(snapshot: Snapshot, comparison: ComparisonPolicy): re
 }
 
 /**
- * Admission runs after ownership is recorded. So a value that only the applier owns, and that it did not send, comes
- * from a webhook. `isSameValue` is set if the manifest is known to still have the value that was sent.
+ * Lists the differences that a mutating webhook seems to have caused. Admission runs after ownership is recorded. So if
+ * only the applier owns a field, but did not send its live value, a webhook must have set that value. `isSameValue` is
+ * true if the manifest is known to still have the value that the last apply sent.
  */
 export function listSuspectedMutations(
   snapshot: Snapshot,
@@ -292,8 +304,8 @@ export function listSuspectedMutations(
     const { images } = unsettledApply;
     if (images.length > 0 && printPath(path.slice(-1)) === ".image")
       return images.includes(`${liveValue}`) ? [] : { difference, isSameValue: images.includes(`${expected}`) };
-    // No annotation records what a server-side apply sent. But the object differed after that apply, so a single
-    // difference must be the cause.
+    // No annotation records what a server-side apply sent. But the object was out of sync right after that apply, so if
+    // only one field differs, that field must be the cause.
     return differences.length === 1 && reportedState === "differs" && applier.with === "server-side"
       ? { difference, isSameValue: false }
       : [];

@@ -11,7 +11,7 @@ import { findUnsettledField, listSuspectedMutations, mayBeRewritten } from "./se
 
 export interface SettlingRisk {
   readonly path: FieldPath;
-  /** A clause about the object. */
+  /** Why the object may go out of sync, as a clause: "admission seems to have changed image at the last sync". */
   readonly reason: string;
   readonly isByAdmission?: true;
 }
@@ -33,7 +33,8 @@ export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
       reason: `admission seems to have changed ${formatShortFieldPath(path)} at the last sync`,
       isByAdmission: true,
     };
-  // For some seconds after a CRD changes, the server's open watches still drop the fields that the old schema lacks.
+  // For some seconds after a CRD changes, watches that are already open still use the old schema and drop the new
+  // fields. So the deployer's cache may miss a field that the CRD gains in this sync.
   const { kind, live } = snapshot;
   if (kind.typeBeforeApply === undefined || live.state !== "live") return undefined;
   const countUnknownFields = (state: Snapshot): number =>
@@ -52,7 +53,8 @@ export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
 export function listComparedRandomFields(snapshot: Snapshot): readonly FieldPath[] {
   const selectors = snapshot.policy?.comparison?.ignoredFields ?? [];
   const isCompared = (livePath: FieldPath): boolean =>
-    // Without a live object, the ignore rules are not resolved, so any rule for the same top-level field counts.
+    // Without a live object, ignore rules cannot be resolved to exact paths. Assume that a rule hides the field if it
+    // starts at the same top-level field.
     snapshot.live.state === "live"
       ? findIgnoredField(snapshot, livePath) === undefined
       : !selectors.some(([key]) => typeof key !== "string" || isAtOrBelow(livePath, fieldPath(key)));

@@ -44,7 +44,7 @@ export function toUnreadObject({ apiVersion, kind }: ObjectKey): Value {
   ]);
 }
 
-/** Whether a claim that names the object as its owner would change the judgement. */
+/** Whether the verdict on deleting this object depends on the PersistentVolumeClaims that name it as their owner. */
 export function dependsOnOwnedClaims(object: Value): boolean {
   const key = readObjectKey(object);
   const knownFate = findOperatorModel(getApiGroup(key.apiVersion), key.kind)?.(object);
@@ -147,7 +147,10 @@ export function listClaimTemplateNames(statefulSet: Value | undefined): readonly
   );
 }
 
-/** A live object has its defaults already, but one from the base of a change may be as it was written. */
+/**
+ * Adds the schema's defaults to the object's spec. A live object already has them, but an object from the base revision
+ * of a change may be just the manifest as it was written.
+ */
 function withDefaultSpec(object: Value, type: SchemaType | undefined): Value {
   const specType = type && getFieldType(type, "spec");
   return specType === undefined

@@ -6,7 +6,10 @@
 import { stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { getApiGroup } from "../../../schema/kindNames.ts";
 
-/** The last word of kinds that describe, schedule or grant something, and of nodes, whose disks are disposable. */
+/**
+ * Matches the kinds that hold no data of their own, mostly by their last word. They describe, schedule or grant
+ * something, or they stand for nodes, whose disks are disposable.
+ */
 const auxiliaryKindPattern = new RegExp(
   `(?:${[
     "Policy|Rules?|Class|Config|Configuration|Profile|Template|Definition|Composition|Quota|Constraint|Location",

@@ -1,6 +1,7 @@
 /**
- * What well-known operators do with data when their object is deleted. A kind is listed only if its spec and name would
- * mislead, or if the loss is certain. Retention settings need no entry: `retention.ts` reads them for every kind.
+ * Describes what well-known operators do with stored data when their custom resource is deleted. A kind is listed only
+ * if a guess from its spec and name would be wrong, or if the loss of data is certain. A kind needs no entry just for
+ * its retention settings, because `retention.ts` reads those for every kind.
  */
 
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
@@ -53,7 +54,10 @@ const deletesClaimsByFinalizer: OperatorModel = (object) => {
     : retainedClaims;
 };
 
-/** The cluster also owns the claims of the templates that override its StatefulSet, even if its own storage is 0. */
+/**
+ * A RabbitmqCluster owns its claims, so they are deleted with it. Even if its `persistence.storage` is 0, it can have
+ * claims from the `volumeClaimTemplates` in its StatefulSet override.
+ */
 const deletesRabbitMqClaims: OperatorModel = (object) => {
   const hasOwnStorage = !/^0(?:[A-Z]i?)?$/.test(String(valueAt(object, "spec", "persistence", "storage")));
   const templates = listAt(object, "spec", "override", "statefulSet", "spec", "volumeClaimTemplates");
@@ -65,7 +69,7 @@ const deletesBackupByFinalizer: OperatorModel = (object) =>
     ? { kind: "lost", suffix: " with the stored backup" }
     : noData;
 
-/** The keys are a kind with its API group, or a group for all its other kinds. */
+/** The operator models, keyed by `Kind.group`. A key that is only an API group covers the group's unlisted kinds. */
 const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, OperatorModel>([
   // CloudNativePG and Crunchy own their claims. Zalando deletes them unless its own configuration says otherwise.
   ["Cluster.postgresql.cnpg.io", () => lostClaims],
@@ -89,7 +93,7 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
   ["MongoDBCommunity.mongodbcommunity.mongodb.com", () => retainedClaims],
   ["Dragonfly.dragonflydb.io", retainsClaimsByDefault],
 
-  // These two get claims even if their spec does not mention storage.
+  // Elasticsearch and RabbitMQ clusters get claims even if their spec does not mention storage.
   ["Elasticsearch.elasticsearch.k8s.elastic.co", deletesUnlessRetained("its claims")],
   ["RabbitmqCluster.rabbitmq.com", deletesRabbitMqClaims],
 

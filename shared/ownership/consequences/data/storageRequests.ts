@@ -19,7 +19,10 @@ const claimTemplateKeyPattern = /(?:volumeClaim|pvc)(?:Templates?|Spec)?$/i;
 const sizeKeyPattern = /^(?:size|capacity|quantity|requests?)(?:G[Bb]|Gi[Bb]?)?$/;
 const numericSizeKeyPattern = /(?:storage|(?:storage|disk|volume)(?:Size|Capacity))(?:In)?(?:[GM]i?B)?$/i;
 const quantityPattern = /^\d{1,15}(?:\.\d{1,9})? ?[KMGTP]i?B?$/i;
-/** Scratch space, limits, and the volumes of a pod, which only mount what other objects hold. */
+/**
+ * Matches the keys that are not searched for storage requests: scratch space, limits, and pod settings such as volume
+ * mounts, which only refer to storage that other objects hold.
+ */
 const skippedKeyPattern = /ephemeral|emptyDir|^(?:cache|te?mp(?!late)|scratch|max)|^(?:limits|hard|volumeMounts|env)$/i;
 
 export function isStorageKey(key: string): boolean {
