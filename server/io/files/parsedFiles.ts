@@ -56,14 +56,16 @@ export interface ParsedFileCacheOptions<T> {
   /** As in `ReadScope`. */
   readonly isUserSupplied?: boolean;
   readonly getUnsavedText?: GetUnsavedText | undefined;
-  /** Only for a `parse` whose result is the same for a file and for its path in a revision. */
+  /**
+   * Set this only if `parse` gives the same result for a working-tree file and for that file's path in a Git revision.
+   */
   readonly getSharedParses?: () => SharedParses<T>;
 }
 
 /**
- * The parses that the caches of a working tree and of its revisions share. Their key is the file's stats, which are one
- * object for all of them while disk reads are cached (see `diskMemo.ts`) and the revision has not replaced
- * the file.
+ * The parsed files that the caches of a working tree and of its Git revisions share, keyed by each file's stats object.
+ * All those caches get the same stats object for a file as long as disk reads are cached (see `diskMemo.ts`) and the
+ * revision has not replaced the file.
  */
 export type SharedParses<T> = WeakMap<FileStats, ParsedFile<T>>;
 
@@ -105,7 +107,10 @@ export function createParsedFileCache<T>({
     return parsedFile;
   }
 
-  /** Does the work of `readAndParse` for an ordinary small file of the command line. Undefined for any other. */
+  /**
+   * A synchronous fast path for `readAndParse`, which the CLI uses for ordinary small files. Returns undefined for any
+   * other file.
+   */
   function parseWithoutWaiting(file: string, byteLimit: number): ParsedFile<T> | undefined {
     if (!allowsBlocking() || getUnsavedText?.(file) !== undefined || (!isKnownToBeAllowed(file) && isConfined(file)))
       return undefined;
@@ -146,7 +151,7 @@ export function createParsedFileCache<T>({
     } catch (error) {
       if (isNoFileError(error) || isUnusablePathError(error)) return undefined;
       const code = getErrorCode(error);
-      // With a used-up budget, the file's own size is not the cause.
+      // If the total byte budget has lowered the limit, report the budget as the cause, not the file's own size.
       onUnread(file, code === "EFBIG" && byteLimit < maxBytes ? limitExceededCode : code);
       if (createUnreadableValue === undefined) return undefined;
       // If the disk hangs, the previous result is better than none.
@@ -173,7 +178,10 @@ export function createParsedFileCache<T>({
     }
     let lastTurnAt = performance.now();
     const isTurnDue = (): boolean => nextCache.size % 8 === 0 && performance.now() - lastTurnAt >= maxBlockingMs;
-    /** The CLI's blocking reads never return to the event loop, where builds wait to start. */
+    /**
+     * Yields to the event loop, so that waiting builds can start. The CLI's synchronous reads never yield by
+     * themselves.
+     */
     async function giveTurn(): Promise<void> {
       await setImmediate();
       lastTurnAt = performance.now();

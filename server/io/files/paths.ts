@@ -7,7 +7,10 @@ import path from "node:path";
 
 const unusualSegmentPattern = /\/(?:[/.]|$)/;
 
-/** True only if resolving leaves the path as it is. A name that starts with a dot takes the slow way. */
+/**
+ * Whether the path is absolute and `path.resolve` would return it unchanged. Also false if a segment starts with a dot,
+ * so callers fall back to Node's path functions for such a path.
+ */
 export function isNormalAbsolutePath(file: string): boolean {
   return path.sep === "/" && file[0] === "/" && !unusualSegmentPattern.test(file);
 }

@@ -1,4 +1,7 @@
-/** What the error of a failed read says about the file. After an error that is not named here, its content is unknown. */
+/**
+ * Classifies the errors of failed file reads. After an error that is not classified here, the file's content is
+ * unknown.
+ */
 
 export function getErrorCode(error: unknown): string {
   return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "error";
@@ -15,8 +18,8 @@ export function isNoFileError(error: unknown): boolean {
 }
 
 /**
- * Whether the path is too long, or its links form a loop. Only a search may take this for "no file": a file that Git
- * lists under such a path still reaches its deployer.
+ * Whether the error says that the path is too long, or that its symlinks form a loop. Only a file search may treat this
+ * as a missing file: if Git lists a file under such a path, the deployer still gets that file.
  */
 export function isUnusablePathError(error: unknown): boolean {
   return ["ENAMETOOLONG", "ELOOP"].includes(getErrorCode(error));

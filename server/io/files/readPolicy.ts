@@ -4,9 +4,9 @@
  * - No file that Git ignores, if the deployer gets its files from Git or the run compares revisions. Downloaded charts
  *   are exempt.
  *
- * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. It confines
- * its repository for the whole process, as a mount is visible to the whole process, so that no reader can miss that by
- * lacking an option.
+ * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. Such a run
+ * calls `confineReads`, which applies these rules to every read in its repository. Like a mounted revision, the
+ * confinement is process-wide, so that no reader can escape it because an option was not passed.
  */
 
 import { readlink } from "node:fs/promises";
@@ -23,13 +23,17 @@ import { findStats, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
 export interface GitSource {
   readonly tool: string;
   /**
-   * `clone`: it has a `.git` of its own, and rejects every link that leaves it. `archive`: it has neither `.git` nor
-   * links, which fails only a build that names them.
+   * The form in which the deployer gets the repository. A `clone` has its own `.git` folder, and the deployer rejects
+   * every symlink that points out of the clone. An `archive` contains neither `.git` nor symlinks, so a build fails
+   * only if it refers to one of those.
    */
   readonly form: "clone" | "archive";
   /** Set if the deployer is configured to accept links that leave its clone. */
   readonly allowsLinksOut?: boolean;
-  /** Absent if the deployer may get ignored files all the same, as from a branch to which a pipeline commits. */
+  /**
+   * Tells which files Git ignores. Unset if the deployer may get ignored files anyway, for example from a branch to
+   * which a pipeline commits.
+   */
   readonly isIgnored?: IsIgnored | undefined;
   readonly findCrlfHandling?: FindCrlfHandling;
 }
@@ -42,7 +46,10 @@ export interface ReadScope {
   readonly isOptional?: boolean;
   /** Set if the file is about to be unpacked as a chart. */
   readonly isChartArchive?: boolean;
-  /** Set if the user chose the path. It may then be ignored, but not link to another file that is. */
+  /**
+   * Set if the user chose the path. The file may then be read even if Git ignores it, but the path must not be a
+   * symlink to another ignored file.
+   */
   readonly isUserSupplied?: boolean;
 }
 
@@ -51,7 +58,10 @@ export interface ReadRefusal {
   readonly cause: "git" | "ignored" | "link" | "outside";
   readonly message: string;
   readonly nextStep: string;
-  /** What the deployer does: it `fails`, it `lacks` the file and builds without it, or that is unknown. */
+  /**
+   * What the deployer does about this file. `fails`: its build fails. `lacks`: it builds without the file. Undefined if
+   * that is unknown.
+   */
   readonly effect: "fails" | "lacks" | undefined;
 }
 
@@ -64,8 +74,8 @@ interface ConfinedRepository {
 interface Confinement extends ConfinedRepository {
   readonly isIgnored: IsIgnored;
   /**
-   * The paths in the working tree that are not ignored and pass through no link. Both revisions ask about each of them
-   * several times.
+   * Caches the working-tree paths that Git does not ignore and that contain no symlink. Each path is checked several
+   * times for each of the two compared revisions.
    */
   readonly plainPaths: Set<string>;
 }
@@ -98,8 +108,8 @@ function findConfinement(target: string): Confinement | undefined {
 }
 
 /**
- * Leaves out the files of a repository or revision that Git ignores. `isIgnored` is asked unless the repository is
- * confined.
+ * Filters out the files that Git ignores, in a repository or a revision. If `confineReads` was called for the
+ * repository, the lookup that was passed there is used instead of `isIgnored`.
  */
 export async function omitIgnored(
   files: readonly string[],
@@ -125,12 +135,18 @@ export function findConfinedRoot(target: string): string | undefined {
   return listFolderAndAncestors(target).find((folder) => findWorkingTree(folder) === root);
 }
 
-/** A file that Git tracks is not ignored, and one that it finds unchanged passes through no link. */
+/**
+ * Whether a path is known to be neither ignored nor reached through a symlink. A committed file qualifies: Git does not
+ * ignore a tracked file, and does not report a file behind a symlink as unchanged.
+ */
 function isPlainPath({ plainPaths, isCommittedFile }: Confinement, diskPath: string): boolean {
   return (isCommittedFile(diskPath) && !gitFolderPattern.test(diskPath)) || plainPaths.has(diskPath);
 }
 
-/** Whether a file of a confined repository or revision may be read, as far as that shows without asking the disk. */
+/**
+ * Whether a file is known to be readable under the policy, without any disk access. Only true within a repository that
+ * was passed to `confineReads`, or within one of its revisions.
+ */
 export function isKnownToBeAllowed(file: string): boolean {
   const diskPath = confinements.length === 0 ? undefined : findUnchangedDiskPath(file);
   const confinement = diskPath === undefined ? undefined : confinements.find(({ root }) => isWithin(diskPath, root));
@@ -168,7 +184,8 @@ async function findRefusalCause(file: string, scope: ReadScope): Promise<ReadRef
     return undefined;
   }
 
-  // Git ignores the file, so it is refused, with these exceptions. A missing file is left to the read, which says so.
+  // Git ignores the file, so it is refused except in the cases below. A missing file is not refused, so that the read
+  // itself reports it as missing.
   if ((await findStats(realPath)) === undefined) return undefined;
   if (scope.isUserSupplied && passesNoLink) return undefined;
   if (scope.isChartArchive && isDependencyArchive(realName)) return undefined;
@@ -196,7 +213,10 @@ function isDependencyArchive(name: string): boolean {
   return path.basename(path.dirname(name)) === "charts" && name.endsWith(".tgz");
 }
 
-/** Whether a file lies in an unpacked download. Its mark is an ignored Chart.yaml, which no pull request can supply. */
+/**
+ * Whether a file lies in a downloaded and unpacked chart. Such a chart is recognized by a Chart.yaml that Git ignores,
+ * since a pull request cannot supply an ignored file.
+ */
 async function isInDownloadedChart(name: string, realRoot: string, isIgnored: IgnoreTest): Promise<boolean> {
   const segments = name.split(path.sep);
   for (const [index, segment] of segments.entries()) {
@@ -218,8 +238,8 @@ export async function isLackedByDeployer(file: string, scope: ReadScope): Promis
 }
 
 /**
- * Like `findReadRefusal`, for a file that is read for its own sake, such as a plain manifest. Unless the run compares
- * revisions, only `.git` is refused, since kubectl follows links and reads ignored files.
+ * Like `findReadRefusal`, for a file that is read directly and not by a build, such as a plain manifest. Unless the run
+ * compares revisions, only paths in `.git` are refused, since kubectl follows symlinks and reads ignored files.
  */
 export async function findInputRefusal(file: string, isUserSupplied = false): Promise<ReadRefusal | undefined> {
   if (isKnownToBeAllowed(file)) return undefined;
@@ -234,7 +254,7 @@ export async function findInputRefusal(file: string, isUserSupplied = false): Pr
 
 async function isIgnoredIn(root: string, name: string, isIgnored: IsIgnored | undefined): Promise<boolean> {
   if (isIgnored === undefined) return false;
-  // What a revision has of its own was committed, whatever Git ignores today.
+  // A file that comes from the revision's commit never counts as ignored, even if today's ignore rules match it.
   const mounted = findWorkingTree(root) === root ? undefined : findMountedPath(path.join(root, name));
   return (typeof mounted !== "object" || mounted.entry === undefined) && isIgnored(findWorkingTree(root), name);
 }
@@ -262,7 +282,7 @@ async function resolveIfExists(file: string): Promise<string | undefined> {
     return await resolveRealPath(file);
   } catch (error) {
     if (isMissingPathError(error)) return undefined;
-    // After any other error, such as a real path that is too long, opening the file may still succeed.
+    // Do not treat other errors, such as a real path that is too long, as a missing file: opening it may still succeed.
     throw error;
   }
 }
@@ -274,7 +294,8 @@ function findLinkTarget(file: string): Promise<string | undefined> {
 
 async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope: ReadScope): Promise<ReadRefusal> {
   const { root, gitSource } = scope;
-  // Without a `.git`, the real root may lie above the folder that we take for it.
+  // Predict the effect on the deployer only if `root` has a `.git`. Otherwise the repository's real root may lie above
+  // `root`.
   const effect = (await findStats(path.join(root, ".git"))) && predictEffect(cause, scope);
   const name = toSlashes(path.relative(root, file));
   if (cause === "git")

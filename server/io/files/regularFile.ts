@@ -112,7 +112,8 @@ function isOnDiskOfParent(folder: string): boolean {
   try {
     const stats = statWithoutWaiting(folder);
     if (typeof stats !== "object") return false;
-    // A blocking stat of the parent is safe: it was listed in time, even if its own parent never was.
+    // A synchronous stat of the parent will not hang, because the parent was already listed without a timeout. That
+    // holds even if the grandparent was never listed.
     const parentStats = statWithoutWaiting(path.dirname(folder));
     return stats.dev === (parentStats === "unknown" ? fs.statSync(path.dirname(folder)) : parentStats)?.dev;
   } catch {
@@ -120,7 +121,7 @@ function isOnDiskOfParent(folder: string): boolean {
   }
 }
 
-/** Lists the paths of these names in a folder, without those that a remembered listing shows to be missing. */
+/** Joins each of `names` to `folder`, leaving out the names that a cached listing of the folder shows to be missing. */
 export function listPossiblePaths(folder: string, names: readonly string[]): readonly string[] {
   const mounted = findMountedPath(folder);
   const diskFolder = typeof mounted === "object" ? mounted.diskPath : folder;
@@ -179,8 +180,8 @@ export async function resolveRealPath(file: string): Promise<string> {
 }
 
 /**
- * The CLI's real paths of responsive folders and slow lookups, such as a root's. `realpath` makes a system call for
- * each segment.
+ * Caches real paths in the CLI, because `realpath` makes a system call for each path segment. It holds the folders in
+ * `responsiveFolders`, and the paths that needed a full `realpath` call, such as a repository root.
  */
 const realPathByFolder = new Map<string, string>();
 
@@ -259,9 +260,9 @@ export async function readTextFile(file: string, maxBytes: number, knownStats?: 
 }
 
 /**
- * Reads a small regular file of plain UTF-8 at once, since a run reads thousands and a promise costs more than most of
- * them. Undefined for any other path, and after any error: `readTextFile` then has the answer. `isListedAsFile`: its
- * folder's listing has shown a regular file.
+ * Reads a small regular UTF-8 file synchronously. A run reads thousands of files, and for most of them a promise costs
+ * more than the read. Returns undefined for any other path and after any error; the caller then falls back to
+ * `readTextFile`. Set `isListedAsFile` if a folder listing has already shown that the path is a regular file.
  */
 export function readTextWithoutWaiting(file: string, isListedAsFile = false): string | undefined {
   const diskPath = responsiveFolders && findUnchangedDiskPath(file);
@@ -275,8 +276,8 @@ export function readTextWithoutWaiting(file: string, isListedAsFile = false): st
 }
 
 /**
- * Returns the stats of a regular file on disk, which a revision may share. Undefined for any other path, and if that
- * takes waiting.
+ * Returns the stats of a regular file on disk synchronously. The path may lie in a Git revision that shares the file
+ * with the working tree. Undefined for any other path, and if the stat would have to be asynchronous.
  */
 export function statFileWithoutWaiting(file: string): FileStats | undefined {
   const diskPath = findUnchangedDiskPath(file);

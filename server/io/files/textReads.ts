@@ -1,4 +1,7 @@
-/** Reads for callers that go on without the text. Their result makes each of them decide what a failure means. */
+/**
+ * File reads for callers that continue after a read fails. The result is a tagged union, so each caller must decide
+ * what each kind of failure means.
+ */
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { isNoFileError } from "./readErrors.ts";
@@ -10,7 +13,7 @@ export type TextRead =
   | { readonly kind: "absent" }
   /** The read policy keeps builds from reading the path. */
   | { readonly kind: "refused" }
-  /** The file may hold anything: it is too large, or the disk has failed. */
+  /** The file's content is unknown, because the file is too large or the disk has failed. */
   | { readonly kind: "unreadable"; readonly error: unknown };
 
 export async function tryReadText(file: string, maxBytes: number): Promise<TextRead> {

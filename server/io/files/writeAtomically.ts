@@ -25,7 +25,7 @@ export interface StagedFile {
   readonly discard: () => void;
 }
 
-/** The first half of `writeAtomically`, which leaves the file itself unchanged. */
+/** The first half of `writeAtomically`: writes the content to a temporary file, and leaves `file` itself unchanged. */
 export function stageFile(file: string, content: Uint8Array | string, newFileMode = 0o666): StagedFile {
   const existingStats = fs.statSync(file, { throwIfNoEntry: false });
   if (existingStats?.isFile() === false) throw createErrorWithCode(existingStats.isDirectory() ? "EISDIR" : "EINVAL");

@@ -11,7 +11,10 @@ export interface SourceAddress {
   readonly kind: "repository" | "oci" | "git" | "file";
   /** The source's URL; for `oci` it includes the chart's name. */
   readonly url: URL;
-  /** Git's `user@host:path`, as written. Unlike in `url`, its path is relative to the login's home folder. */
+  /**
+   * The scp-style Git address `user@host:path`, as written. Its path is relative to the SSH user's home folder, unlike
+   * the path in `url`.
+   */
   readonly scpForm?: string | undefined;
   /** The chart's name in a `repository`. */
   readonly chart: string;
@@ -92,7 +95,10 @@ export function isImmutableAddress({ kind, version, rangeOf }: SourceAddress): b
     : /^(?:v?\d+\.\d+\.\d+(?:[-+][\w.+-]+)?$|sha256:)/.test(version);
 }
 
-/** Whether a tag or a file's address has a full version number. It could be moved, but by convention is not. */
+/**
+ * Whether a Git tag or a file's URL contains a full version number, such as 1.2.3. The content behind such a name could
+ * be replaced, but by convention it is not.
+ */
 export function namesRelease({ kind, url, version, rangeOf }: SourceAddress): boolean {
   const name = kind === "file" ? url.pathname : kind === "git" && rangeOf === undefined ? version : "";
   return /\d\.\d{1,9}\.\d/.test(name);

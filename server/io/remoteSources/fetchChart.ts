@@ -76,7 +76,8 @@ async function pullFromRegistry(
   context: HelmRunContext,
 ): Promise<ProgramResult> {
   const reference = `oci://${url.host}${url.pathname}${version.startsWith("sha256:") ? `@${version}` : ""}`;
-  // Only a mirror can have the scheme http. As in Docker, a registry on loopback needs no TLS either.
+  // Try HTTPS unless the URL has the scheme http, which only a mirror can have. As in Docker, a registry on loopback
+  // may fall back to plain HTTP.
   if (url.protocol !== "http:") {
     const result = await runHelm([...pullArgs, "--", reference], context);
     const isLoopback = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/.test(url.hostname);
@@ -86,8 +87,9 @@ async function pullFromRegistry(
 }
 
 /**
- * Pulls by the repository's name, because `helm pull --repo` ignores stored logins and downloads the index each time. A
- * repository that the user has not added gets a name in a configuration of its own.
+ * Pulls a chart by its repository's name, because `helm pull --repo` ignores stored logins and downloads the index each
+ * time. If the user has not added the repository with `helm repo add`, it is given a name in a temporary
+ * repositories.yaml.
  */
 async function pullFromRepository(
   address: SourceAddress,

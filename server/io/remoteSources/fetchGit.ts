@@ -29,7 +29,7 @@ export async function fetchGit(address: SourceAddress, context: FetchContext): P
   await git(["init", "--quiet", "--bare", "--template="]);
   const { version, rangeOf } = address;
   const tag = rangeOf && (await findTagInRange(git, remote, address));
-  // Without a tag in range, Argo CD looks for a ref of that name, such as the branch 1.x.
+  // If no tag is in the range, Argo CD treats the range's text as a ref name, such as the branch 1.x.
   if (rangeOf !== undefined && tag === undefined && !(rangeOf === "argo" && /^\w[\w.+-]*$/.test(version)))
     throw new FetchError("no tag is in this range", "Correct the range, or push the tag");
   const revision = await fetchRevision(git, remote, tag === undefined ? version || "HEAD" : `refs/tags/${tag}`);

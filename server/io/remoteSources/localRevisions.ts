@@ -11,13 +11,18 @@ import { openRevision } from "../files/git/revision.ts";
 import { selectTagsInRange } from "./gitTags.ts";
 import type { RemoteSource, RemoteSourceResolver, SourceLookupResult } from "./model.ts";
 
-/** The clones, as one render sees them. Revisions stay readable until `close`. */
+/**
+ * Gives one render access to the local Git clones. The revisions that it opens stay readable until `close` is called.
+ */
 export interface LocalRevisions extends RemoteSourceResolver {
-  /** What a name is in the clone at `root`. A branch wins, as it does in Argo CD's list of refs. */
+  /**
+   * Whether `name` is a branch or a tag in the clone at `root`. A name that is both counts as a branch, as it does in
+   * Argo CD's list of refs.
+   */
   classifyRef(root: string, name: string): Promise<"branch" | "tag" | undefined>;
   /** Whether Git ignores a file. Always false in an untrusted workspace, where git is not run. */
   readonly isIgnored: IsIgnored;
-  /** In an untrusted workspace every file is kept as it is. */
+  /** Tells how Git converts a file's CRLF line endings. In an untrusted workspace it always reports them as kept. */
   readonly findCrlfHandling: FindCrlfHandling;
   close(): void;
 }
@@ -35,7 +40,10 @@ export interface Refs {
   readonly tags: ReadonlySet<string>;
 }
 
-/** How long an unused answer is kept, so that the next keystroke or unit does not run git again. */
+/**
+ * How long a result from git stays cached after its last use, so that the next keystroke or unit does not run git
+ * again.
+ */
 const keepMs = 5_000;
 const gitLimits = { maxMs: 10_000, maxBytes: 16 * 1024 * 1024 };
 
@@ -48,7 +56,10 @@ export async function listRefs(root: string, options: Pick<GitOptions, "roots" |
   return { branches: select(/^refs\/(?:heads|remotes\/[^/]+)\/(.+)/), tags: select(/^refs\/tags\/(.+)/) };
 }
 
-/** Returns the function that starts a render. `remote` resolves all that the clones lack. */
+/**
+ * Returns a factory that creates the `LocalRevisions` for one render. The factory's `remote` resolves the sources that
+ * the local clones lack.
+ */
 export function createLocalRevisions(
   options: LocalRevisionOptions,
 ): (remote: RemoteSourceResolver | undefined) => LocalRevisions {

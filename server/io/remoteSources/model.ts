@@ -10,8 +10,8 @@ export type RemoteSource =
    */
   | { readonly kind: "chart"; readonly repository: string; readonly chart: string; readonly version?: string }
   /**
-   * With `rangeOf`, `ref` is a range of versions, by which that tool selects a tag. `cloneRoot`: a local clone of
-   * `url`, tried first.
+   * A Git repository. If `rangeOf` is set, `ref` is a version range, and the tool that `rangeOf` names selects a tag in
+   * it. `cloneRoot` is a local clone of `url`, which is tried first.
    */
   | {
       readonly kind: "git";

@@ -174,8 +174,8 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   }
 
   /**
-   * Returns the lookup that all callers share for an address, even a failed one. It expires early enough to mark the
-   * cache entry as used again before it can be evicted.
+   * Returns the lookup result that all callers share for an address, even if the lookup failed. The shared result
+   * expires early enough that the next lookup marks the on-disk cache entry as used before that entry can be evicted.
    */
   function getSharedLookup(address: SourceAddress): Promise<SourceLookupState> {
     const key = JSON.stringify(address);

@@ -9,8 +9,8 @@ export interface StaleSourceRecorder {
 const originalResolvers = new WeakMap<RemoteSourceResolver, RemoteSourceResolver>();
 
 /**
- * Wraps a resolver. Recorders do not nest, so when a unit's parent is rendered for that unit, the parent's stale
- * sources are not reported for the child.
+ * Wraps a resolver to record the stale sources that it returns. Wrapping a recorder again bypasses the first recorder.
+ * So if a parent unit is rendered on behalf of its child, the parent's stale sources are not reported for the child.
  */
 export function recordStaleSources(resolver: RemoteSourceResolver): StaleSourceRecorder {
   const original = originalResolvers.get(resolver) ?? resolver;

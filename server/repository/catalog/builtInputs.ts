@@ -14,13 +14,16 @@ import { uniqueById } from "./units.ts";
 export interface InputRequest {
   readonly kind: string;
   readonly name: string;
-  /** The object as the nearest file has it. Undefined if there is none, or if a patch file names it. */
+  /**
+   * The object as it is written in the nearest file that defines it. Undefined if no file defines the object, or if a
+   * patch file names it.
+   */
   readonly written: LocatedValue | undefined;
 }
 
 /**
- * If more units than this provide an object, as with a component that every namespace includes, none is built: it would
- * take too long.
+ * If more units than this provide the same ConfigMap or Secret, none of them is built, because that would take too
+ * long. An example is a kustomize component that every namespace includes.
  */
 const maxProviders = 16;
 

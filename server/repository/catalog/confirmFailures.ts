@@ -17,7 +17,7 @@ import { withoutCertainty } from "../render/refusals.ts";
 interface FailureContext {
   readonly root: string;
   readonly open: ReadonlyMap<string, string> | undefined;
-  /** Set if the deployer may get other files than those that were rendered. */
+  /** Set if the deployer may get different files from the ones that were rendered locally. */
   readonly isSourceUncertain?: true;
 }
 

@@ -25,8 +25,8 @@ type TextsByPath = ReadonlyMap<string, string>;
 /** If a file belongs to more units than this, none is rendered until the user chooses one. */
 const maxCandidateUnits = 10;
 /**
- * Opening a `.field-ownership.yaml` renders at most this many releases. The others show their findings in their values
- * files.
+ * Opening a `.field-ownership.yaml` renders at most this many of the releases that it lists. The findings of the
+ * remaining releases are shown in their values files.
  */
 const maxListedReleases = 50;
 const chooseOverlayHint = 'Choose one in the status bar, or set "overlay" in .field-ownership.yaml';
@@ -144,7 +144,7 @@ export function createOpenFileUnitQueries(
       units.push(...(await findReleasesConfiguredByFile(file, await render(parent, openTexts), catalog)));
     const setsFields = ({ declaration, source }: ApplyUnit): boolean =>
       declaration?.changes === "fields" || source.kind === "remote";
-    // Only the rendered unit shows whether its ignore rules match anything.
+    // A unit with ignore rules must be rendered, to find out whether the rules match any of its objects.
     const hasIgnoreRules = ({ deployer: controller }: ApplyUnit): boolean => {
       const keys = findDeployer({ controller })?.ignoreList?.keys;
       return keys !== undefined && listAt(controller?.value, ...keys).length > 0;
@@ -220,8 +220,9 @@ function describeExclusion(units: readonly RenderedUnit[]): string {
 }
 
 /**
- * Returns a function that gives the path selecting a unit in the `overlay` setting: its folder, its deployer's file, or
- * those of an ancestor unit. A path unique to the unit is preferred.
+ * Returns a function that gives, for a unit, the path to write in the `overlay` setting to select that unit. The
+ * candidates are the unit's folder, the file that declares the unit, and the same two paths of each ancestor. A path
+ * that selects no other unit is preferred.
  */
 function createOverlayPathLookup(units: readonly ApplyUnit[]): (unit: ApplyUnit) => string | undefined {
   const unitsByPath = groupByEachKey(units, listOverlayPaths);
@@ -239,8 +240,8 @@ function listOverlayPaths(unit: ApplyUnit): readonly string[] {
 }
 
 /**
- * Finds the Helm releases declared by `parent` whose object, values or source `file` contributes to. `parent` must be
- * rendered with field tracing.
+ * Finds the Helm releases that `parent` declares and that `file` affects, by contributing to a release's deployer
+ * object, its values or its source. `parent` must have been rendered with field tracing.
  */
 export async function findReleasesConfiguredByFile(
   file: string,

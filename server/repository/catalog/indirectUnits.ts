@@ -39,8 +39,8 @@ interface IndirectUnitDiscovery extends Pick<UnitCatalog, "discover" | "findChil
    */
   expandGeneratorUnits(units: readonly ApplyUnit[]): readonly ApplyUnit[];
   /**
-   * If a chart has no known release and an unfetched remote source may declare one, gives that source as the reason why
-   * the unit is unavailable.
+   * Refines the reason why a chart without a known release is unavailable. If a remote source that has not been fetched
+   * may declare the release, the returned unit names that source as the reason.
    */
   withUnfetchedSourceReason(unit: ApplyUnit): ApplyUnit;
 }
@@ -61,7 +61,10 @@ export function createIndirectUnitDiscovery(
   let unitsFromBuilds: readonly ApplyUnit[] = [];
   let unitsFromCluster: readonly ApplyUnit[] = [];
   let publishedFingerprint = "";
-  /** By unit ID: the unfetched remote source that is needed to tell whether the unit applies itself. */
+  /**
+   * Maps a unit's ID to the remote source that must be fetched to tell whether the unit renders its own deployer
+   * object.
+   */
   let unfetchedSourceByUnit: ReadonlyMap<string, RenderProblem> = new Map();
 
   const findWrittenDeclaration = ({ declaration }: ApplyUnit): ApplyDeclaration | undefined =>
@@ -95,8 +98,8 @@ export function createIndirectUnitDiscovery(
   function publishToIndex(units: readonly ApplyUnit[]): void {
     const ids = new Set(units.map(({ id }) => id));
     const replacedDeclarations = new Set(units.flatMap((unit) => findWrittenDeclaration(unit) ?? []));
-    // Several overlays may build one declaration. Publishing hides the written declaration, so also publish the units
-    // of the overlays that leave it unchanged.
+    // Several overlays may build the same deployer object. A published unit hides the declaration that is written in
+    // the file, so also publish the units of the overlays that leave that declaration unchanged.
     const unchangedUnits = [...replacedDeclarations]
       .flatMap((declaration) => (declaration.isIncomplete ? [] : finder.findUnitsOfDeclaration(declaration)))
       .filter(({ id }) => !ids.has(id));
@@ -163,8 +166,8 @@ export function createIndirectUnitDiscovery(
   }
 
   /**
-   * Searches the builds of units found in the cluster, whose charts may generate more deployer objects. A unit found
-   * both ways is taken from the build, which includes the user's edits.
+   * Builds the units that were found in the cluster, since their charts may generate more deployer objects. If a unit
+   * is found both in the cluster and in a build, the one from the build is used, because it includes the user's edits.
    */
   async function discoverChildrenOfLiveUnits(context: RenderContext): Promise<void> {
     publishToIndex(unitsFromCluster);
@@ -238,7 +241,8 @@ export function createIndirectUnitDiscovery(
       for (const object of liveObjects) {
         const template = templates.find((candidate) => isInstanceOf(object, candidate));
         const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));
-        // A live object that its generator certainly no longer generates gets no unit: it is planned as a deletion.
+        // Create no unit for a live object if its generator, such as an ApplicationSet, certainly no longer generates
+        // it. The object is planned as a deletion instead.
         const isDropped = owner === undefined && expandedGenerators.some((generator) => isOwnedBy(object, generator));
         const isNew = !isDropped && !declaredNames.has(`${kind} ${stringAt(object, "metadata", "name")}`);
         const declaration =

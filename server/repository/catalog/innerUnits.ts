@@ -13,14 +13,19 @@ import { createKustomizationUnit } from "./units.ts";
 
 export interface InnerUnit extends InnerOverlay {
   readonly unit: ApplyUnit;
-  /** The kustomizations that include it and may be applied: the outermost ones and other inner overlays. */
+  /**
+   * The kustomizations that include this overlay and may themselves be applied: the top-level ones, and other included
+   * overlays.
+   */
   readonly includers: readonly ApplyUnit[];
 }
 
 /**
- * Lists the overlays that other overlays include and that may also apply `file` on their own. `units` are the units
- * that use the file. An overlay is ruled out if a deployer applies the file or the overlay, or if `overlay` in
- * `.field-ownership.yaml` chooses another one.
+ * Lists the inner overlays of `file`. An inner overlay is included by another overlay, but may also be applied
+ * directly. `units` are the units that use the file.
+ *
+ * An overlay is ruled out if a deployer applies the file or the overlay, or if `overlay` in `.field-ownership.yaml`
+ * chooses a different overlay.
  */
 export function findInnerUnits(files: WorkspaceFiles, file: string, units: readonly ApplyUnit[]): readonly InnerUnit[] {
   if (units.length === 0 || units.some((unit) => !getToolProfile(unit).isAssumed)) return [];
@@ -60,8 +65,9 @@ export async function judgeInnerUnit(
 }
 
 /**
- * Whether an overlay is checked on its own because none of the overlays that include it can be built. That holds for an
- * environment's overlay, and for one that they include unchanged. Any other base may be incomplete without them.
+ * Whether to check an overlay on its own because none of the overlays that include it can be built. This is done only
+ * for an environment's overlay, and for an overlay whose objects the including overlays leave unchanged. Any other base
+ * may be incomplete without the overlays that include it.
  */
 function replacesIncluders(
   { isEnvironment, isPassedOn }: InnerOverlay,
@@ -79,16 +85,18 @@ export interface ObjectInCluster {
 }
 
 /**
- * Whether the cluster has an object of the overlay that none of its includers renders. For an environment overlay, an
- * object that the user may not read counts too, so that it is reported as not checked. An object without a namespace
- * does not count, since several overlays often share it.
+ * Whether the cluster shows that the overlay is applied directly: one of its objects exists there, and no overlay that
+ * includes it renders that object. For an environment's overlay, an object that the user may not read counts too, so
+ * that the object is reported as not checked. An object without a namespace does not count, since several overlays
+ * often share such an object.
  */
 function isAppliedAlone(
   overlay: InnerOverlay,
   objects: readonly ObjectInCluster[],
   includerRenderings: readonly Rendering[],
 ): boolean {
-  // An includer that cannot be built may be the one that puts the objects into the context's namespace.
+  // If the overlay sets no namespace or name affix, its objects are looked up in the kubeconfig context's namespace. An
+  // including overlay that cannot be built may have put them there, so they prove nothing.
   if (!overlay.choosesIdentity && includerRenderings.some(({ refusal }) => refusal !== undefined)) return false;
   const renderedIds = new Set(
     includerRenderings.flatMap((rendering) => rendering.objects.map(({ value }) => getId(value, getNamespace(value)))),

@@ -56,7 +56,8 @@ export function createKeptParents(index: Pick<WorkspaceFiles["index"], "findFile
     // A failed build and an ApplicationSet's generator do not record which files they read, so any edit invalidates
     // them.
     if (rendering.refusal !== undefined || unit.deployer?.generatedBy !== undefined) return editedFiles.length === 0;
-    // A unit finds its variables and sources by name, so an edit can supply one from a file that the unit has not read.
+    // A unit looks up its variable ConfigMaps and its sources by name. So an edit can supply such an object in a file
+    // that the unit has not read before.
     const suppliers = [...(referencedObjects?.keys() ?? [])].flatMap((reference) => {
       const [kind = "", name = ""] = reference.split(" ");
       return listProvidingFiles(index, kind, name);

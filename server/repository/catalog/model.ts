@@ -30,7 +30,10 @@ export interface DiscoveryContext extends UnitRenderContext {
 }
 
 export interface UnitCatalog {
-  /** A setter, because the catalog is created before the session or service that knows the clusters. */
+  /**
+   * Sets the lookup that charts use to query their cluster. It is set later because the catalog is created before the
+   * session or service that knows the clusters.
+   */
   setChartClusterLookup(targets: ChartClusterLookup): void;
   /**
    * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index

@@ -1,8 +1,10 @@
 /**
- * Finds the only release of a chart in the cluster, for a chart whose release the repository does not name. Only the
- * metadata of objects is listed: a release's own record of its chart is in its Secret.
- * Invariant: a release that may be another chart's is never chosen, because the upgrade would seem to delete its
- * objects.
+ * For a chart whose release the repository does not name, finds the release in the cluster, provided that there is
+ * exactly one. Only the metadata of objects is listed, because Helm's own record of a release's chart is inside the
+ * release Secret.
+ *
+ * Invariant: a release that may belong to another chart is never chosen, because the predicted upgrade would seem to
+ * delete that release's objects.
  */
 
 import path from "node:path";
@@ -82,7 +84,8 @@ export function createOnlyReleaseFinder(
       dependencyNames: listAt(metadata, "dependencies").flatMap(
         (entry) => stringAt(entry, "alias") ?? stringAt(entry, "name") ?? [],
       ),
-      // Unreadable helpers may write the label, so a release without it may be another chart's.
+      // If `_helpers.tpl` cannot be read, assume that it writes the chart label. A release without the label may then
+      // belong to another chart.
       hasLabel: helpers === undefined || helpers.includes(chartLabelKey),
     };
   }
@@ -135,8 +138,8 @@ export function createOnlyReleaseFinder(
     if (chart === undefined) return undefined;
     const [release, rival] = await listCandidates(request, chart, releases, context);
     if (release === undefined || rival !== undefined) return undefined;
-    // If the release also has the label of a chart that is not one of this chart's dependencies, it belongs to a parent
-    // chart.
+    // If the release's objects also carry the label of another chart that is not a dependency of this chart, the
+    // release belongs to a parent chart.
     if (listChartNames(release).some((name) => name !== chart.name && !chart.dependencyNames.includes(name)))
       return undefined;
     return (await isUpgradedByController(unit, release))
@@ -196,9 +199,9 @@ function listChartNames({ chartLabels }: InstalledRelease): readonly string[] {
 }
 
 /**
- * Whether a release without a chart label has the objects that the chart renders for it. Nearly any chart names an
- * object after its release, so such a match counts only if the release's name contains the chart's. If the two names
- * are equal, matching kinds are enough.
+ * Whether a release without a `helm.sh/chart` label has the objects that the chart renders under that release's name.
+ * Nearly every chart names an object after its release, so a match of such objects alone counts only if the release
+ * name contains the chart name. If the release name equals the chart name, matching kinds are enough.
  */
 function hasObjectsOfChart(
   { name, objects }: InstalledRelease,

@@ -17,7 +17,9 @@ import type { ObjectInCluster } from "./innerUnits.ts";
 /** Provides what a chart needs to know about its unit's target cluster. */
 export interface ChartClusterLookup {
   findCapabilities(unit: ApplyUnit): Promise<HelmCapabilities>;
-  /** Returns the namespace for a release of the helm command, which takes it from a flag or the context. */
+  /**
+   * Returns the namespace of a release that the helm CLI installs. Helm takes it from a flag or the kubeconfig context.
+   */
   findNamespace(unit: ApplyUnit, release: string): Promise<string | undefined>;
   /** Lists the releases in the unit's namespace if one is configured, and else in its whole cluster. */
   listReleases(unit: ApplyUnit): Promise<readonly InstalledRelease[]>;
@@ -33,16 +35,16 @@ export interface OpenFileUnitQueries {
   /** Call when anything but an open text may have changed. */
   forgetRenderings(): void;
   /**
-   * Returns the unit of each of the `paths` that belongs to one, by default of all the texts. The texts override the
-   * disk.
+   * Returns the unit of each file in `paths`, leaving out files that belong to no unit. `paths` defaults to all keys of
+   * `textsByPath`, whose texts override the files on disk.
    */
   findUnitsByFile(
     textsByPath: ReadonlyMap<string, string>,
     paths?: readonly string[],
   ): Promise<ReadonlyMap<string, UnitLookup>>;
   /**
-   * The units that each file configures, refused ones included. Except in a chart, only the objects that the file
-   * affects are kept.
+   * Returns the units that each file configures, including those that could not be rendered. Each rendering is reduced
+   * to the objects that the file affects, except for a chart.
    */
   findUnitsConfiguredBy(
     textsByPath: ReadonlyMap<string, string>,
@@ -54,7 +56,10 @@ export interface OpenFileUnitQueries {
 /** The unit that a file belongs to, or why that is unknown. */
 export type UnitLookup = (RenderedUnit | UnresolvedUnit) & { readonly innerUnits?: readonly RenderedInnerUnit[] };
 
-/** An overlay that others include. The file belongs to it too, if the live objects show that it is applied alone. */
+/**
+ * An overlay that other overlays include. The file also belongs to this overlay if the live objects show that the
+ * overlay is applied directly.
+ */
 export interface RenderedInnerUnit extends RenderedUnit {
   isAppliedAlone(objects: readonly ObjectInCluster[]): boolean;
 }
@@ -62,7 +67,7 @@ export interface RenderedInnerUnit extends RenderedUnit {
 interface UnresolvedUnit {
   readonly problem: string;
   readonly folders: RenderedUnit["folders"];
-  /** The units that the file may belong to, if none is chosen or the only one is refused. */
+  /** The units that the file may belong to. Set if none of them is chosen, or if the only one could not be rendered. */
   readonly candidates?: readonly RenderedUnit[];
 }
 
@@ -99,7 +104,10 @@ export interface RenderedUnit {
   isUsedByUndeployedOverlay(file: string): boolean;
   /** Renders the whole unit again, to try an edit before it is offered. */
   renderEdited(edits: UnitEdits): Promise<RenderedUnit>;
-  /** The file's candidate units: folders, or the files of Flux and Argo CD objects that apply the same folder. */
+  /**
+   * The paths that identify the units that the file may belong to. Each is a folder, or the file of a Flux or Argo CD
+   * object if several such objects apply the same folder.
+   */
   readonly folders: readonly string[];
   /** The entry of `folders` that identifies this unit. */
   readonly chosen?: string;

@@ -30,7 +30,7 @@ export function listRequiredObjects(
 ): readonly RequiredObject[] {
   const controller = unit.deployer;
   const deployer = findDeployer({ controller });
-  // A deployer reads its variables only when it substitutes in an object.
+  // A deployer reads the sources of its variables only if at least one object has substitution enabled.
   if (controller === undefined || objects.every(({ value }) => deployer?.inputs?.disablesSubstitution(value)))
     return [];
   const appliers = listAppliers(unit, finder);
@@ -44,8 +44,9 @@ export function listRequiredObjects(
       ),
     );
   /**
-   * Whether another unit applies the file to this cluster. An ancestor's output was already searched, so its file
-   * counts only if a controller creates the object from it, as from a SealedSecret.
+   * Whether another unit applies the file to this cluster. The renderings of the ancestor units were already searched
+   * for the required object. So a file that an ancestor applies counts only if a controller creates the required object
+   * from that file, as with a SealedSecret.
    */
   const isAppliedToSameCluster = (file: string, isForController: boolean): boolean =>
     finder.findAllUnitsUsing(file).some((user) => {

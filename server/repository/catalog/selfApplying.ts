@@ -47,7 +47,8 @@ export async function findSelfApplyingUnit(
       isBootstrap: true,
     };
     if (unitSource.kind === "chart") {
-      // Tracing takes up to a dozen runs of Helm, and most charts do not apply themselves.
+      // First render without field tracing, which takes up to a dozen runs of Helm. Most charts do not render a
+      // deployer object that applies the chart itself.
       const { rendering } = await render(installedUnit, "objects");
       if (!(await readDeclarations(rendering)).some(appliesFolder)) return { missing: findMissingSource(rendering) };
     }

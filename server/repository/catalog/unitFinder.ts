@@ -201,8 +201,8 @@ export function listUnitAndAncestors(unit: ApplyUnit | undefined): readonly Appl
 }
 
 /**
- * Whether `overlayPath` is the folder that the unit or an ancestor builds, or contains their manifests or declaring
- * file.
+ * Whether `overlayPath` selects the unit or one of its ancestors. It selects a unit if it is the folder that the unit
+ * builds, or if it contains the unit's plain manifests or the file that declares the unit.
  */
 export function matchesOverlay(unit: ApplyUnit, overlayPath: string): boolean {
   return listUnitAndAncestors(unit).some(

@@ -88,7 +88,10 @@ export function createUnitRenderer(
     }));
   });
 
-  /** A folder outside all repositories is its own root, unless the run's reads are confined to one repository. */
+  /**
+   * Returns the root of the repository that contains `target`. A folder outside all repositories is its own root,
+   * unless `confineReads` has limited the run to one repository, whose root is then used.
+   */
   const findRepositoryRoot = (target: string): string => {
     const { repositoryRoots } = files.getWorkspaceScope();
     return repositoryRoots.find((root) => isWithin(target, root)) ?? repositoryRoots.find(findConfinedRoot) ?? target;
@@ -148,7 +151,7 @@ export function createUnitRenderer(
         parse: reader.parse,
         async renderProviders(request) {
           const providers = context.isProviding ? [] : listProviders(unit, request, files.index, finder);
-          // The ancestors' builds have been searched already.
+          // Skip the providers that are ancestors of this unit, since their builds have been searched already.
           const others = providers.filter(({ id }) => !ancestors.some((ancestor) => ancestor.unit.id === id));
           return Promise.all(others.map(async (provider) => (await renderProvider(provider, unit, context)).rendering));
         },
@@ -232,7 +235,7 @@ export function createUnitRenderer(
     if (parentRendering !== undefined) {
       const builtObject = listRenderedDeployerObjects(parentRendering).find(isDeclaringObject);
       const refusal = parentRendering.refusal ?? (builtObject === undefined ? parentRendering.leftOut?.[0] : undefined);
-      // The parent's own plan reports its failure.
+      // Mark the parent's build failure as uncertain for this unit, since the parent's own plan already reports it.
       if (refusal?.failure !== undefined)
         throwRenderError({
           ...withoutCertainty(refusal),
@@ -243,14 +246,15 @@ export function createUnitRenderer(
       return renderFromDeployerObject(builtObject?.locate());
     }
     const writtenText = context.open?.get(file) ?? (await createWorkspace(unit).readText(file, repository.top));
-    // A failed read has thrown, so without a text the file does not exist and declares nothing.
+    // A failed read would have thrown. So an undefined text means that the file does not exist, and declares nothing.
     const text = writtenText ?? "";
     texts.set(file, text);
     const object = writtenDeclaration.isLive
       ? locateClusterOnlyObject(writtenDeclaration, text)
       : reader.findDeclaringObject(writtenDeclaration, text);
     const outcome = await renderFromDeployerObject(object);
-    // A bootstrap object applies its own folder, whose kustomization may patch it.
+    // A deployer object may apply the folder that contains it, as after a bootstrap. The folder's kustomization may
+    // then patch the deployer object, so render again if the built spec differs.
     const patchedObject = listRenderedDeployerObjects(outcome.rendering).find(isDeclaringObject);
     if (
       patchedObject === undefined ||
@@ -317,8 +321,8 @@ export function createUnitRenderer(
     const outsideFiles = new Set(
       [...texts.keys()].filter((file) => file !== unit.declaredAt.file && !rendering.files.has(file)),
     );
-    // A file that rendered fields come from, such as a patch that sets the release's values, is where the user edits
-    // them, so it is not an outside file.
+    // Remove from `outsideFiles` each file that a rendered field comes from, such as a patch that sets the release's
+    // values. That file is where the user edits the field.
     if (release !== undefined)
       for (const { sources } of rendering.objects) for (const { file } of sources.values()) outsideFiles.delete(file);
     return {
@@ -339,8 +343,8 @@ export function createUnitRenderer(
           ? rendering
           : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
       listOtherUnitNamesUsing(file) {
-        // If exactly one unit applies the deployer object, treat it as a parent rather than another user, even if it
-        // does not change the object.
+        // If exactly one unit applies this unit's deployer object, treat that unit as the parent and do not list it as
+        // another user of the file. This holds even if it does not change the deployer object.
         const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
         const ownIds = new Set(
           [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
@@ -380,8 +384,8 @@ export function createUnitRenderer(
   }
 
   /**
-   * Copies the open texts once per run. `getRunCache` is keyed by the map's identity, so the copy starts a separate
-   * run.
+   * Copies the map of open texts, once per rendering run. `getRunCache` is keyed by the map's identity, so a render
+   * with the copy belongs to a separate run.
    */
   const copyTexts = memoize((open: ReadonlyMap<string, string>) => new Map(open));
 
@@ -392,8 +396,8 @@ export function createUnitRenderer(
       const renderedIds = new Set(listUnitAndAncestors(consumer.parent).map(({ id }) => id));
       const hasRenderedAncestors =
         open !== undefined && (provider.parent === undefined || renderedIds.has(provider.parent.id));
-      // Render in a separate run unless the provider's ancestors are already rendered. In this run, one of them may be
-      // waiting for the provider, which would deadlock.
+      // Render the provider in a separate run, unless its ancestors are already rendered. In the current run, one of
+      // its ancestors may be waiting for the provider, which would deadlock.
       const ownRun = hasRenderedAncestors
         ? {}
         : { open: open === undefined ? new Map() : copyTexts(open), parents: undefined };
@@ -401,7 +405,10 @@ export function createUnitRenderer(
     });
   }
 
-  /** Renders a unit once for all its children. `rendered` is its rendering, if the caller has just made one. */
+  /**
+   * Renders a parent unit once, and shares the result among its children. A caller that has just rendered the unit
+   * passes the result as `rendered`.
+   */
   function renderParent(unit: ApplyUnit, context: UnitRenderContext, rendered?: RenderedUnit): Promise<RenderedUnit> {
     const { parents, open } = context;
     const renderNow = async (): Promise<RenderedUnit> =>
@@ -413,7 +420,8 @@ export function createUnitRenderer(
 
   return async (unit, givenContext) => {
     const context = { ...defaults, ...givenContext };
-    // A `CommitView` can change the unit's spec, so the rendering that is cached for its children does not apply.
+    // Bypass the cache of parent renderings if the unit has a `CommitView` (the effects of the commit's other units),
+    // since that can change the unit's spec.
     if (unit.deployer?.commit !== undefined) return render(unit, context);
     if (context.parents?.has(unit) || getRunCache(context.open ?? context).parents.has(unit.id))
       return renderParent(unit, context);
@@ -425,8 +433,8 @@ export function createUnitRenderer(
 }
 
 /**
- * Wraps `findObject` to record the objects that a deployer looks up, and to return them in the state that the
- * `CommitView` gives them.
+ * Wraps `findObject` to record the objects that a deployer looks up. Each object is returned in the state that the rest
+ * of the commit has left it in, according to `commit`.
  */
 function withLookups(
   workspace: UnitWorkspace,

@@ -43,8 +43,8 @@ export interface RenderRecord {
   isPinned?: true;
   gitSource?: GitSource;
   /**
-   * The declaring object as built. It has the namespace that an overlay sets, which a unit that fails to render needs
-   * too.
+   * The unit's deployer object after its own build, including the namespace that an overlay sets. It is recorded here
+   * because that namespace is needed even if the unit then fails to render.
    */
   builtDeployer?: ApplyUnit["deployer"];
   checkDeployer?: (rendering: Rendering) => NonNullable<RenderedUnit["deployerFindings"]>;
@@ -77,7 +77,10 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     throw new RenderError("broken", `${path.basename(file)} ${describeReadError(error)}`, inputs.file);
   }
 
-  /** False for an ignored file that the deployer builds without. Throws on any other refusal. */
+  /**
+   * Whether the read policy allows reading the file. Returns false if Git ignores the file and the deployer builds
+   * without it. Throws if the policy refuses the file in any other case.
+   */
   async function mayRead(file: string, scope: ReadScope, field?: LocatedValue): Promise<boolean> {
     const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(file, error));
     if (refusal !== undefined && (refusal.cause !== "ignored" || refusal.effect !== "lacks"))
@@ -86,8 +89,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
   }
 
   async function readText(file: string, scope: ReadScope, field?: LocatedValue): Promise<string | undefined> {
-    // The read check is skipped for an open text, because kubectl and helm follow symbolic links anyway. A deployer
-    // that reads from Git may refuse or lack the file, so its reads are always checked.
+    // Skip the read policy for a file that is open in the editor, because kubectl and helm follow symlinks anyway. A
+    // deployer that reads from Git may refuse or lack the file, so its reads are always checked.
     const isGiven = scope.gitSource === undefined && open.has(file) && isWithin(file, scope.root);
     if (!isGiven && !(await mayRead(file, scope, field))) return undefined;
     const text =
@@ -121,7 +124,7 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
       if (files.index.isFragment(file)) return undefined;
       // An object that the unit refers to need not come from Git: the user may have applied it.
       const text = texts.get(file) ?? (await readText(file, { root: repository.top }));
-      // The file was deleted after it was indexed. A failed read has thrown.
+      // A failed read would have thrown, so an undefined text means that the file was deleted after it was indexed.
       if (text === undefined) continue;
       matchingObjects.push(...inputs.parse(file, text).filter(({ value }) => matches(value)));
       if (matchingObjects.length > 0) nearestDistance = distance;

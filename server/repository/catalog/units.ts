@@ -82,8 +82,8 @@ function createUnavailableUnit(
 }
 
 /**
- * Creates the unit for a declaration. `parent` is the unit that renders the declaring object. If other units render it
- * too (`isShared`), the ID includes the parent's.
+ * Creates the unit for a declaration. `parent` is the unit that renders the declaring object. If other units render
+ * that object too (`isShared`), the new unit's ID includes the parent's ID.
  */
 export function createDeclaredUnit(
   declaration: ApplyDeclaration,

@@ -15,8 +15,8 @@ export interface SequenceStep extends Pick<ApplyStep, "object" | "role" | "getLi
 export interface ApplySequence {
   readonly operation: FindingStatement["operation"];
   /**
-   * If the tool sends `later` only after the pods of `step` have run, returns advice on how to send `later` first.
-   * Otherwise undefined.
+   * Detects that the tool applies `later` only after the pods of `step` have run. Returns advice on how to have `later`
+   * applied first, or undefined if the tool does not wait like that.
    */
   findWait(step: SequenceStep, later: SequenceStep): string | undefined;
   deletesFirst(removal: SequenceStep, step: SequenceStep): boolean;
@@ -28,8 +28,8 @@ export interface ApplySequence {
 export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequence {
   const readEvents = ({ facts }: SequenceStep): string =>
     stringAt(facts.annotations, hookAnnotation)?.toLowerCase() ?? "";
-  // A rendering has only the hooks of the operation that it was made for, so a hook without an upgrade event means an
-  // install.
+  // A chart is rendered either for an install or for an upgrade, and has only the hooks of that operation. So a hook
+  // that has no upgrade event shows that this is an install.
   const isInstall =
     steps.some((step) => step.role === "hook" && !readEvents(step).includes("upgrade")) ||
     steps.every((step) =>
@@ -52,8 +52,8 @@ export function createHelmSequence(steps: readonly SequenceStep[]): ApplySequenc
       if (later.object.kind === "PersistentVolumeClaim") return `Run this hook in post-${operation}`;
       const weight = `${hookAnnotation}-weight: "${getWeight(step) - 1}"`;
       if (getPhase(later) === getPhase(step)) return `Give the ${later.object.kind} ${weight}`;
-      // Advise making the object a hook only for an install. In an upgrade it would leave the release, and Helm would
-      // delete it.
+      // Advise making the object a hook only for an install. In an upgrade, an object that becomes a hook is no longer
+      // part of the release, so Helm would delete it.
       return isInstall
         ? `Make the ${later.object.kind} a hook with a lower weight (${hookAnnotation}: pre-install,pre-upgrade and ${weight})`
         : "Add it in an earlier upgrade, or give this hook a copy that is a hook with a lower weight";

@@ -28,7 +28,10 @@ export interface ApplyUnit {
    * written.
    */
   readonly deployer?: GitOpsObject;
-  /** Set if a deployer renders the unit. `source` then holds only what the repository index knows about it. */
+  /**
+   * The declaration from which a deployer renders the unit, if one does. `source` then holds only what the repository
+   * index knows about the unit's source.
+   */
   readonly declaration?: ApplyDeclaration;
   /** The unit whose build generates or patches the object that declares this unit. */
   readonly parent?: ApplyUnit;
@@ -59,7 +62,10 @@ export interface NotCheckedReason {
   readonly cause: GapCause;
   /** If known, the only kinds of objects that are affected. */
   readonly kinds?: readonly string[];
-  /** Set if all that is missing are the objects of these deleted generators, which a list of the cluster can supply. */
+  /**
+   * The deleted generators, such as ApplicationSets, whose generated objects are not known. Set only if nothing else is
+   * missing, so that listing those objects in the cluster can close the gap.
+   */
   readonly unlistedGenerators?: readonly { readonly name: string; readonly managedCount: number }[];
   readonly reason: string;
   readonly nextStep?: string;

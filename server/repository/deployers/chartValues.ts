@@ -21,7 +21,8 @@ const substitutedValuesLabel = "values that are substituted in the cluster";
 const hasVariable = (text: string): boolean => text.includes("${");
 
 /**
- * Returns the inline values, followed by "unknown" overrides for those that are encrypted or hold an unknown variable.
+ * Returns a deployer object's inline Helm values. They are followed by overrides that mark a value as unknown if it is
+ * encrypted or holds an unknown variable.
  */
 export function readInlineValues(
   valuesField: LocatedValue | undefined,

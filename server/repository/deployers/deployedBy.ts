@@ -20,8 +20,8 @@ interface LiveObjectLookup {
 }
 
 /**
- * Finds the only controller that matches the live object's tracking labels. An untracked or new object matches all of
- * them.
+ * Returns the controller object that the live object's tracking labels name; undefined unless exactly one matches. An
+ * untracked or new object matches every controller object.
  */
 export function findTrackingController(
   controllers: readonly DeployerObject[],
@@ -67,7 +67,7 @@ export function readDeployerConfig(
     name: chartRelease.name,
     namespace: isNamespaceUnset ? undefined : chartRelease.namespace,
   };
-  // A chart that a controller or kubectl applies is not a release of the helm command.
+  // Return a Helm release only for the helm CLI, not for a chart that a controller or kubectl applies.
   if (controller === undefined)
     return unit?.deployer === undefined && !(unit && getToolProfile(unit).isAssumed)
       ? { release, upgradeFlags: chartRelease?.upgradeFlags, helmMajor }
@@ -164,8 +164,8 @@ function isMoved(controller: DeployerObject, liveController: Value): boolean {
 }
 
 /**
- * Lists the deployer objects of a unit's ancestors whose name is defined more than once in the repository, as for
- * several clusters. The live object of that name shows which definition this cluster runs.
+ * Lists the deployer objects of the unit's ancestors that share their name with another object in the repository, as
+ * when each cluster has its own definition. The live object of that name shows which definition this cluster runs.
  */
 export function listNamesakeAncestors(unit: ApplyUnit | undefined): readonly DeployerObject[] {
   const parent = unit?.parent;
@@ -175,7 +175,8 @@ export function listNamesakeAncestors(unit: ApplyUnit | undefined): readonly Dep
 }
 
 /**
- * Whether the live controller object matches the folders of another object with the same name, rather than this one's.
+ * Whether this deployer object is meant for another cluster. That is so if the live object's source paths differ from
+ * this object's, and match those of another object of the same name in the repository.
  */
 export function belongsToOtherCluster(
   { value, sameName }: DeployerObject,

@@ -25,11 +25,14 @@ export interface Deployer {
   readonly kind: string | undefined;
   /** Finds and renders the apply units that this deployer's objects declare. */
   readonly discovery?: UnitDiscovery;
-  /** Absent if every controller object is written or rendered in a repository. */
+  /**
+   * How the tool generates controller objects in the cluster, as an ApplicationSet does. Absent if every controller
+   * object is written or rendered in a repository.
+   */
   readonly generation?: UnitGeneration;
   /** Absent if the tool reads nothing but its controller object and the repository. */
   readonly inputs?: InputHandling;
-  /** The kind whose objects limit what a unit may deploy. */
+  /** The Kubernetes kind whose objects limit what a unit may deploy, such as Argo CD's AppProject. */
   readonly projectKind?: string;
   /** Whether two controller objects deploy from the same repositories to the same place, whatever their paths. */
   hasSameTarget?(controller: Value, other: Value): boolean;
@@ -38,36 +41,37 @@ export interface Deployer {
   /** Whether an applier that was configured, or inferred from managedFields, is this tool. */
   matchesApplier(applier: { readonly manager: string; readonly with: ApplyMethod }): boolean;
   /**
-   * The decide stage: what the tool starts for a unit. Undefined if it simply applies, or if its decision cannot be
-   * known.
+   * Decides what the tool starts for a unit, such as an upgrade, a reinstall or nothing. Undefined if the tool simply
+   * applies the unit, or if its decision cannot be known.
    */
   decide?(request: DecisionRequest): UnitDecision | undefined;
-  /** The run stage: the tool's reconcile loop. Absent for a command, whose plan shows every object's own result. */
+  /**
+   * Models the tool's reconcile loop. Absent for a command-line tool, whose plan shows each object's result
+   * independently.
+   */
   run?(config: DeployerConfig, unit: UnitSteps): UnitRun;
   /**
    * Set if the tool starts a run only when it sees a difference from the live objects, as Argo CD does. `run` is then
    * called for each prediction, with the spec that the cluster stores.
    */
   readonly decidesByComparison?: true;
-  /**
-   * Compares with the last sync, to find the changes of the commit that the live controller object will not pick up.
-   */
+  /** Compares the commit with the last sync, to find the changes that the live controller object will not pick up. */
   compareWithLastSync?(controller: GitOpsObject, history: UnitHistory): Promise<LastSyncFacts>;
-  /** Set if the tool can answer a change of the controller object with an uninstall. */
+  /** Set if a change to the controller object can make the tool uninstall the release. */
   readonly mayReinstall?: true;
   /** Returns where the tool stores the release of a live object, if the object shows that. */
   findReleaseStorageNamespace?(liveObject: Value): string | undefined;
   /** Set if a pending revision fails the next upgrade, so that the release's revisions must be read. */
   readonly failsOnPendingRelease?: true;
-  /** The decide stage: what the tool checks or discards of a release as a whole, before it applies any object. */
+  /** Reports what the tool checks or discards for a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly UnitRuleFinding[];
   /** Absent if the tool applies an object with a hook annotation like any other. */
   readonly hooks?: HookHandling;
-  /** The apply stage: when the unit is applied, relative to the others of a commit. */
+  /** Returns when the unit is applied, relative to the other units of the same commit. */
   getOrdering?(controller: ControllerObject): UnitOrdering;
   /**
-   * Chooses how an object is sent. `inferredMethod` is the one that this tool used before, for this object or its
-   * neighbours.
+   * Chooses the apply method for an object. `inferredMethod` is the method that this tool used before, for this object
+   * or for the objects that are applied with it.
    */
   chooseApply(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyChoice;
   policy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy;
@@ -116,13 +120,18 @@ export interface ApplyChoice {
 }
 
 export interface HookHandling {
-  /** Whether the tool honours an object's hook annotation. */
+  /**
+   * Whether the tool runs an object with a hook annotation as a hook. `isForHelm` is true for Helm's hook annotation.
+   */
   runs(hook: { readonly isForHelm: boolean }): boolean;
-  /** Whether the tool leaves a manifest out of its unit, so that it prunes an object that it applied from it before. */
+  /**
+   * Whether the tool excludes this manifest from the unit. If the tool applied the manifest's object before, it now
+   * prunes that object.
+   */
   drops(manifest: Value): boolean;
   /**
-   * What the tool does with a hook of a release. Undefined if it sends each hook as a new object, by the same method as
-   * the others.
+   * Predicts what the tool does with a hook of a release. Undefined if the tool creates each hook as a new object, with
+   * the same apply method as the unit's other objects.
    */
   readonly predict: ((request: HookRequest) => HookRun) | undefined;
 }
@@ -154,8 +163,8 @@ export interface DecisionRequest {
 }
 
 /**
- * What a deployer starts for a unit. If the action is `nothing` or `blocked`, the unit's plan shows what a later apply
- * would do.
+ * The operation that a deployer starts for a unit, such as an upgrade or a sync. If `action` is `nothing` or `blocked`,
+ * the unit's plan shows what a later apply would do.
  */
 export interface UnitDecision {
   readonly action: "nothing" | "blocked" | "upgrade" | "reinstall" | "sync";
@@ -179,15 +188,15 @@ export interface UnitDecision {
     | "prune-disabled"
     | "self-heal-disabled";
   /**
-   * How the unit ends, if its deployer compares before it applies. A sync that starts and stops half-way is `blocked`
-   * too.
+   * The unit's final state, for a deployer that compares with the cluster before it applies, as Argo CD does. A sync
+   * that starts and then stops half-way also counts as `blocked`.
    */
   readonly verdict?: "no-sync" | "syncs" | "blocked" | "stays-out-of-sync" | "may-stay-out-of-sync";
   /** The verdict that applies instead if the same commit syncs none of these child Applications. */
   readonly ifChildrenRest?: Pick<UnitDecision, "verdict" | "reason"> & { readonly children: readonly ObjectKey[] };
   /** Set if the unit's project refuses the unit itself, so that no apply is even requested. */
   readonly refusesUnit?: true;
-  /** Set if the deployer waits for a person to start the apply. The plan is that of this apply. */
+  /** Set if the deployer waits for a person to start the apply. The plan then shows what that manual apply would do. */
   readonly isManual?: true;
   /** A clause such as "Kustomization apps is suspended". */
   readonly reason: string;
@@ -204,8 +213,8 @@ export interface UnitDecision {
    */
   readonly reusesChart?: true;
   /**
-   * For a release that starts nothing: the objects that it has deployed, whether it corrects their drift, and how to
-   * make it do so.
+   * Set for a release for which no upgrade starts. Holds the objects that the release has deployed, whether the
+   * deployer corrects their drift, and advice on how to enable drift correction.
    */
   readonly drift?: {
     readonly deployedObjects: readonly ObjectKey[];
@@ -219,7 +228,9 @@ export interface UnitRun {
   readonly decision: UnitDecision | undefined;
   /** Whether and when a step happens. Undefined if it happens now, as predicted. */
   getFate(step: ApplyStep): Fate | undefined;
-  /** What happens to each hook that was predicted as a new object, if it runs. */
+  /**
+   * The action for each hook, in case the hook runs. Covers the hooks that were predicted as if they were new objects.
+   */
   readonly hookActions?: ReadonlyMap<ApplyStep, HookRun["action"]>;
   /** A finding without a step is reported where the unit is declared. */
   readonly findings?: readonly StepFinding[];
@@ -235,7 +246,10 @@ export interface UnitOrdering {
   readonly dependencies: readonly ObjectKey[];
   /** The objects that must be ready before the unit itself counts as ready. */
   readonly awaitedObjects: readonly ObjectKey[] | "all";
-  /** Identifies the unit's source. A dependency with the same one must have applied the same revision. */
+  /**
+   * Identifies the unit's source. A dependency that has the same source must have applied the same revision before this
+   * unit starts.
+   */
   readonly revisionSource?: string;
   /** The namespace that the deployer creates if it is missing. */
   readonly createdNamespace?: string | undefined;
@@ -251,10 +265,10 @@ export interface MigrationAdvice {
   readonly retirementStep: string;
 }
 
-/** The list of a controller object whose entries name fields to ignore. */
+/** Describes the list of ignore rules in a controller object, such as an Application's `ignoreDifferences`. */
 export interface IgnoreList {
   readonly keys: readonly string[];
-  /** Where an entry names its objects. */
+  /** The key path, within an entry, of the fields that select its objects, such as `kind` and `name`. */
   readonly targetKeys: readonly string[];
   /** The parts of the object's identity that certainly differ from what the entry names. */
   listMismatches(entry: Value, request: ApplyRequest): readonly (keyof ReturnType<typeof identifyObject>)[];
@@ -287,8 +301,8 @@ export interface DeployerConfig {
   /** The Kustomization, HelmRelease or Application, as the workspace has it. */
   readonly controller?: ControllerObject | undefined;
   /**
-   * What the earlier units of the commit have done. Undefined if that changes nothing, or if the unit is predicted by
-   * itself.
+   * The effects of the units that the same commit applies before this one. Undefined if they change nothing for this
+   * unit, or if the unit is predicted on its own.
    */
   readonly commit?: CommitView | undefined;
   readonly decision?: UnitDecision | undefined;
@@ -334,7 +348,10 @@ export interface ApplyRequest extends DeployerConfig {
   readonly live: LiveObject | undefined;
 }
 
-/** The item at `index` of the controller object's list at `listKeys`. */
+/**
+ * A reference from a controller object to the object `key`. It is written as item `index` of the list at the key path
+ * `listKeys`.
+ */
 export interface ObjectReference {
   readonly key: ObjectKey;
   readonly listKeys: readonly string[];

@@ -11,8 +11,8 @@ export interface Destination {
 }
 
 /**
- * Whether a unit runs in the cluster being checked. A unit without a placement is checked, since this may be its first
- * install.
+ * Whether a unit runs in the cluster being checked. If a unit's placement is unknown, the unit is checked anyway, since
+ * this may be its first install.
  */
 export type Placement = { readonly runsHere: true } | OtherCluster;
 

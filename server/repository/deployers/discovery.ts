@@ -10,11 +10,14 @@ import type { Rendering, RenderProblem } from "../render/model.ts";
 import type { ReleaseRequest } from "./applyUnit.ts";
 
 export interface UnitDiscovery extends ApplyDeclarationReader {
-  /** Whether a file of this name can change any unit below its folder, although none refers to it. */
+  /**
+   * Whether a file of this name, such as `.sourceignore`, can change any unit below its folder, although no unit refers
+   * to the file.
+   */
   isSettingsFile?(name: string): boolean;
   /**
-   * Whether a deployer object in `text`, which may be a template, could read the named file through a glob or a folder
-   * scan, although the file is no manifest.
+   * Whether a deployer object in `text` could pick up the named file through a glob or a folder scan, although that
+   * file is not a manifest. `text` may be a template.
    */
   mayComeAcross?(text: string, repositoryRelativeName: string): boolean;
   /** Whether `render` takes this declaration. */
@@ -50,8 +53,8 @@ export interface UnitWorkspace {
    */
   readonly parentObject: Value | undefined;
   /**
-   * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain it.
-   * `requiredBy` is the field that cannot do without the file. If there is none, a file that the deployer does not get
+   * Reads a file; undefined if it does not exist. `repositoryRoot` is the repository or checkout that must contain the
+   * file. `requiredBy` is the field that requires the file. Without `requiredBy`, a file that the deployer does not get
    * from Git counts as missing.
    */
   readText(file: string, repositoryRoot: string, requiredBy?: LocatedValue): Promise<string | undefined>;
@@ -62,8 +65,8 @@ export interface UnitWorkspace {
    */
   assertReadable(target: string, repositoryRoot: string, field: LocatedValue, isOptional?: boolean): Promise<void>;
   /**
-   * Records that the files come from Git, which limits later reads. `lacksIgnored` is false if the deployer may get
-   * ignored files.
+   * Records that the deployer gets its files from Git, so that later reads are limited to such files. Pass false for
+   * `lacksIgnored` if the deployer may also get files that Git ignores here.
    */
   markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
   /** Converts a file's text to the line endings that the deployer gets from Git. */
@@ -86,7 +89,7 @@ export interface UnitWorkspace {
   markPinned(): void;
   /** Records something that the rendering lacks. It becomes a gap, and no deletion is predicted. */
   reportOmission(problem: RenderProblem): void;
-  /** What a name is in the local clone; undefined if the clone lacks it. */
+  /** Whether `name` is a branch or a tag in the local clone; undefined if the clone has no such ref. */
   classifyRef(name: string): Promise<"branch" | "tag" | undefined>;
   /** The path of a remote source in the cache. */
   resolveRemote(source: RemoteSource, declaringField: LocatedValue): Promise<string>;

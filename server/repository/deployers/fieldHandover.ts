@@ -1,4 +1,7 @@
-/** How a deployer's own object, such as a HelmRelease or an Application, can leave a field to another manager. */
+/**
+ * Describes the edits to a deployer object, such as a HelmRelease or an Application, that make the deployer leave a
+ * field of a deployed object to another field manager.
+ */
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";

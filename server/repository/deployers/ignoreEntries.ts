@@ -116,7 +116,7 @@ function listMismatches(
 interface Correction {
   readonly keys: readonly string[];
   readonly reason: string;
-  /** The fields to write: "group: apps". */
+  /** The corrected fields to write into the entry, such as "group: apps". */
   readonly text: string;
   /** Set if the entry is misspelled, so that it matches no object of its kind in any unit. */
   readonly isAlwaysWrong: boolean;
@@ -134,7 +134,8 @@ export function findCorrection(list: IgnoreList, entry: Value, request: ApplyReq
   const writtenKind = read("kind").toLowerCase();
   const isKindMeant = !keys.includes("kind") || writtenKind === kind || writtenKind === `${kind}s`;
   const isKindNamed = writtenKind !== "" && !writtenKind.includes("*");
-  // A core kind and a custom kind may share their name, as Service does.
+  // A different group is not always a typo, since a core kind and a custom kind may have the same name, such as
+  // Service.
   const isGroupMeant =
     read("group") === "" ? findBundledKind("v1", identity.kind) === undefined : !/^[^/]*\.[^/]*$/.test(read("group"));
   if (keys.length === 0 || !isKindMeant || !(isKindNamed || (keys.join() === "group" && writtenKind === "")))

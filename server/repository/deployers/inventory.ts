@@ -54,7 +54,7 @@ export function diffInventory(
     const addedKeysOfKind = addedKeys.filter(
       (candidate) => candidate.kind === key.kind && getGroupKind(candidate) === getGroupKind(key),
     );
-    // An object with another name in another namespace is unrelated.
+    // An added object with a different name can be the successor only if it is not in a different namespace.
     const neighbours = addedKeysOfKind.filter(
       ({ namespace }) => !namespace || !key.namespace || namespace === key.namespace,
     );

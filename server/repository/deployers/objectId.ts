@@ -11,11 +11,15 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 export type ObjectId = string & { readonly brand: "ObjectId" };
 
 /**
- * Identifies an object in one API version. Its fields differ between versions, so what is read or cached has this ID.
+ * Identifies an object in one API version. An object's fields differ between API versions, so reads and caches use this
+ * ID.
  */
 export type VersionedId = string & { readonly brand: "VersionedId" };
 
-/** A deployer may give these a namespace, which the API server drops. */
+/**
+ * The kinds whose namespace is left out of the ID. A deployer may set a namespace on such an object, but the API server
+ * drops it.
+ */
 const clusterScopedKinds = ["Namespace", "CustomResourceDefinition", "PersistentVolume"];
 
 export function getObjectId(key: ObjectKey): ObjectId {

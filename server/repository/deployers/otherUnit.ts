@@ -103,8 +103,9 @@ export function findLabelledHelmRelease(liveObject: Value): ObjectKey | undefine
 }
 
 /**
- * Whether a HelmRelease still upgrades this release. Its labels stay on the objects after it is deleted. So if it
- * cannot be read, it counts only if Flux wrote `member`, an object of the release, no earlier than the helm command.
+ * Whether a HelmRelease still upgrades this release. Flux's labels stay on the release's objects after the HelmRelease
+ * is deleted, so they prove nothing. If the HelmRelease cannot be read, it counts as active only if Flux's last write
+ * to `member`, an object of the release, is no older than the helm CLI's.
  */
 export function isStillUpgrading(answer: LiveLookupResult, release: TrackingOwner, member: LiveObject): boolean {
   if (

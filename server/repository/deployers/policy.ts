@@ -23,9 +23,9 @@ import { predictMoveOfRelease } from "./helm/uninstall.ts";
 import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
 
 /**
- * Returns the unit's deployer as the applier; undefined if the unit has none. It takes precedence over another tool
- * that managedFields name (`recordedApplier`). `getMajorityApplier` is called only for an object that the deployer has
- * not applied yet.
+ * Returns the unit's deployer as the applier; undefined if the unit has no deployer. The deployer takes precedence over
+ * `recordedApplier`, which was inferred from managedFields and may be another tool. `getMajorityApplier` is called only
+ * for an object that the deployer has not applied yet.
  */
 export function findUnitApplier(
   request: ApplyRequest,
@@ -76,7 +76,8 @@ export function adjustApplierForDeployer(
   const method = isMethodConfigured ? applier.with : choice.method;
   const isForced = method === "server-side" && choice.isForced === true;
   if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
-  // Server-side apply uses the deployer's fixed field manager name. Its other names come from its user agent.
+  // A server-side apply uses the deployer's fixed field manager name. An inferred name may differ from it, since the
+  // deployer's other writes are named after its user agent.
   const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;
   return { ...applier, manager, with: method, force: isForced || forcesConflicts(manager, method) };
 }
@@ -89,8 +90,8 @@ export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): App
 }
 
 /**
- * What the unit renders in place of a removed object: another object, or a Helm hook of the same name, which `running`
- * describes if it runs.
+ * What the unit renders in place of a removed object: another object (`successor`), or a Helm hook of the same name
+ * (`hook`). `hook.running` is undefined if the hook does not run.
  */
 interface Replacement {
   readonly successor?: { readonly namespace: string | undefined } | undefined;

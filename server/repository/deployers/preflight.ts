@@ -1,4 +1,7 @@
-/** The inputs and outputs of the `Deployer` stages that precede the objects of a release: `preflight` and `hooks`. */
+/**
+ * The inputs and outputs of `Deployer.preflight` and `Deployer.hooks`, the stages that come before the objects of a
+ * release are applied.
+ */
 
 import type { Conflict } from "../../../shared/apply/model.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -31,7 +34,7 @@ export interface PreflightRequest {
   readonly unservedObjects: readonly ObjectKey[];
   /** The CRDs of the chart's `crds/` folders that this upgrade does not apply. */
   readonly skippedCrds: readonly SkippedCrd[];
-  /** The CRDs of those folders that a first install applies server-side and without force. */
+  /** The CRDs of the chart's `crds/` folders that a first install applies server-side and without force. */
   readonly installedCrds: readonly InstalledCrd[];
   /** Lists the live objects that the chart renders or has dropped. Lazy, because only a blocked release needs them. */
   listLiveObjects(): readonly LiveReleaseObject[];

@@ -66,7 +66,7 @@ export function isProjectKind(kind: string | undefined): boolean {
   return kind !== undefined && deployers.some(({ projectKind }) => projectKind === kind);
 }
 
-/** Undefined if no tool generates units from this object. */
+/** Returns how a tool generates units from this object, such as an ApplicationSet. Undefined if no tool does. */
 export function findGeneration(object: Value): UnitGeneration | undefined {
   return unitGenerations.find((generation) => generation.isGenerator(object));
 }
@@ -75,7 +75,10 @@ export function isGenerator(object: Value): boolean {
   return findGeneration(object) !== undefined;
 }
 
-/** Undefined if the unit has no controller object, or that takes nothing from other objects. */
+/**
+ * Returns how the unit's deployer reads inputs from other objects. Undefined if the unit has no controller object, or
+ * if its deployer reads no such inputs.
+ */
 export function findInputHandling(controller: ControllerObject | undefined): InputHandling | undefined {
   return findDeployer({ controller })?.inputs;
 }

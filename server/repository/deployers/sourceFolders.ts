@@ -37,12 +37,16 @@ export interface GitFolder {
   readonly ref: string | undefined;
   /** Set if `ref` is a semver range that selects a tag; names the tool whose range rules apply. */
   readonly rangeOf?: "flux" | "argo" | undefined;
-  /** Set if the deployer's object says whether `ref` is a branch. Otherwise the clone's refs tell. */
+  /**
+   * Whether `ref` is a tag or commit rather than a branch. Undefined if the deployer object does not say, in which case
+   * the refs of the local clone decide.
+   */
   readonly isPinned?: boolean | undefined;
   readonly path: string;
   /**
-   * How far below the folder the deployer reads submodules, unless a kustomization lists the files. Undefined if it
-   * checks none out.
+   * Which Git submodules below the folder the deployer reads: `all` of them, or only those `of a chart`, when the
+   * folder has a Chart.yaml. It has no effect on a folder with a kustomization, which lists its files. Undefined if the
+   * deployer checks out no submodules.
    */
   readonly readsSubmodules?: "all" | "of a chart" | undefined;
 }
@@ -173,8 +177,8 @@ async function checkSubmodules(
   workspace: UnitWorkspace,
 ): Promise<void> {
   const submodules = readsSubmodules === undefined ? [] : await listMissingSubmodules(top);
-  // In a fetched checkout, any failure may be due to a missing submodule. In the working tree, `confirmFailures` tells
-  // that from the missing file's path.
+  // In a fetched checkout, any render failure may be caused by a missing submodule, so none is certain. In the working
+  // tree, `confirmFailures` detects that cause from the missing file's path.
   if (submodules.length > 0 && remote !== undefined) workspace.markSourceUncertain();
   for (const submodule of submodules) {
     const problem = createRenderProblemAt(

@@ -1,6 +1,7 @@
 /**
- * What follows from `ApplyUnit.tool` alone. A `Deployer` models one kind of controller object or command, so Flux has
- * two, and kubectl and helmfile have none. A profile exists for every unit, also before it is rendered.
+ * A tool profile holds the facts that depend only on `ApplyUnit.tool`. Every unit has a profile, even before it is
+ * rendered. In contrast, a `Deployer` models one kind of controller object or one command, so Flux has two deployers,
+ * and kubectl and helmfile have none.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -20,7 +21,7 @@ export interface ToolProfile {
   readonly keepsInventory: boolean;
   /** Set if a person can ask for pruning in a single run, whatever the unit's settings say. */
   readonly prunesOnRequest?: true;
-  /** What the tool calls every run. Absent if that is an apply, or the install or upgrade of a release. */
+  /** The tool's own name for one run. Absent if a run is called an apply, or the install or upgrade of a release. */
   readonly operation?: "Sync";
   /** Set if the tool starts no sync, and so runs no hook, while all objects other than hooks are unchanged. */
   readonly restsWhileUnchanged?: true;

@@ -1,6 +1,6 @@
 /**
- * How a tool makes controller objects from a generator, such as Applications from an ApplicationSet. They exist only in
- * the cluster.
+ * Describes how a tool generates controller objects from a generator object, such as Applications from an
+ * ApplicationSet. The generated objects exist only in the cluster.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -10,7 +10,7 @@ import type { ApplyUnit } from "./applyUnit.ts";
 
 export interface UnitGeneration {
   readonly tool: ApplyUnit["tool"];
-  /** The generated controller objects, as they are listed. */
+  /** The API resource under which the generated controller objects are listed in the cluster. */
   readonly resource: {
     readonly apiVersion: string;
     readonly kind: string;
@@ -25,7 +25,8 @@ export interface UnitGeneration {
   /** Returns what the generator does with a controller object that it no longer makes. */
   getPrunePolicy(generator: Value): PrunePolicy;
   /**
-   * Finds the owned objects that it no longer makes. `isDeployedHere`: a unit of this cluster applies the generator.
+   * Finds the objects that the generator owns but no longer generates. `isDeployedHere` is true if a unit of this
+   * cluster applies the generator.
    */
   findUngenerated(
     generator: Value,

@@ -14,7 +14,10 @@ export interface InputHandling {
   listValueSources(spec: Value | undefined, namespace: string | undefined): readonly ObjectKey[];
   /** Whether a rendered object opts out of the substitution of variables. */
   disablesSubstitution(object: Value): boolean;
-  /** Returns the source whose artifact holds the unit's files; undefined if the spec alone decides them. */
+  /**
+   * Returns the Flux source whose artifact holds the unit's files. Undefined if the controller object's spec alone
+   * selects the files, as for a chart from a HelmRepository.
+   */
   findArtifactSource(controller: Controller): ObjectKey | undefined;
   /** Returns the commit from which a live source has made its artifact. */
   readArtifactCommit(liveSource: Value | undefined): string | undefined;

@@ -1,6 +1,6 @@
 /**
- * What a deployer or a check of a whole unit reports, before the user's severities and suppressions make a `Finding` of
- * it.
+ * The raw findings of a deployer or of a check of a whole unit. Each becomes a `Finding` once the user's severities and
+ * suppressions are applied.
  */
 import type { FindingStatement, Severity } from "../../../shared/ownership/model/finding.ts";
 import type { UnitRule } from "../../checks/rules/public.ts";

@@ -15,7 +15,10 @@ export interface ComparisonFacts {
   readonly error?: ComparisonError;
   /** Whether the deployer still sees a difference after it has applied the object. */
   readonly differsAfterApply: boolean;
-  /** Whether that difference appears only once the unit that the object declares is applied. */
+  /**
+   * Whether the difference in `differsAfterApply` appears only after the object has synced its own unit. For example,
+   * Argo CD removes empty fields from a child Application when it syncs that child.
+   */
   readonly differsAfterOwnSync: boolean;
   /** Why the deployer may see a difference after the apply although none is predicted, as a clause about the object. */
   readonly settlingRisk?: string | undefined;
@@ -43,7 +46,10 @@ export interface ApplyStep {
   readonly isUncertain: boolean;
   /** Whether the cluster is known to have the object. */
   readonly exists: boolean;
-  /** Whether another manager has written to the object. An edited list key shows no conflict, so any write counts. */
+  /**
+   * Whether another field manager has written to the object. Any write counts, not only a conflicting one, because
+   * changing the key of a list item causes no conflict.
+   */
   readonly mayHaveDrifted: boolean;
   /** See `ObjectOutcome`. */
   readonly hasCorrectedDrift: boolean;
@@ -66,7 +72,10 @@ export interface UnitSteps {
   readonly hasGaps: boolean;
   readonly failsToBuild: boolean;
   readonly dataKinds?: DataKindSettings | undefined;
-  /** Whether a chart makes the controller object, and may make others that the repository index does not show. */
+  /**
+   * Whether a chart renders the unit's controller object. That chart may also render other objects that the repository
+   * index does not show.
+   */
   readonly isFromChart: boolean;
   /** See `Rendering.assumesHelmEnabled`. */
   readonly assumesHelmEnabled?: boolean;
@@ -78,22 +87,27 @@ export interface UnitSteps {
 
 /** What becomes of an object's predicted action. */
 export type Fate =
-  /** A deployer that compares first sends the object. */
+  /** The object is applied by a deployer that compares with the cluster before it applies, such as Argo CD. */
   | { readonly when: "now"; readonly cause: "sync" }
-  /** The deployer sees no difference, or its sync stops before this object, and the object has no pending change. */
+  /**
+   * The object has no pending change and is not applied, because the deployer sees no difference or the sync stops
+   * before this object.
+   */
   | { readonly when: "never"; readonly cause: "in-sync" | "sync-stopped" }
   /**
-   * The object has a pending change, but the deployer sees no difference, its sync stops, the unit does not start, or a
-   * failure comes first.
+   * The object's change is not applied now. The deployer sees no difference, or its sync stops, or the unit does not
+   * start, or another step fails first.
    */
   | { readonly when: "later"; readonly cause: "in-sync" | "sync-stopped" | "not-started" | "suspended" | "failure" }
   /** The chart's templates change the object, but the chart's version is unchanged, so no upgrade starts. */
   | { readonly when: "later"; readonly cause: "unreleased" }
   /** The outcome depends on timing. `condition` says on what, unless the findings already do. */
   | { readonly when: "maybe"; readonly cause: "race"; readonly condition?: string }
-  /** The release is upgraded with other templates than the predicted ones. */
+  /**
+   * The upgrade uses the chart as it was packaged earlier, not the edited templates on which the prediction is based.
+   */
   | { readonly when: "unknown"; readonly cause: "unpackaged" }
-  /** The apply fails unless the unit `by` has deleted the live object by then. */
+  /** The apply fails unless another unit, which `by` names, has deleted the live object first. */
   | { readonly when: "unknown"; readonly cause: "fails-while-live"; readonly by: string };
 
 export type StepFinding = UnitRuleFinding & { readonly step?: ApplyStep };

@@ -1,7 +1,7 @@
 /**
- * Finds the binary behind a mise or asdf shim. Their configuration can run commands, so neither is ever started in the
- * workspace:
- * a workspace's pinned version is read as text, and only chooses among the versions that the user has installed.
+ * Finds the binary behind a mise or asdf shim. The configuration of mise and asdf can run commands, so neither tool is
+ * ever started in the workspace. Instead, the version that a workspace pins is read as text, and only selects among the
+ * versions that the user has installed.
  */
 
 import { readdir } from "node:fs/promises";
@@ -90,7 +90,7 @@ async function listFolders(parent: string): Promise<readonly string[]> {
 async function findPinnedVersion(folder: string, name: string): Promise<string | undefined> {
   for (const file of versionPinFileNames) {
     const text = await readRegularFile(path.join(folder, file), maxFileBytes.versionPin).then(String, () => undefined);
-    // The search passes folders that belong to other users, so an unreadable file pins nothing.
+    // Skip an unreadable file instead of failing, since the upward search also visits other users' folders.
     if (text === undefined) continue;
     for (const line of text.split("\n")) {
       const [tool, version = ""] = line.split(/[\s"'=,{}[\]]/).filter((word) => word !== "" && word !== "version");

@@ -13,7 +13,10 @@ export function listArgoTrackingAnnotations(
   return { "argocd.argoproj.io/tracking-id": `${name}:${group}/${key.kind}:${namespace}/${key.name}` };
 }
 
-/** The status of an Application, or of an ApplicationSet if the keys are those of its Applications. */
+/**
+ * Creates the status of an Application that has synced the objects in `keys`. For an ApplicationSet, `keys` are its
+ * Applications.
+ */
 export function createArgoStatus({ value }: Pick<ControllerObject, "value">, keys: readonly ObjectKey[]): Value {
   const resources = keys.map(({ apiVersion, kind, namespace = "", name }) => {
     const [version = "", group = ""] = apiVersion.split("/").reverse();

@@ -13,7 +13,10 @@ import { findTrackingApplication } from "./tracking.ts";
 
 const cascadingDeletionPolicy = { tool: "Argo CD", keepAnnotation: `${syncOptionsKey}: Delete=false` };
 
-/** Garbage collection deletes the Applications of a set, whatever their annotations. */
+/**
+ * The advice for keeping an Application whose ApplicationSet is deleted. It suggests no annotation, because garbage
+ * collection deletes the Application regardless of its annotations.
+ */
 const keepGeneratedAdvice =
   "To keep it, keep the ApplicationSet. To keep only its resources, first apply preserveResourcesOnDeletion: true";
 
@@ -26,8 +29,8 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
     /^resources-finalizer\.argocd\.argoproj\.io(?:\/|$)/.test(name),
   );
   if (isApplicationSet(owner)) {
-    // Kubernetes garbage-collects the Applications, unless the finalizer gives the controller time to remove their
-    // owner references.
+    // Kubernetes garbage-collects the set's Applications. They survive only if the sync policy forbids deleting them,
+    // and the finalizer gives the controller time to remove their owner references.
     if (hasFinalizer && findNoDeleteSyncPolicy(owner) !== undefined) return undefined;
     const namespace = stringAt(owner, "metadata", "namespace");
     const applicationKeys = listAt(owner, "status", "resources").flatMap((entry) => {
@@ -41,7 +44,8 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
       managedObjectKeys:
         applicationKeys.length > 0 && applicationKeys.length >= managedCount ? applicationKeys : undefined,
       managedCount,
-      // Applying an Application from another file does not remove its owner reference.
+      // The Application is deleted even if another unit now applies it, since that apply does not remove its owner
+      // reference.
       ignoresTracking: true,
       deletesObject: (live) => isOwnedBy(live, owner),
     };
@@ -68,7 +72,8 @@ export function findArgoCascadingDeletion(owner: Value): CascadingDeletion | und
         !isSameTrackingOwner(tracker, controller)
       )
         return false;
-      // Only Argo CD 3.4 and later follow the option in an Application, and the version is not known here.
+      // Only Argo CD 3.4 and later honor `Delete=false` in the Application's own sync options. The version is not known
+      // here, so the result is unknown in that case.
       return deleteOption === undefined && readAppSyncOptions({ controller }).includes("Delete=false")
         ? undefined
         : true;

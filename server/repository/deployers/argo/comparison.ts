@@ -105,7 +105,10 @@ function readLiveStatus(request: ApplyRequest): string | undefined {
   );
 }
 
-/** The last sync, if it applied the object from the sources that the Application is still compared with. */
+/**
+ * Returns what the last sync recorded about the object. Undefined unless that sync succeeded, applied the object, and
+ * used the sources and revisions that the Application is still compared with.
+ */
 function findUnsettledSync(request: ApplyRequest): ComparisonPolicy["unsettledApply"] {
   const status = valueAt(request.liveController, "status");
   const result = valueAt(status, "operationState", "syncResult");

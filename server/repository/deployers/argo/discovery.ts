@@ -87,8 +87,8 @@ async function declareApplication(
   );
   const folder = declaredSources.find((source) => source.folder !== undefined)?.folder ?? "";
   const namespace = stringAt(applicationSet ?? application, "metadata", "namespace");
-  // A path that Argo CD refuses, such as an absolute one, counts as an option, so that the Application is rendered and
-  // the refusal is reported.
+  // Treat a source path that Argo CD refuses, such as an absolute path, like a source option. The Application is then
+  // rendered, which reports the refusal.
   const hasOptions = (source: Value): boolean =>
     findPathRefusal(valueAt(source, "path")) !== undefined ||
     [["kustomize"], ["directory", "include"], ["directory", "exclude"]].some((keys) =>

@@ -1,4 +1,4 @@
-/** The edits of an Application that leave a field to another manager. */
+/** Builds the edits to an Application that make Argo CD leave a field to another field manager. */
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";

@@ -74,7 +74,7 @@ export const ignoreDifferences: IgnoreList = {
   // Group and kind are globs; name and namespace must match exactly, if set.
   listMismatches(rule, request) {
     const identity = identifyObject(request);
-    // A new object gets the destination's namespace.
+    // A new object without a namespace gets the namespace of the Application's destination.
     if (request.live === undefined)
       identity.namespace ||= stringAt(request.controller?.value, "spec", "destination", "namespace") ?? "";
     return [

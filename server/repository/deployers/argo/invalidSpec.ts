@@ -96,7 +96,8 @@ export async function requireChart(
 ): Promise<void> {
   const chartFile = path.join(folder, "Chart.yaml");
   if (workspace.unsavedTexts.has(chartFile) || (await pathExists(chartFile))) return;
-  // Without a remote to compare the URL with, the folder is only assumed to be the source.
+  // If the repository has no Git remote to compare `repoURL` with, the local folder is only assumed to be the
+  // Application's source.
   if (remote === undefined && workspace.repository.remoteUrls.length === 0) workspace.markSourceUncertain();
   const nextStep = "Correct the path, or remove the helm options";
   throwFailureAt(pathField, `${pathField.value} has no Chart.yaml`, nextStep, { missingPath: chartFile });

@@ -16,8 +16,8 @@ import { isVersionAtLeast } from "./version.ts";
 const optOut = "ClientSideApplyMigration=false";
 
 /**
- * Returns the field managers whose fields a server-side sync takes over. Argo CD migrates one manager itself; the
- * kubectl code that it applies with then migrates the owners of the last-applied annotation.
+ * Returns the field managers whose fields a server-side sync takes over. Argo CD migrates one manager itself. It then
+ * applies through kubectl's code, which also migrates the managers that own the last-applied annotation.
  */
 export function findFieldAdoptionPolicy(request: ApplyRequest): ManagerAdoptionPolicy {
   const manager = findMigratedManager(request);

@@ -85,7 +85,10 @@ function listSourcePaths(source: Value): readonly string[] {
   return sourcePath ? [sourcePath, ...paths] : paths;
 }
 
-/** A name is relative to the source's path, unless it starts at the root of a repository, as `$values/` does. */
+/**
+ * Resolves a source's file names to paths in the repository. A name is relative to the source's `path`, unless it
+ * starts with `/` or with a reference such as `$values/`, which both mean a repository's root.
+ */
 function resolveInSource(source: Value, names: readonly string[]): readonly string[] {
   const sourcePath = stringAt(source, "path");
   return names.flatMap((name) => {

@@ -19,7 +19,8 @@ export interface ProjectRefusal {
   /** A clause such as "AppProject team does not allow namespace shop". */
   readonly reason: string;
   /**
-   * False if the refusal holds only once the repository's AppProject is applied, or if unknown settings may lift it.
+   * Whether the refusal certainly blocks the sync. False if only the AppProject in the repository refuses and has yet
+   * to be applied, or if settings that were not read may allow the sync.
    */
   readonly blocksSync: boolean;
   readonly finding: StepFinding;
@@ -115,8 +116,8 @@ function findSourceRefusal(config: DeployerConfig): ProjectRefusal | undefined {
 }
 
 /**
- * The refusal of every sync because of a window that Argo CD cannot parse. `isNew`: the cluster's AppProject does not
- * have it yet.
+ * Finds a sync window that Argo CD cannot parse, which makes it refuse every sync. `isNew` is true if the AppProject in
+ * the cluster does not have an invalid window yet.
  */
 export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { readonly isNew: boolean }) | undefined {
   const [invalid, ...others] = listProjects(config).map((project) =>
@@ -143,7 +144,7 @@ function listProjects({ controller, commit, project }: DeployerConfig): readonly
 
 function checkProject(config: DeployerConfig, check: ProjectCheck, exception?: string): ProjectRefusal | undefined {
   const { controller, commit, settings, project: liveProject } = config;
-  // Global projects add to the lists of other projects.
+  // Report nothing if global projects are configured, since they extend the lists of other AppProjects.
   if (valueAt(settings, "data", "globalProjects") !== undefined) return undefined;
   const storedSpec = commit?.projectSpec;
   const [problem, ...otherProblems] = listProjects(config).map((project) => project && check(project));

@@ -43,7 +43,10 @@ function hasCopiedTrackingId(liveObject: Value, { settings }: DeployerConfig): b
   return !objectId.startsWith(`${group}/${kind}:${namespace && `${namespace}/`}`) || !objectId.endsWith(`/${name}`);
 }
 
-/** Names who gave an object the Application's tracking label, if Argo CD has never written to that object. */
+/**
+ * Returns the name of the field manager that put the Application's tracking label on an object. Undefined if Argo CD
+ * itself has ever written to that object.
+ */
 export function findLabelCopier(liveObject: Value, config: DeployerConfig): string | undefined {
   const [key] = findApplicationLabel(liveObject, config) ?? [];
   if (key === undefined || readTrackingId(liveObject) !== undefined) return undefined;
@@ -75,7 +78,8 @@ export function findTrackingLabels(request: ApplyRequest): ReadonlyMap<string, s
 }
 
 /**
- * The tracking annotation for an existing object that this Application syncs for the first time, or that has lost it.
+ * Returns the tracking annotation that the sync sets on an existing object, if this Application syncs the object for
+ * the first time or the object has lost the annotation.
  */
 export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<string, string> | undefined {
   const { controller, settings, live } = request;
@@ -90,8 +94,9 @@ export function findFirstSyncAnnotations(request: ApplyRequest): ReadonlyMap<str
   if (trackingId !== undefined) {
     const [instance = "", ...objectId] = trackingId.split(":");
     const tracker = parseInstanceName(instance);
-    // The new id needs a namespace prefix only for an Application outside Argo CD's namespace. The old id shows that
-    // only if it has this Application's namespace or none, so predict nothing otherwise.
+    // A tracking id has a namespace prefix only if the Application lives outside Argo CD's own namespace. The old id
+    // tells whether the new id needs a prefix only if the old id has this Application's namespace or no prefix.
+    // Otherwise predict nothing.
     if (tracker.name === controller.name || (tracker.namespace ?? controller.namespace) !== controller.namespace)
       return undefined;
     const newInstance = instance.slice(0, -tracker.name.length) + controller.name;

@@ -14,7 +14,10 @@ export function getKustomizationComparison(request: ApplyRequest): ComparisonPol
   return request.controller && compareByDryRun(request, fluxManager, ["spec", "ignore"], "will keep correcting drift");
 }
 
-/** Undefined unless drift detection is on for the object: without it, helm-controller never compares live objects. */
+/**
+ * Returns how helm-controller compares the object to detect drift. Undefined unless drift detection is on for the
+ * object, since helm-controller otherwise never compares live objects.
+ */
 export function getHelmReleaseComparison(request: ApplyRequest): ComparisonPolicy | undefined {
   const { controller, manifest, live } = request;
   const mode = stringAt(controller?.value, "spec", "driftDetection", "mode");

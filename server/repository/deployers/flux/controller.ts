@@ -30,7 +30,10 @@ export function readOwnerLabels(group: string, liveObject: Value | undefined): T
   return name === undefined ? undefined : { name, namespace };
 }
 
-/** The owner labels for an existing object that this Kustomization or HelmRelease applies for the first time. */
+/**
+ * Returns the owner labels that Flux adds when this Kustomization or HelmRelease first applies an object that already
+ * exists. Undefined in all other cases.
+ */
 export function createOwnerLabels(
   group: string,
   manager: string,
@@ -64,7 +67,8 @@ export function listRequiredSources(
   { value, namespace }: ControllerObject,
   ...listKeys: readonly string[]
 ): readonly ObjectReference[] {
-  // With `kubeConfig`, the sources and the applied objects are in different clusters.
+  // List nothing if `kubeConfig` is set: the ConfigMaps and Secrets are then in a different cluster from the applied
+  // objects.
   if (namespace === undefined || isMap(valueAt(value, "spec", "kubeConfig"))) return [];
   return listAt(value, ...listKeys).flatMap((reference, index) => {
     const kind = stringAt(reference, "kind") ?? "";

@@ -25,8 +25,8 @@ interface CopyOperation {
 type PlaceholderExpander = (template: string) => string;
 
 /**
- * Resolves a path in an ExternalArtifact. Other sources are returned unchanged, as is a folder that is filtered or
- * merged from several.
+ * Resolves a path in an ExternalArtifact to the source that it is copied from. The path is returned unchanged for any
+ * other kind of source, and for a folder that is a filtered copy or is merged from several copies.
  */
 export function traceArtifactPath(requestedPath: PathInFluxSource, repository: Repository): PathInFluxSource {
   if (stringAt(requestedPath.reference, "kind") !== "ExternalArtifact") return requestedPath;
@@ -45,8 +45,8 @@ export function traceArtifactPath(requestedPath: PathInFluxSource, repository: R
       const reference = listAt(generator, "spec", "sources").find(
         (source) => stringAt(source, "alias") === copyOperation.sourceAlias,
       );
-      // If the requested folder is a parent of the copy's target, it holds nothing else, so it builds to the same
-      // objects.
+      // The requested folder may be a parent of the copy's target. It then holds nothing but that copy, so it builds to
+      // the same objects as the copy's source.
       return { reference, path: `.${copyOperation.sourcePath}${folder.slice(copyOperation.targetPath.length)}` };
     }
   }

@@ -153,7 +153,7 @@ function findRecreationPolicy(request: ApplyRequest): ObjectRecreationPolicy | u
 
 function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   const spec = valueAt(request.controller?.value, "spec");
-  // Drift correction writes Update entries, which look like a later client-side upgrade.
+  // Drift correction adds Update entries to managedFields. Do not mistake them for a later client-side upgrade.
   const observedMethod =
     isDriftDetectionEnabled(request) && wasAppliedServerSide(request)
       ? "server-side"

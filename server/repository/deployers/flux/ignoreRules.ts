@@ -21,7 +21,8 @@ interface IgnoredFields {
 }
 
 export function createIgnoreList(...keys: readonly string[]): IgnoreList {
-  // An empty namespace is no mismatch, since a chart's object may get its namespace only from the release.
+  // An object with an empty namespace matches any namespace, since a chart's object may get its namespace only when the
+  // release is installed.
   const listMismatches: IgnoreList["listMismatches"] = (rule, request) =>
     (["group", "version", "kind", "name", "namespace"] as const).filter((key) => {
       const text = identifyObject(request)[key];

@@ -1,4 +1,4 @@
-/** The objects that a Kustomization or HelmRelease reads besides its own. */
+/** Finds the other objects that a Kustomization or HelmRelease reads, such as its source, ConfigMaps and Secrets. */
 
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";

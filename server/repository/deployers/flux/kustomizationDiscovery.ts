@@ -35,7 +35,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
     /path["']?: ?["']?\/spec\/(?:path|components)\b/.test(text) ||
     (/ apiVersion: kustomize\.toolkit/.test(text) && / {6}path:/.test(text)),
   isSettingsFile: (name) => name === ".sourceignore",
-  // Without a kustomization, Flux takes every YAML file below its folder for a manifest.
+  // If a folder has no kustomization.yaml, Flux treats every YAML file below it as a manifest.
   mayComeAcross: (text, name) => /\.ya?ml$/.test(name) && mentionsFlux(text),
   canRender: ({ value }) => isKustomization(value),
 

@@ -56,8 +56,8 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
   const chartSpec = valueAt(manifest, "spec", "chart", "spec");
   const writtenChartName =
     stringAt(chartSpec, "sourceRef", "kind") === "HelmRepository" ? stringAt(chartSpec, "chart") : undefined;
-  // A chart's name in an OCI repository may differ from the `chart` field. So the field is compared with the last
-  // release's chart name only if the field has changed.
+  // In an OCI repository, a chart's real name may differ from the HelmRelease's `chart` field. So compare the field
+  // with the last release's chart name only if the field itself has changed.
   const isChartMoved = writtenChartName !== stringAt(live, "spec", "chart", "spec", "chart");
   const upgradesInPlace = stringAt(manifest, "spec", "upgrade", "chartNameChangeStrategy") === "InPlaceUpdate";
   const newNamespace = readOption("targetNamespace") ?? ownNamespace;
@@ -101,7 +101,7 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
   };
 }
 
-/** Undefined if the inputs that Flux compares are not all known. */
+/** Decides whether helm-controller upgrades the release. Undefined if any input that it compares is unknown. */
 function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["chart"]): UnitDecision | undefined {
   const lastRelease = findLatestSnapshot(live);
   if (lastRelease === undefined || chart === undefined) return undefined;
@@ -133,7 +133,8 @@ function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["cha
   if (valueAt(live, "status", "observedGeneration") !== valueAt(live, "metadata", "generation")) return undefined;
   // A different digest does not prove that the values changed, because Go may print the same values differently.
   if (chart.valuesDigest === undefined || chart.valuesDigest !== lastDigest) {
-    // Without a digest, some values are encrypted or hold variables. They differ from the live ones even if unchanged.
+    // An undefined digest means that some values are encrypted or hold variables. Such values differ from the live
+    // values even if they are unchanged, so the decision is unknown.
     if (differs("values")) return chart.valuesDigest === undefined ? undefined : upgradeBecause("the values change");
     if (
       [manifest, live].some((object) => listAt(object, "spec", "valuesFrom").length > 0) ||

@@ -84,8 +84,8 @@ function correctDrift(decision: UnitDecision, { name, steps }: UnitSteps): UnitR
 }
 
 /**
- * Advises removing the fields that controllers have changed from the release. Drift correction would keep fighting over
- * them, and a forced upgrade would overwrite them.
+ * If other controllers have changed fields of the release's objects, advises taking those fields out of the release.
+ * Otherwise drift correction would keep fighting over the fields, and a forced upgrade would overwrite them.
  */
 function adviseLeavingToControllers(steps: readonly ApplyStep[]): string | undefined {
   const names = [...new Set(steps.flatMap(({ overwrittenControllers }) => overwrittenControllers ?? []))];

@@ -26,8 +26,8 @@ export async function readReleaseValues(
     values.push(...(await readValuesReference(reference, namespace, workspace)));
     const targetPath = stringAt(reference.value, "targetPath");
     const keys = targetPath ? parseSetFlagKeys(targetPath) : [];
-    // If a targetPath and an inline value set the same key, treat it as unknown: the winner depends on which maps
-    // helm-controller happens to share.
+    // If a `targetPath` and an inline value set the same key, treat the key's value as unknown. Which of the two wins
+    // depends on which Go maps helm-controller happens to share while it merges the values.
     if (keys.length > 0 && valueAt(spec.value, "values", ...keys) !== undefined)
       unknownTargetPaths.push({ unknown: `the targetPath ${targetPath}`, paths: [keys] });
   }

@@ -146,8 +146,8 @@ function listOwnRepositoryUrls({ remoteUrls, findObjects }: Repository): readonl
 }
 
 /**
- * Whether `reference` names the same source as the parent's `sourceRef`. False if it has no namespace, since it may
- * then mean a source of the same name in its own object's namespace.
+ * Whether `reference` names the same source as the parent's `sourceRef`. False if `reference` has no namespace, since
+ * it may then mean a different source of that name, in the namespace of the object that holds the reference.
  */
 function isSourceOf(parent: Value | undefined, reference: Value | undefined): boolean {
   const own = valueAt(parent, "spec", "sourceRef");

@@ -52,8 +52,9 @@ export function decideIfSuspended({ controller, liveController }: DecisionReques
     isSameTrackingOwner(parent, toControllerObject(liveController ?? null));
   if (!cannotResumeItself && readSpecAfterApply(controller.value, liveController, "suspend") !== true) return undefined;
   const isWritten = valueAt(controller.value, "spec", "suspend") === true;
-  // Suspending a Kustomization races with its own reconciliation, because it and its parent both react to the new
-  // revision. A HelmRelease gets the change together with `suspend`, so there is no race.
+  // If a commit suspends a Kustomization, that Kustomization and its parent both react to the new revision. So the
+  // Kustomization may apply the revision before the parent has suspended it. A HelmRelease gets its changes in the same
+  // write as `suspend`, so it has no such race.
   const isRacy =
     valueAt(controller.value, "kind") === "Kustomization" &&
     liveController !== undefined &&

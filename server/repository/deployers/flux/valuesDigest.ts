@@ -10,8 +10,9 @@ import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
 
 /**
- * Undefined if some values are unknown. Go folds and quotes a few strings differently, so only an equal digest is
- * conclusive.
+ * Computes helm-controller's digest of the merged values; undefined if some values are unknown. Go's YAML printer folds
+ * and quotes a few strings differently. So an equal digest proves that the values are unchanged, but a different digest
+ * proves nothing.
  */
 export function computeValuesDigest(sources: readonly ValuesSource[]): string | undefined {
   const layers: Value[] = [];

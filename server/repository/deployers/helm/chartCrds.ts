@@ -1,6 +1,6 @@
 /**
- * Reports the files of a chart's `crds/` folders that an upgrade skips although they changed, or on which a first
- * install conflicts.
+ * Reports two problems with the CRDs in a chart's `crds/` folders: an upgrade skips a CRD although it has changed, or a
+ * first install conflicts on a CRD.
  */
 
 import path from "node:path";
@@ -158,7 +158,8 @@ function buildApplyCommand(
         isShowable && chartArguments ? composeCommandLine(["helm", "show", "crds", ...chartArguments]) : undefined,
         composeApply(["-"]),
       ];
-  // A file may hold further CRDs, and `helm show crds` prints all of them.
+  // The command may apply more CRDs than were asked for: a file may hold several, and `helm show crds` prints all of
+  // the chart's CRDs.
   const appliedTexts = new Set(localFiles.map((file) => rendering.files.get(file)));
   const crds = allCrds.filter(({ text }) => !appliesFiles || appliedTexts.has(text)).map(toAppliedCrd);
   return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), {

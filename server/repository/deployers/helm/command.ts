@@ -44,8 +44,8 @@ export const helmCliDeployer: Deployer = {
 };
 
 /**
- * Explains a deletion that also hits another release, which has adopted the object. An upgrade deletes what its own
- * last release lists, whatever the object's annotations say.
+ * Explains that an upgrade deletes an object that another release has adopted in the meantime. Helm decides what to
+ * delete from the manifest of its own last revision, and ignores the object's release annotations.
  */
 function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: Value): Pick<PrunePolicy, "cause"> {
   const adopter = readReleaseAnnotations(liveObject);

@@ -40,9 +40,9 @@ export function readRunningHook(manifest: Value): RunningHook {
 }
 
 /**
- * How the removal of a release's object changes if the chart now renders it as a hook. A hook is not part of its
- * release, so the upgrade deletes the object between its pre-upgrade and post-upgrade hooks. `hook` is undefined if the
- * upgrade does not run it.
+ * Adjusts the prune policy for an object of the release that the chart now renders as a hook. A hook is not part of its
+ * release, so the upgrade deletes the object after the pre-upgrade hooks and before the post-upgrade hooks. `hook` is
+ * undefined if the upgrade does not run the hook.
  */
 export function predictRemovalOfHook(
   { unit, keepAnnotation }: PrunePolicy,

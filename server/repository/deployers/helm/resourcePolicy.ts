@@ -9,7 +9,10 @@ import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 
 const resourcePolicyPath = fieldPath("metadata", "annotations", resourcePolicyAnnotation);
 
-/** Undefined if the object has no managedFields to tell. */
+/**
+ * Whether the `helm.sh/resource-policy` annotation comes from the chart, that is, whether Helm's field manager owns it.
+ * Undefined if the object has no managedFields.
+ */
 export function isKeepPolicyFromChart(liveObject: Value): boolean | undefined {
   const { managedFields } = decodeLiveObject(liveObject);
   if (managedFields.length === 0) return undefined;

@@ -16,9 +16,9 @@ export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
 }
 
 /**
- * Predicts whether an old object is deleted when its release moves to another namespace. The uninstall looks for an
- * object without `metadata.namespace` in the new namespace, and so leaves it behind. `successor` is what the same
- * template renders now, and is used in place of the stored manifest.
+ * Predicts whether an existing object is deleted when its release moves to another namespace. If the object's manifest
+ * has no `metadata.namespace`, the uninstall looks for the object in the new namespace, and so leaves it behind in the
+ * old one. `successor` is the object that the same template renders now, and stands in for the stored manifest.
  * Counterpart in Go: `buildRESTClientGetter` of helm-controller.
  */
 export function predictMoveOfRelease(

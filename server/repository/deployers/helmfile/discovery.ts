@@ -43,8 +43,8 @@ export const helmfileDiscovery: UnitDiscovery = {
       return hasHelmfileName(file) || file.endsWith(".gotmpl")
         ? [declareUnavailable("this helmfile is a template")]
         : [];
-    // The output of `helmfile build`, which has a `filepath`, holds the releases of its bases, and the included files
-    // as further documents.
+    // The output of `helmfile build` is recognized by its `filepath` key. It already contains the releases of its
+    // bases, and has each included helmfile as a further YAML document.
     const isBuildOutput = valueAt(state, "filepath") !== undefined;
     const baseFiles = isBuildOutput
       ? []
@@ -87,7 +87,10 @@ function listBaseNames(text: string): readonly string[] {
   return names.filter((name) => /\.ya?ml$/.test(name)).map((name) => path.posix.normalize(`/${name}`));
 }
 
-/** Whether a helmfile includes this file. Its paths are relative to that helmfile, which declares its releases. */
+/**
+ * Whether a helmfile lists this file in its `bases`. The paths in such a file are relative to the including helmfile,
+ * and its releases are declared for that helmfile.
+ */
 function isBase(file: string, { findSetting }: Repository): boolean {
   return (
     !path.basename(file).startsWith("helmfile") &&

@@ -162,7 +162,10 @@ function mergeFinalizers(patch: ValueMap, application: Value): ValueMap {
   return withFinalizers(patch, [...new Set([patch, application].flatMap(listFinalizers))]);
 }
 
-/** Without goTemplate, `{{ .name }}` stays as text. That is an error only in the fields that cannot hold such text. */
+/**
+ * Rejects Go template syntax such as `{{ .name }}` in an ApplicationSet without `goTemplate`. The controller leaves
+ * that syntax as literal text, which is an error only in the fields that cannot hold such text.
+ */
 function refuseGoSyntax(template: Value, generatesSeveral: boolean): void {
   const keyPaths = [
     ["metadata", "name"],

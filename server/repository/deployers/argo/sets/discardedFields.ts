@@ -1,8 +1,7 @@
 /**
- * Lists the empty values that Argo CD removes from an Application, because each sync writes it back through its Go
- * type. A webhook refresh does the same to an ApplicationSet's template, which is assumed only if managedFields shows
- * such a write.
- * Counterparts in Go: `SetAppOperation` and `NormalizeSource`.
+ * Lists the empty values that Argo CD removes from an Application. They are lost because each sync decodes the
+ * Application into a Go struct and writes it back. A webhook refresh does the same to an ApplicationSet's template, but
+ * this is assumed only if managedFields show such a write. Counterparts in Go: `SetAppOperation` and `NormalizeSource`.
  */
 import { isList, isMap, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
@@ -13,8 +12,9 @@ import { maxFieldSelectors } from "../../fieldSelectors.ts";
 import { isVersionAtLeast } from "../version.ts";
 
 /**
- * `isOutOfSync`: whether the parent Application reports a difference in this object. If Argo CD's version is unknown,
- * that is taken as a sign of one before 3.4, which also drops false options of `automated`.
+ * Lists the empty fields that Argo CD removes from the object. Versions before 3.4 also remove the options of
+ * `automated` that are false. `isOutOfSync` says whether the parent Application reports a difference in this object. If
+ * Argo CD's version is unknown, such a difference is taken as a sign of a version before 3.4.
  */
 export function listDiscardedFields(request: ApplyRequest, isOutOfSync: boolean): readonly FieldSelector[] {
   const { group, kind } = identifyObject(request);

@@ -135,7 +135,8 @@ async function expandMatrixGenerator(settings: Value, expansion: GeneratorContex
         );
       }
       parameterSets.push({
-        // Unlike a merge patch, this keeps a key whose value is null, which matters under missingkey=error.
+        // Unlike a JSON merge patch, `mergeValues` keeps a key whose value is null. That matters with the template
+        // option missingkey=error.
         parameters: mergeValues(innerSet.parameters, outerSet.parameters),
         isPartial: outerSet.isPartial || innerSet.isPartial,
       });
@@ -206,7 +207,8 @@ async function generateFromGit(
   { repository, budget, usesGoTemplate, gitGeneratorsWithoutMatch }: GeneratorContext,
 ): Promise<readonly TemplateData[]> {
   if (!mayBeThisRepository(stringAt(gitGenerator, "repoURL"), repository.remoteUrls)) return unknownParameterSets;
-  // The working tree shows neither a pinned revision nor a submodule that is not checked out.
+  // The result is unknown if the generator reads a pinned revision or a submodule that is not checked out, since the
+  // working tree has the files of neither.
   if (
     looksPinned(stringAt(gitGenerator, "revision") ?? "") ||
     (await searchesMissingSubmodule(gitGenerator, repository.top))
@@ -231,7 +233,7 @@ async function generateFromGit(
     const matchingPatterns = patterns.filter(({ glob }) => glob?.test(name));
     return matchingPatterns.length > 0 && !matchingPatterns.some(({ excludes }) => excludes);
   });
-  // No match makes the result unknown rather than empty, since `repoURL` may name another repository.
+  // If no path matches, the result is unknown rather than empty, since `repoURL` may name another repository.
   if (
     matchedPaths.length === 0 &&
     !files.some((name) =>

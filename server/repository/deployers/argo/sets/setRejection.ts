@@ -9,13 +9,16 @@ export interface SetRejection {
   /** The map, list or string of the set that causes the error, and optionally a key of that map. */
   readonly cause: Value | undefined;
   readonly key?: string;
-  /** Set if the controller still deletes the set's Applications, since it generates none of their names. */
+  /**
+   * Set if, despite the error, the controller deletes the set's existing Applications, because it no longer generates
+   * any of their names.
+   */
   readonly dropsApplications?: boolean;
 }
 
 /**
- * Aborts the expansion of an ApplicationSet. Thrown only for an error that occurs regardless of the generators that
- * cannot be evaluated locally.
+ * Aborts the expansion of an ApplicationSet. Some generators cannot be evaluated locally, so this is thrown only for an
+ * error that occurs whatever those generators return.
  */
 export class GenerationError extends Error {
   readonly rejection: SetRejection;

@@ -26,8 +26,8 @@ export function getSetPrunePolicy(applicationSet: Value): PrunePolicy {
 }
 
 /**
- * Finds the live Applications that the set owns and no longer generates. `isDeployedHere`: a unit of this cluster
- * applies the set, so it is not meant for another cluster.
+ * Finds the live Applications that the ApplicationSet owns but no longer generates. `isDeployedHere` is true if a unit
+ * of this cluster applies the ApplicationSet, which rules out that it is meant for another cluster.
  */
 export async function findNoLongerGeneratedApps(
   applicationSet: Value,
@@ -62,8 +62,8 @@ export async function findNoLongerGeneratedApps(
     };
   }
   const isUnchanged = liveSet !== undefined && equalValues(readSpec(applicationSet), readSpec(liveSet));
-  // If no generated name matches a live Application, an ApplicationSet that differs from the live one may be meant for
-  // another cluster.
+  // If the ApplicationSet differs from the live one and generates none of the live Applications' names, it may be meant
+  // for another cluster. The deletions are then only possible, not certain.
   const mayBeForOtherCluster =
     !isUnchanged && !isDeployedHere && !(liveSet && isOnlyDefinition(applicationSet, liveSet, repository));
   if (mayBeForOtherCluster && generatedNames.size > 0 && unmatchedApplications.length === ownedApplications.length)
@@ -71,7 +71,10 @@ export async function findNoLongerGeneratedApps(
   return { certainlyDropped: unmatchedApplications, possible: [] };
 }
 
-/** Whether the repository has no other set of this name, and the live one deploys to the same place. */
+/**
+ * Whether the repository defines only one ApplicationSet of this name, and the live ApplicationSet has the same
+ * destination.
+ */
 function isOnlyDefinition(applicationSet: Value, liveSet: Value, repository: Repository): boolean {
   const destination = valueAt(readSpec(applicationSet), "template", "spec", "destination") ?? null;
   const liveDestination = valueAt(readSpec(liveSet), "template", "spec", "destination") ?? null;

@@ -1,6 +1,7 @@
 /**
- * Tells from a file's text alone, which may be a template, whether Argo CD could read another file that the text does
- * not name: through a glob or template in `valueFiles`, or a Git generator's pattern. In doubt, the answer is yes.
+ * Tells from a file's text alone whether an Argo CD object in it could read another file without naming that file. This
+ * happens through a glob or template in `valueFiles`, or through a Git generator's pattern. The text may itself be a
+ * template. In doubt, the answer is yes.
  */
 
 const listKeyPattern = /^([ \t-]{0,99})["']?(?:directories|files)["']?:(.*)/;

@@ -128,7 +128,10 @@ export async function locateValuesFile(
   return { file, top: baseFolder.top, isFetched };
 }
 
-/** With several sources, an entry that starts with `$` must name a Git source, even if missing files are ignored. */
+/**
+ * Checks a `valueFiles` entry such as `$values/a.yaml` in an Application with several sources. The entry must name the
+ * `ref` of a Git source, even if `ignoreMissingValueFiles` is set.
+ */
 function checkReference(
   entry: LocatedValue,
   refSource: Value | undefined,

@@ -14,7 +14,10 @@ const maxScheduleLength = 1_000;
 const minuteMs = 60_000;
 const dayMs = 86_400_000;
 
-/** Undefined if Go rejects it, as it does 7 for Sunday, a range that wraps around, and `L`. */
+/**
+ * Parses a cron schedule. Undefined if Argo CD's Go parser rejects it, for example for 7 as Sunday, a range that wraps
+ * around, or `L`.
+ */
 export function parseCronSchedule(text: string): CronSchedule | undefined {
   if (text.length > maxScheduleLength) return undefined;
   const fields = text.trim().toLowerCase().split(/\s+/);
@@ -49,7 +52,10 @@ function parseField(
   return { values, isWildcard };
 }
 
-/** The first time after `from` that matches, read in UTC. Zero, as in Go, if there is none within five years. */
+/**
+ * Returns the first time after `from` that matches the schedule in UTC. Like the Go library, returns zero if there is
+ * none within five years.
+ */
 export function findNextRun({ minute, hour, day, month, weekday }: CronSchedule, from: number): number {
   const minutesOfDay = [...hour.values]
     .flatMap((hours) => [...minute.values].map((minutes) => hours * 60 + minutes))

@@ -45,8 +45,9 @@ export function runsInSync(annotations: Value | undefined): boolean {
 }
 
 /**
- * Whether the manifest is a hook that a successful sync does not run, such as a Helm test or a `SyncFail` hook. A live
- * object of the same name is then pruned, which does not happen with `Skip`.
+ * Whether the manifest is a hook that a successful sync does not run, such as a Helm test or a `SyncFail` hook. Argo CD
+ * prunes a live object that has the name of such a hook. A `Skip` hook does not count, since its live object is not
+ * pruned.
  */
 export function isIdleHook(manifest: Value): boolean {
   const annotations = valueAt(manifest, "metadata", "annotations");

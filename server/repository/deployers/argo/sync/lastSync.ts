@@ -35,7 +35,10 @@ export async function compareWithLastSync(controller: GitOpsObject, history: Uni
   return { ...(spec !== undefined && { spec }), ...(unwatchedEdits && { unwatchedEdits }), ...(gap && { gap }) };
 }
 
-/** The spec of a generated Application, if its set does not update it or keeps some of its live fields. */
+/**
+ * Returns the spec that a generated Application really ends up with, if its ApplicationSet never updates Applications
+ * or keeps some of their live fields through `ignoreApplicationDifferences`.
+ */
 async function findKeptSpec(
   { generatedBy, value, name }: GitOpsObject,
   history: UnitHistory,

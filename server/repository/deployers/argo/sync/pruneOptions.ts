@@ -93,7 +93,10 @@ export function hasOwner(live: Value | undefined): boolean {
   return listAt(live, "metadata", "ownerReferences").length > 0;
 }
 
-/** Says why a tracked object without a manifest is neither pruned nor keeps the Application OutOfSync. */
+/**
+ * For an object that the Application tracks but has no manifest for, returns the reason why Argo CD neither prunes it
+ * nor reports the Application as OutOfSync. Undefined if there is no such reason.
+ */
 export function findReasonNotExtra({ controller }: DeployerConfig, live: Value | undefined): string | undefined {
   if (hasOwner(live)) return "it has an owner reference, and goes only with its owner";
   const spec = valueAt(controller?.value, "spec");

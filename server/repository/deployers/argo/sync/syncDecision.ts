@@ -43,8 +43,8 @@ export function runSync(config: DeployerConfig, unit: UnitSteps): UnitRun {
   const isSelfHeal = hasAutomatedOption(config, "selfHeal") && findPhaseOfSameSync(config) === "Succeeded";
   const isSent = ({ role, facts }: ApplyStep): boolean =>
     role !== "hook" || (!isSelfHeal && runsInSync(facts?.annotations));
-  // Two kinds of removal start no sync. Argo CD does not see a live object that its project refuses. An object that
-  // moves to another Application counts only with automated pruning.
+  // Two kinds of removed objects start no sync. One is a live object that the AppProject refuses, which Argo CD does
+  // not see. The other is an object that moves to another Application, unless automated pruning is on.
   const isUnseen = (step: ApplyStep): boolean =>
     step.role === "removal" &&
     ((isAdopted(config, step) && !hasAutomatedOption(config, "prune")) ||
@@ -128,7 +128,8 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
     ? [applicationRefusal]
     : refusals.filter(({ blocksSync }) => !blocksSync).slice(0, maxRefusals);
   const certainRefusals = refusals.filter(({ blocksSync }) => blocksSync).slice(0, maxRefusals);
-  // A refused object counts as missing, so it starts a sync by itself. A refused hook does not.
+  // Argo CD sees an object that the AppProject refuses as missing, so that object alone starts a sync. A refused hook
+  // starts none.
   const hasRefusedMember = certainRefusals.some(({ finding }) => finding.step?.role === "member");
   const outcome =
     findUnwatchedEdits(config, steps) ??
@@ -142,7 +143,8 @@ function predictOutcome(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
     }) ??
     findDryRunError(config, steps) ??
     runWaves(config, unit);
-  // A commit that breaks a sync window stops the later syncs too, even if it starts none itself.
+  // Warn if the commit makes a sync window invalid, even if this commit starts no sync: the window blocks later syncs
+  // too.
   const windowRefusal = outcome.decision?.cause === "sync-window" ? undefined : findWindowRefusal(config);
   const allWarnings = windowRefusal?.isNew ? [...warnings, windowRefusal] : warnings;
   return { ...outcome, findings: [...(outcome.findings ?? []), ...allWarnings.map(({ finding }) => finding)] };
@@ -256,7 +258,8 @@ function runWaves(config: DeployerConfig, unit: UnitSteps): SyncOutcome {
     step.role === "removal" &&
     findPruneOption(config, step.getLiveObject()) === "Prune=confirm" &&
     !isAdopted(config, step);
-  // A wave prunes before it applies, so a confirmation comes before a failure of the same wave.
+  // Within a wave, Argo CD prunes before it applies. So a prune that needs confirmation is listed before a failing
+  // apply of the same wave.
   const obstacles = [
     ...steps.filter(needsConfirmation),
     ...steps.filter((step) => isCertainStepFailure(step) && isApplied(step)),

@@ -16,7 +16,8 @@ export function findSkippedReconciliation(config: DeployerConfig): SyncOutcome |
   const isNew =
     liveController !== undefined && !skipsReconciliation({ controller: toControllerObject(liveController) });
   return {
-    // Argo CD does not update the sync status of a skipped Application, so the verdict follows its current status.
+    // Argo CD does not update the sync status of an Application with skip-reconcile, so the verdict is based on the
+    // status that the Application has now.
     ...startNothing(
       "suspended",
       stringAt(liveController, "status", "sync", "status") === "OutOfSync" ? "stays-out-of-sync" : "no-sync",
@@ -37,7 +38,7 @@ export function findUnwatchedEdits(config: DeployerConfig, steps: readonly Apply
   const nextStep = "Add it there, and edit a file that is covered in the same commit";
   return {
     decision: { action: "nothing", verdict: "no-sync", cause: "unwatched-path", reason, nextStep },
-    // Once the cache has expired, self-healing applies the edit without a further commit.
+    // Once Argo CD's manifest cache has expired, self-healing applies the edit without a further commit.
     runs: isRefused,
     race: "That happens once Argo CD renders the source again, and syncs",
   };

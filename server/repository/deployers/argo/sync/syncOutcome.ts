@@ -4,7 +4,10 @@ import type { UnitDecision } from "../../deployer.ts";
 import type { ApplyStep, StepFinding } from "../../unitRun.ts";
 import { isSynced } from "./syncStatus.ts";
 
-/** A decision with the steps that run. The others are stopped if the sync is blocked, and otherwise left out. */
+/**
+ * The decision about a sync, and which of its steps run. A step that does not run counts as stopped if the sync is
+ * blocked, and otherwise as left out of the sync.
+ */
 export interface SyncOutcome {
   readonly decision: UnitDecision | undefined;
   readonly runs: (step: ApplyStep) => boolean;
@@ -14,8 +17,8 @@ export interface SyncOutcome {
 }
 
 /**
- * Whether the step is a changed object that fails. Such a step counts as run even in a blocked sync, so that the first
- * error does not hide the others.
+ * Whether the step applies a changed object and fails. Such a step counts as having run even if the sync is blocked, so
+ * that the first error does not hide the other errors.
  */
 export function isRefused(step: ApplyStep): boolean {
   return step.action === "fail" && !isSynced(step);

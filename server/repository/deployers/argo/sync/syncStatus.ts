@@ -34,7 +34,10 @@ export function isTrackedByOther({ sharedWith }: ApplyStep): boolean {
   return sharedWith?.startsWith("Application ") === true;
 }
 
-/** The live objects that make the Application OutOfSync until they are pruned, or replaced by a hook of their name. */
+/**
+ * Lists the steps of extraneous live objects. Each keeps the Application OutOfSync until it is pruned, or replaced by a
+ * hook of the same name.
+ */
 export function listExtraSteps(config: DeployerConfig, steps: readonly ApplyStep[]): readonly ApplyStep[] {
   const wasMember = ({ getLiveObject }: ApplyStep): boolean => {
     const live = getLiveObject();
@@ -87,8 +90,8 @@ export function describeFinishedSync(
 }
 
 /**
- * Predicts the status after a sync in which every applied object ends up equal to its manifest. The result has `advice`
- * if no object's own finding explains why the Application stays OutOfSync.
+ * Predicts the Application's status after a sync in which every applied object ends up equal to its manifest. The
+ * result includes `advice` if the Application stays OutOfSync and no finding about a single object explains why.
  */
 function describeSettledSync(
   config: DeployerConfig,

@@ -103,7 +103,7 @@ const parseWindow = memoize((window: ValueMap): ValidWindow | InvalidWindow => {
   return {
     kind: "valid",
     isActiveAt(now) {
-      // Argo CD takes an unknown timeZone for UTC, and a schedule that never matches for one that is always open.
+      // Argo CD treats an unknown `timeZone` as UTC. It treats a window whose schedule never matches as always active.
       const localNow = now + (findUtcOffset(zone, now) ?? 0) + (findUtcOffset(ownZone, now) ?? 0);
       return findNextRun(schedule, localNow - Number(nanoseconds / 1_000_000n)) < localNow;
     },

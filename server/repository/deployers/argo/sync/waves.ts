@@ -48,8 +48,8 @@ export function assignWaves<Step extends WaveStep>(
 
 /**
  * Lists the objects that are pruned before the sync finally fails in `lastWave`. Argo CD prunes in reverse wave order,
- * and each retry reverses the waves of the remaining objects again, so it reaches some that the previous attempt did
- * not.
+ * by reversing the wave numbers of the objects to prune. Each retry does so again for the remaining objects, and so
+ * prunes some objects that the previous attempt did not reach.
  */
 export function listPrunedUpTo(
   lastWave: Wave,
