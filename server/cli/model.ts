@@ -11,8 +11,8 @@ import type { InputReadResult } from "./inputs/inputs.ts";
 /** A command's access to the outside world. Tests substitute their own. */
 export interface CliEnvironment {
   /**
-   * Makes V8 collect garbage more often, trading speed for memory. Called directly before a large run, which may block
-   * timers until the heap has already grown.
+   * Makes V8 collect garbage more often, trading speed for memory. It is called just before a large run and not from a
+   * timer, because a large run may block timers until the heap has already grown.
    */
   readonly prepareForLargeRun?: () => void;
   readonly cwd: string;
@@ -58,11 +58,11 @@ export interface CheckInputs extends InputReadResult {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
   /**
-   * True if the kustomization has charts, remote bases or a fault, so that only rendering it shows whether it can be
-   * read.
+   * True if the kustomization must be rendered to find out whether it is readable. That is the case if it has charts,
+   * remote bases or an error.
    */
   readonly needsRenderToValidate?: boolean;
-  /** A path in the repository that the input from stdin refers to. */
+  /** A path that stands in for input from stdin, which has no path, when the input's repository is looked up. */
   readonly anchor?: string;
   /** True if the release name was guessed from the chart's folder, because no flag or configuration gives one. */
   readonly isReleaseGuessed?: boolean;
@@ -72,19 +72,22 @@ export interface CheckInputs extends InputReadResult {
 export interface PlanRun {
   readonly plans: readonly Plan[];
   /**
-   * The units that the change does not touch, but whose problems the base already had. They affect neither verdict nor
-   * exit code.
+   * The plans of units that the change does not touch, and that already had their problems in the base revision. They
+   * affect neither the verdict nor the exit code.
    */
   readonly preexisting?: readonly Plan[];
   /** What became of each changed file, if there is a base. */
   readonly changedFiles?: readonly ChangedFile[];
-  /** A sentence that limits the whole report, such as that no cluster was asked. */
+  /** A sentence that qualifies every result in the report, for example by saying that no cluster was queried. */
   readonly caveat?: string;
   /** A file's name in messages: as it was given, or relative to the current folder. */
   getFileName(file: string): string;
   readonly repositoryRoots?: readonly string[];
   readonly fileCount: number;
-  /** Set if only the units that a change affects were planned, so that most of the files are no part of the result. */
+  /**
+   * Set if only the units affected by a change were planned. The result then says nothing about most of the input
+   * files.
+   */
   readonly hasOnlyAffectedUnits?: boolean;
   /** False where some input could not be read. */
   readonly isComplete: boolean;

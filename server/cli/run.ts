@@ -9,7 +9,8 @@ import { printLine } from "./terminal/printable.ts";
 /** Runs one command line. Bad input yields an exit code; only a bug throws. */
 export async function runCommandLine(args: readonly string[], environment: CliEnvironment): Promise<number> {
   if (args[0] === completionRequest) {
-    // Stdin is the user's terminal, so `--live -` must not read it.
+    // During shell completion, stdin is the user's terminal. Substitute empty input, so that `--live -` does not read
+    // from it.
     environment.stdout(
       await printCompletions(args.slice(1), commands, { ...environment, stdin: async () => new Uint8Array() }),
     );

@@ -33,7 +33,8 @@ export async function runRetire(
         if (snapshot === undefined || !isSelected(object, retire.object)) continue;
         selectedCount++;
         const retired = planObjectRetirement(getFileName(file), snapshot, retire.manager);
-        // Two units may send one object, which gets one patch.
+        // Two units may apply the same object. The map's key removes the duplicate, so that the object is patched only
+        // once.
         if (retired !== undefined) objectsByIdentity.set(JSON.stringify(retired.patch ?? retired.object), retired);
       }
       return dropSnapshots(plan);

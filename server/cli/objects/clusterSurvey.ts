@@ -7,7 +7,7 @@ export interface SurveyedCluster {
   readonly survey: ClusterSurvey;
   readonly kinds: readonly ServedKind[];
   readonly context: string;
-  /** That of `-n`, or else the context's. */
+  /** The namespace given with `-n`, or else the namespace of the kubeconfig context. */
   readonly namespace: string;
 }
 

@@ -9,8 +9,8 @@ import type { CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 
 /**
- * Takes only names from `.field-ownership.yaml`: its context and namespace must not redirect a request for a named
- * object.
+ * Reads the field manager roles and aliases from `.field-ownership.yaml`. The file's context and namespace are ignored,
+ * since they must not redirect the request for an object that the user named.
  */
 export async function readManagerNames({ cwd, stderr }: CliEnvironment): Promise<ManagerNameSettings> {
   const roots = [findRepositoryRoot(cwd) ?? cwd];

@@ -20,11 +20,11 @@ interface ListingFailure {
 }
 
 export interface TypeListing {
-  /** Only their kinds and names may be relied on. */
+  /** The listed objects. They may be incomplete, so callers may rely only on each object's kind and name. */
   readonly objects: readonly Value[];
   /** A type that cannot be listed does not hide the objects of the others. */
   readonly failures: readonly ListingFailure[];
-  /** Words where the objects were looked for. */
+  /** Describes where the objects were searched for, as a phrase for messages. */
   readonly place: string;
 }
 

@@ -45,7 +45,8 @@ export function runWithCodeCache(bundlePath: string): void {
   });
   const runCount = script.cachedDataRejected ? 0 : (cache?.runCount ?? 0);
   if (runCount < warmUpRuns || Date.now() - (cache?.writtenAt ?? 0) > maxAgeMs) {
-    // Cached code is valid only for the V8 flags it was saved under, so a long run, which limits its heap, saves none.
+    // Save the cache at exit, but only if the V8 flags are unchanged: cached code is valid only under the flags that it
+    // was saved with. A long run changes a flag to limit its heap, so it saves no cache.
     process.once(
       "exit",
       () => cachedDataVersionTag() === v8VersionTag && writeCache(cacheFile, sourceChecksum, script, runCount + 1),

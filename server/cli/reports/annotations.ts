@@ -36,7 +36,8 @@ export interface CiAnnotation {
   /** The further objects and places that the problem concerns. */
   readonly related?: readonly Pick<CiAnnotation, "message" | "file" | "start" | "end">[];
   /**
-   * For an annotation that is no finding: the two parts of its message, so that those with one cause can be shown once.
+   * `subjectName` and `statement` are the two parts of the message, set if the annotation does not come from a finding.
+   * They let a report show annotations with the same cause only once.
    */
   readonly subjectName?: string | undefined;
   readonly statement?: string | undefined;
@@ -97,7 +98,10 @@ export function listAnnotations(run: PlanRun, countsOutOfScope = false): readonl
   return annotations.sort((a, b) => getSortRank(a) - getSortRank(b));
 }
 
-/** What concerns the scope or the choice of cluster is said once, at the first unit that it applies to. */
+/**
+ * Drafts the annotations about the run as a whole: what is out of scope, and whether the right cluster was used. Each
+ * appears once, at the first unit that it applies to.
+ */
 function listRunDrafts(plans: readonly Plan[]): readonly (AnnotationDraft & { readonly plan: Plan })[] {
   const scopedPlan = plans.find((plan) => listOutOfScope(plan).length > 0);
   const statements = [

@@ -18,7 +18,10 @@ export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
   return lines.map((line) => `${sanitizeLine(line)}\n`).join("");
 }
 
-/** A code quality report has nothing but issues, so the caveat becomes one, at the first unit. */
+/**
+ * Turns the run's caveat into an annotation at the first unit. A GitLab code quality report can hold only issues, so it
+ * has no other place for the caveat.
+ */
 export function listCaveatAnnotations({ plans, caveat, repositoryRoots }: PlanRun): readonly CiAnnotation[] {
   if (caveat === undefined) return [];
   const start = { line: 1, column: 1 };

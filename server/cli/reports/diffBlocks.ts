@@ -21,7 +21,10 @@ interface DiffLine {
 
 const maxPrintedLines = 200;
 const neighbourCount = 2;
-/** A list item without a name, or the start of a block scalar. Below these, keys do not tell where a line is. */
+/**
+ * Matches a diff line that starts a list item without a `name`, or a block scalar. The parent keys alone do not tell a
+ * reader where a line inside such a value is.
+ */
 const anonymousParentPattern = /^. *- (?!name: )|[ -][|>][-+\d]{0,2}$/;
 
 /** `lines` is a diff of two YAML texts that leaves no line out. */
@@ -63,7 +66,10 @@ export function splitIntoBlocks(lines: readonly string[]): readonly DiffBlock[] 
   return blocks;
 }
 
-/** Gives the blocks keys that equal those of another diff only if all its blocks do. */
+/**
+ * Makes a diff's blocks match those of another diff only if the two diffs are equal as a whole. To do so, it prefixes
+ * each block's key with a hash of all the keys.
+ */
 export function keepTogether(blocks: readonly DiffBlock[]): readonly DiffBlock[] {
   const wholeKey = createHash("sha256")
     .update(blocks.map(({ key }) => key).join())

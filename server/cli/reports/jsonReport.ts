@@ -65,7 +65,7 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   readonly source: ApplyUnit["source"]["kind"];
   /** The cluster that it deploys to, if the repository has several. */
   readonly environment?: string;
-  /** What the deployer starts; absent for an ordinary apply. */
+  /** The operation that the deployer decides to start, such as an upgrade, and why. Absent for an ordinary apply. */
   readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason" | "verdict"> & { readonly manual?: true };
   readonly objects: readonly (JsonLocation &
     Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
@@ -75,7 +75,7 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   readonly unapplied?: readonly Omit<UnappliedChange, "note">[];
   /** Assumptions that the result rests on. Absent if there are none. */
   readonly notes?: readonly string[];
-  /** Those that the user has accepted; absent if there are none. */
+  /** The unchecked effects that the user has accepted as out of scope. Absent if there are none. */
   readonly outOfScope?: readonly (JsonLocation & NotCheckedReason)[];
   readonly summary: ActionCounts;
 }
@@ -122,7 +122,10 @@ export interface JsonFinding {
   readonly object: ObjectKey | undefined;
   readonly managers: readonly JsonManager[];
   readonly certainty: PredictionCertainty;
-  /** For a finding about another manager's field, unless the run has more of those than `check` tries. */
+  /**
+   * `changedBy` and `resolutions` are set for a finding about a field that another manager owns. They are omitted if
+   * the run has too many such findings for `check` to try their resolutions.
+   */
   readonly changedBy?: ChangedBy;
   readonly resolutions?: readonly JsonResolution[];
 }

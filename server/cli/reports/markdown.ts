@@ -52,7 +52,10 @@ const emptyPlanMarker = "<!-- kubectl-ownership: empty plan -->";
 
 type Topic = "errors" | "dataLoss" | "broken" | "deletions" | "warnings" | "notChecked" | "notes";
 
-/** The rules about what is applied and then does not work. Below the diffs, a reviewer would miss them. */
+/**
+ * The codes of the rules that report an object which applies successfully but then does not work. Their findings are
+ * shown above the diffs, where a reviewer will not miss them.
+ */
 const brokenCodes: ReadonlySet<string> = new Set(
   [brokenReference, predecessorCollision, podSecurity, podResources].map(({ code }) => code),
 );
@@ -212,7 +215,8 @@ function toFindingItem({ repositoryRoots }: PlanRun, group: FindingGroup): Comme
     title: describeSubject(occurrence, plan),
     environment: occurrence.plan.environment,
   }));
-  // A deleted file has no line, so a note at the finding's own place names it.
+  // A finding cannot point into a deleted file, so a note at the finding's own location names that file. Show the note
+  // after the location.
   const note = finding.related.find(({ file, range }) => file === finding.file && range.start === finding.range.start);
   const location = `${toRepositoryPath(finding.file, repositoryRoots)}:${line}${note ? ` (${note.message})` : ""}`;
   const text = `- ${toCodeSpan(composeFindingHeadline(finding))}<br>${describePlaces(subjects, location)}`;
@@ -232,7 +236,8 @@ function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
   if (finding.severity === "warning" && brokenCodes.has(finding.code)) return "broken";
   if (plan.objects.some(({ action, findings }) => action === "delete" && findings.some((other) => other === finding)))
     return "deletions";
-  // An object that is renamed or changes its namespace is reported at its successor.
+  // If an object is renamed or moved to another namespace, the finding about its deletion is attached to the new
+  // object.
   if (finding.code === removesObject.code && finding.verdict === "changes") return "deletions";
   return finding.severity === "warning" ? "warnings" : "notes";
 }

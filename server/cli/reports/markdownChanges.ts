@@ -7,7 +7,10 @@ import { fold, listFirst, toCodeBlock, toCodeElement, toCodeSpan } from "./markd
 import type { ReportedObjectDiff } from "./objectDiffs.ts";
 import { describeEnvironments, listTitles } from "./places.ts";
 
-/** The blocks that exactly these objects have, as they are in the first one. */
+/**
+ * The diff blocks that all of these objects have and no other object has. `blocks` are taken from the first object's
+ * diff.
+ */
 interface SharedChange {
   readonly diffs: readonly [ReportedObjectDiff, ...ReportedObjectDiff[]];
   readonly blocks: readonly DiffBlock[];
@@ -39,7 +42,8 @@ export function listChangeItems(diffs: readonly ReportedObjectDiff[]): readonly 
   const actions = [...labelsByAction.keys()];
   const getRank = (change: SharedChange): number =>
     changesOnlyHashes(change) ? actions.length : actions.indexOf(change.diffs[0].action);
-  // What is special to an object comes before what all share, such as a version label.
+  // Within one action, show the changes of few objects before those that many objects share, such as a new version
+  // label.
   const changes = groupSharedChanges(diffs).toSorted(
     (a, b) => getRank(a) - getRank(b) || a.diffs.length - b.diffs.length,
   );
@@ -52,7 +56,10 @@ export function listChangeItems(diffs: readonly ReportedObjectDiff[]): readonly 
   });
 }
 
-/** Whether only the names of generated objects change, which follows from an edit that is shown elsewhere. */
+/**
+ * Whether the change only replaces the hash suffixes in the names of generated objects. Such a change results from an
+ * edit that is shown elsewhere.
+ */
 const changesOnlyHashes = memoize(({ blocks }: SharedChange): boolean => {
   const texts = blocks.flatMap(({ lines }) => lines.map(({ text }) => text)).filter((text) => !text.startsWith(" "));
   const printSide = (sign: string): string =>

@@ -54,7 +54,10 @@ export function listStderrNotes(
   return lines;
 }
 
-/** A role that may not read a kind is often intended, so the way to accept that is named once. */
+/**
+ * Returns one hint that suggests `--out-of-scope` for the kinds that the user is not permitted to read. Such an RBAC
+ * restriction is often intended.
+ */
 function suggestScope(objects: readonly SentObject[]): string[] {
   const kinds = new Set(
     objects.flatMap(({ object, notChecked }) => (notChecked?.cause === "not-permitted" ? object.kind : [])),
@@ -72,7 +75,7 @@ interface StderrNote {
   readonly label: string;
   readonly subject: string;
   readonly reason?: string;
-  /** Follows the reason, and may differ among the subjects. */
+  /** Text that is printed after the reason. It is ignored for grouping, so it may differ among a group's subjects. */
   readonly suffix?: string;
 }
 
@@ -149,7 +152,8 @@ function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined)
 }
 
 /**
- * Says "not checked" only of what the summary counts as such. A hook or a document without an object is "not compared".
+ * Returns a note for each skipped document. The label is "not checked" only if the summary also counts the document as
+ * not checked. A hook, or a document without an object, is labelled "not compared".
  */
 function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): StderrNote[] {
   const uncheckedReasons = new Set(listReasonsNotChecked([plan]));

@@ -37,7 +37,8 @@ type DiffFormat = "plain" | "color" | "blocks";
 export function createDiffPlanRequest(format: DiffFormat, onDiff: (diff: ReportedObjectDiff) => void): PlanRequest {
   return {
     states: true,
-    // The plans of a Flux commit arrive together, so their unchanged objects must not hold states either.
+    // Request no states for unchanged objects. All plans of a Flux commit arrive together, so those states would all be
+    // in memory before any could be dropped.
     detailsFor: ({ action }) => action !== "unchanged",
     transformPlan(plan, getFileName) {
       for (const change of plan.inputChanges ?? [])
@@ -68,7 +69,8 @@ function printInputDiff({ unit, environment }: Plan, change: InputChange, format
     images: listImageValueChanges(change),
     qualifier: ", not rendered",
     text,
-    // A piece of a template, such as a lone "end", means nothing apart from the file's other edits.
+    // Keep the file's blocks together: a piece of a template, such as a lone "end", is meaningless without the file's
+    // other edits.
     blocks: keepTogether(blocks),
   };
 }

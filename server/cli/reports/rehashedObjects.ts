@@ -10,7 +10,10 @@ import type { PlannedObject } from "../../unit/types/public.ts";
 
 const trackingKeyPattern = /^(?:kustomize\.toolkit\.fluxcd\.io\/name(?:space)?|argocd\.argoproj\.io\/tracking-id)$/;
 
-/** Turns each such pair into one update, whose diff has both names. */
+/**
+ * Merges the deletion and the creation of a generated object whose name hash changed into one update. The update's diff
+ * shows the old and the new name.
+ */
 export function mergeRehashedObjects(objects: readonly PlannedObject[]): readonly PlannedObject[] {
   const groups = groupBy(objects, ({ object }) => `${object.namespace} ${getIdentityWithoutHash(object)}`);
   return [...groups.values()].flatMap((group): readonly PlannedObject[] => {

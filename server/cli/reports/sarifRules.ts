@@ -11,7 +11,7 @@ interface SarifRule {
   readonly help: { readonly text: string; readonly markdown: string };
 }
 
-/** Markdown paragraphs, also for the annotations that come from no rule. */
+/** The Markdown description of each annotation code. This covers the rules, and the codes that belong to no rule. */
 const textsByCode: Readonly<Record<string, string>> = {
   ...ruleTexts,
   "not-checked":

@@ -42,7 +42,10 @@ import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
 /** How many repeats of the same finding are listed. The JSON report lists all. */
 const maxListedRepeatFindings = 10;
-/** The findings that one action settles for all their objects, so that their repeats are only counted. */
+/**
+ * The codes whose repeated findings are counted instead of listed. One action, such as creating the missing namespace,
+ * fixes such a finding for all of its objects.
+ */
 const countedCodes: ReadonlySet<string> = new Set([unknownKind.code, namespaceMissing.code]);
 /** A longer report is cut short if the cluster may be the wrong one. */
 const maxLinesOnWrongCluster = 14;

@@ -12,7 +12,10 @@ import { type FindingOccurrence, listFindings, listSentObjects, type SentObject 
 import type { Plan } from "../../unit/types/public.ts";
 import type { FindingGroup } from "./findingGroups.ts";
 
-/** With fewer objects or units, a new application is as likely as the wrong cluster. */
+/**
+ * The smallest run that can get the warning about a wrong cluster. With fewer objects or units, a new application is an
+ * equally likely reason why they are missing.
+ */
 const minObjects = 5;
 const minUnits = 3;
 const minObjectsWithoutError = 20;
@@ -83,7 +86,8 @@ export function listShortFindings(
   const otherGroups = groups
     .filter(([{ finding }]) => finding.object === undefined || !isMissingPrerequisite(finding))
     .toSorted(([a], [b]) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity));
-  // Notes, and what waits for a later apply, mostly follow from the errors.
+  // List only errors, and warnings about this apply. Informational findings and warnings about a later apply are mostly
+  // consequences of the errors.
   const listedGroups = otherGroups
     .filter(([{ finding }]) => finding.severity === "error" || (finding.severity === "warning" && !finding.isDeferred))
     .slice(0, maxListedFindings);

@@ -59,8 +59,8 @@ export function parseChoice(argument: string): FieldChoice {
 }
 
 /**
- * Whether the text is the whole path of one of the finding's fields, or its end. Items may be written as `[name="app"]`
- * or `[app]`.
+ * Whether `text` names one of the finding's fields, either by its full path or by a suffix of that path. A list item
+ * may be written as `[name="app"]` or `[app]`.
  */
 export function namesField({ text }: Pick<FieldChoice, "text">, finding: NamedFinding): boolean {
   const objectName = listObjectNames(finding.object).find((name) =>

@@ -1,7 +1,8 @@
 /**
- * What the chosen resolutions of a run do together, as text and as JSON.
- * Invariants: it "succeeds" only if every object was checked and nothing else fails. Force is no step while a conflict
- * is open, since it would decide that one too.
+ * Reports the combined effect of a run's chosen resolutions, as text and as JSON.
+ *
+ * Invariants: the result "succeeds" only if every object was checked and nothing else fails. Forcing the apply is not
+ * offered as a step while one of its conflicts is undecided, since forcing would override that conflict too.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -28,7 +29,7 @@ export interface CombinedResult {
   readonly preview: Preview;
   /** Why the choices cannot be carried out together. The preview is then empty. */
   readonly problem: string | undefined;
-  /** The errors that no resolution is about. */
+  /** The number of errors that no resolution addresses. */
   readonly otherErrorCount: number;
   readonly succeeds: boolean;
 }

@@ -19,7 +19,10 @@ import { listDisputedFields } from "./choices.ts";
 /** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
 export const maxTriedDisputes = 25;
 
-/** Asks for the resolutions that `check` reports, and for the recommended ones of its conflicts as the recipe. */
+/**
+ * Creates the request for the resolutions that `check` reports. It chooses the recommended resolution for each conflict
+ * that fails an apply, and these choices form the recipe that ends the report.
+ */
 export function createCheckRequest(tries: ResolutionRequest["tries"]): ResolutionRequest {
   const countsByUnit = new Map<string, number>();
   return {
@@ -42,8 +45,9 @@ export function areAllDisputesTried(plans: readonly Plan[]): boolean {
 }
 
 /**
- * Empty unless a conflict with another manager fails an apply. `resolveCommand` is undefined if the inputs cannot be
- * repeated.
+ * Formats the numbered steps that get a failing apply through. Returns an empty string unless an apply fails because of
+ * a conflict with another manager. `resolveCommand` is undefined if this run's inputs cannot be repeated in a `resolve`
+ * command.
  */
 export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand: string | undefined): string {
   const errors = listFindings(plans).filter(({ severity }) => severity === "error");

@@ -32,7 +32,7 @@ export interface SavedCluster {
   readonly releaseRevisions?: Map<string, readonly ReleaseRevision[]>;
   /** The complete lists, keyed by `toListId`. */
   readonly lists: Map<string, readonly Value[]>;
-  /** Absent in older files, which hold an empty list instead of a failure. */
+  /** The LIST requests that failed. Absent in older files, which recorded a failed request as an empty list. */
   readonly listFailures?: Map<string, ListFailure>;
 }
 

@@ -73,8 +73,8 @@ function findSavedList(
         (item) => stringAt(item, "apiVersion") === resource.apiVersion && stringAt(item, "kind") === resource.kind,
       ),
     };
-  // An older file has one list, which may have failed or cover one namespace. It is known to be complete only for
-  // namespaces that it holds.
+  // A file from an older version has a single list per kind, whose request may have failed or covered only one
+  // namespace. So treat that list as complete only for a namespace in which it has objects.
   const objects = lists
     .get(toListId(resource, undefined))
     ?.filter((object) => stringAt(object, "metadata", "namespace") === namespace);

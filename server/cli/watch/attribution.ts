@@ -1,6 +1,6 @@
 /**
  * Tells who made each change between two consecutive versions of an object, by comparing their managedFields.
- * Invariant: a manager is named only if the entries single it out.
+ * Invariant: a change is attributed to a manager only if the managedFields entries rule out every other manager.
  */
 import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
@@ -56,8 +56,9 @@ export function attributeChanges(
     timesBefore.get(serializeManagerIdentity(entry)) !== entry.time;
 
   /**
-   * Nothing records who removes a field, but only its own apply makes an Apply entry gain some fields while it loses
-   * others.
+   * Finds the manager that removed a field, which managedFields do not record. It can be inferred in one case: the
+   * field's only owner was an Apply entry that gained other fields in the same write. Only that manager's own apply can
+   * cause this.
    */
   function findRemover(path: FieldPath): Manager | undefined {
     const formerOwner = findOnly(ownerDiffs.filter(({ lost }) => hasAtOrBelow(lost, path)));

@@ -31,7 +31,7 @@ export function describeWatchEvent(event: WatchEvent | FoldedStatus): string {
 }
 
 const maxValueLength = 80;
-/** How much of their common start two long values keep. */
+/** When two long values start alike, this many characters are shown before their first difference. */
 const contextLength = 20;
 
 /** Two long values are shown from where they begin to differ. */

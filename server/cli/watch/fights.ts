@@ -18,7 +18,7 @@ export interface Fight {
   readonly path: FieldPath;
   readonly changeCount: number;
   readonly between: readonly Manager[];
-  /** Why the entries do not name the opponent, if they don't. */
+  /** Set if managedFields do not identify the other manager in the fight. The value gives the reason. */
   readonly unknown?: "removal" | "same-name" | "no-owner";
 }
 
@@ -29,17 +29,20 @@ export type FightTracker = (
   changes: readonly WatchedValueChange[],
 ) => readonly Fight[];
 
-/** A run of changes, each of which restores the value before the last one, without a change of owner. */
+/** A series of changes that flip a field between two values (A, B, A, B) without changing its owner. */
 interface Alternation {
   readonly digestBefore: string;
   readonly changeCount: number;
   readonly writer: Manager | undefined;
-  /** Whether the entries did not tell who made the run's last removal. */
+  /** Whether managedFields did not show who last removed the field in this series. */
   readonly hasUnknownRemover: boolean;
 }
 
 const maxRememberedFields = 256;
-/** Setting a value and restoring it is an ordinary undo, and doing it again may be a retry. */
+/**
+ * The number of alternating changes that count as a fight. Fewer can be innocent: setting a value and restoring it is
+ * an ordinary undo, and setting it again may be a retry.
+ */
 const minAlternations = 4;
 /** A fight that goes on is announced again after this many changes. */
 const reminderInterval = 20;
@@ -88,8 +91,9 @@ export function createFightTracker(): FightTracker {
 }
 
 /**
- * A field that passes from one manager to the next is fought over only once its new owner has had it before. Those who
- * lost it before that owner's last turn are no party to the fight.
+ * Returns a fight if a manager takes back a field that it owned before. A field that merely passes from one manager to
+ * the next is not fought over. Managers that lost the field before the returning manager last owned it are left out of
+ * the fight.
  */
 function findRetaking(change: OwnershipChange, earlierHistory: readonly OwnershipChange[]): Fight | undefined {
   const owner = change.between.map(serializeManagerIdentity).at(-1) ?? "";

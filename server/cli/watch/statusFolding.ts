@@ -32,8 +32,9 @@ export function createStatusFolder(): StatusFolder {
 }
 
 /**
- * A write of the status subresource may set metadata too, such as a Deployment's revision. That is folded with it,
- * unless it takes the field from another kind of writer. A fight is never folded.
+ * Whether an event is part of a status update, and so can be folded. A write to the status subresource may also set
+ * metadata, such as a Deployment's revision. Such a metadata change counts too, unless it takes the field from a
+ * manager that is not a status writer. A fight is never folded.
  */
 function isStatusUpdate(event: WatchEvent): boolean {
   switch (event.type) {

@@ -68,8 +68,8 @@ export function listEdits(file: string, formerText: string | undefined, text: st
 }
 
 /**
- * Lists the edits that turn an object's live spec into that of the document at `offset`. What the server fills in shows
- * as removed.
+ * Lists the edits that turn an object's live spec into the spec of the document at `offset`. Fields that the API server
+ * fills in are not in the document, so they are listed as removals.
  */
 export function listSpecEdits(file: string, text: string, offset: number, liveSpec: Value): readonly Edit[] {
   const document = findDocument(file, text, offset);
@@ -190,7 +190,10 @@ function descend(scope: Scope, formerKey: string | number, key: string | number)
   return { ...scope, formerPath: [...scope.formerPath, formerKey], path: [...scope.path, key] };
 }
 
-/** Locates a value with its key; in a block of text, such as embedded values, the changed line. */
+/**
+ * Returns the range of a changed value, including its key. For a literal block scalar, such as embedded Helm values, it
+ * returns only the changed line.
+ */
 function locateChange(text: string, before: Value | undefined, after: LocatedValue): Range {
   const { key, value } = locateValue(after);
   const start = (key ?? value).start;

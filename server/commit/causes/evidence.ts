@@ -11,11 +11,11 @@ import type { Edit } from "./edits.ts";
 
 export interface Deletion {
   readonly object: ObjectKey;
-  /** The objects of its kind that the unit sends for the first time. */
+  /** The objects of the same kind as the deleted object that the unit applies for the first time. */
   readonly newObjects: readonly ObjectKey[];
   /**
-   * The file that defined it before the change, followed by the folders that include that file. Empty if that is
-   * unknown.
+   * The file that defined the deleted object before the change, followed by the folders that include that file. Empty
+   * if the file is unknown.
    */
   readonly origins: readonly string[];
   readonly repositoryRoot: string | undefined;
@@ -32,7 +32,8 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   const { keys, before, after } = edit;
   const isOwnDocument = isDocumentOf(edit, object) && (origins[0] ?? edit.file) === edit.file;
   const movedObject = newObjects.find(({ name }) => name === object.name);
-  // If the base had the object, some edit of the unit removed it, so each one is a weak candidate.
+  // If the base revision had the object, one of the unit's edits must have removed it. So every edit gets at least a
+  // low weight.
   const fallback = origins.length > 0 ? 1 : 0;
   if (movedObject !== undefined) {
     const isMove =
@@ -45,7 +46,8 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
     return 7 + getShare(getDocumentName(edit), object.name);
   if (origins.some((origin) => dropsPath(edit, origin, deletion.repositoryRoot))) return 6;
   if (edit.file === origins[0] && keys.length === 0 && (edit.document === undefined || isOwnDocument)) return 5;
-  // Flux finds an overlay by its folder, so deleting that edits no reference. The nearest overlay weighs most.
+  // Flux refers to an overlay by its folder, so an overlay can be deleted without an edit to any reference. The overlay
+  // that is nearest to the object's file gets the highest weight.
   const isDeletedOverlay =
     dropsDocument(edit) && edit.range === undefined && kustomizationNames.includes(path.basename(edit.file));
   if (isDeletedOverlay && origins.includes(path.dirname(edit.file)))
@@ -98,7 +100,8 @@ export function createFailureWeigher(
     if (!canReach(edit)) return 0;
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
     if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;
-    // A finding about a field outside `metadata` is already at that field's source, so a quoted value must not move it.
+    // A match of only the new value is weak evidence. Ignore it if the finding is about a field outside `metadata`,
+    // since such a finding already points at that field's source.
     return typeof edit.after === "string" && isQuoted(edit.after) && (fieldKeys[0] ?? "metadata") === "metadata"
       ? 1
       : 0;

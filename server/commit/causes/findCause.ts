@@ -57,8 +57,8 @@ interface CauseContext {
   /** The present texts of the edited files, and of the file that declares the unit. */
   readonly texts: ReadonlyMap<string, string>;
   /**
-   * Shared by all units of a commit, because the objects that are deleted with a generator, such as an ApplicationSet,
-   * are in a later plan than the generator itself.
+   * The cause of each deletion found so far. All units of a commit share this map: when a generator such as an
+   * ApplicationSet is deleted, the objects that are deleted with it appear in a later plan than the generator does.
    */
   readonly causesByDeletedObject: Map<ObjectId, Cause | undefined>;
 }
@@ -154,7 +154,10 @@ export async function createCauseFinder(
     return renamed?.findings.find(({ code }) => code === removesObject.code);
   }
 
-  /** Finds the edited value or variable, unless the unit's own manifest is edited too. */
+  /**
+   * Finds the edit of a ConfigMap or Secret that supplies the unit's values or variables. Returns undefined if the
+   * unit's own manifest is edited too.
+   */
   function findInputEdit(): Edit | undefined {
     const { deployer, declaredAt } = run.unit;
     if (edits.some(({ file, documentRange }) => isAt(declaredAt, file, documentRange))) return undefined;
@@ -165,7 +168,8 @@ export async function createCauseFinder(
   }
 
   return (finding, planned) => {
-    // A race between a unit's files and its inputs is reported at the unit, whose file the change may not touch.
+    // A race between a unit's files and its values or variables is reported at the unit's declaration. The change may
+    // not touch that file, so move the finding to the edited value.
     const isRace =
       planned?.fate?.cause === "race" && isAt(finding, run.unit.declaredAt.file, run.unit.declaredAt.range);
     const inputCause = isRace && !planned.removal ? toCause(findInputEdit()) : undefined;
@@ -218,7 +222,10 @@ function findDeletedObject(
   return [...chain].at(-1);
 }
 
-/** Lists a file, and the folders whose kustomizations include it or that hold it. */
+/**
+ * Lists `file`, then the folders whose kustomizations include it directly or indirectly, and then its own folder and
+ * that folder's ancestors.
+ */
 function listOrigins(sides: Sides, file: string): readonly string[] {
   const origins = new Set([file]);
   for (const origin of origins)

@@ -58,7 +58,10 @@ export function createRemedyFinder(
     return edits.length === 1 ? edits[0] : undefined;
   }
 
-  /** Finds the unit of the base that applied a removed object: that of its owner, or else the one that prunes it. */
+  /**
+   * Finds the unit that applied a removed object in the base revision. If the object is deleted with an owner, this is
+   * the unit that the owner declares. Otherwise it is the base's version of the unit that prunes the object.
+   */
   function findFormerApplier(run: PredictedUnit, { removal }: PlannedObject): ApplyUnit | undefined {
     const owner = removal?.owner;
     if (owner === undefined) return change.findFormerUnit(run.unit);

@@ -67,7 +67,8 @@ export function createCauseLocator(
     const text = await readText(declaredAt.file);
     if (text === undefined) return [];
     const edits = listSpecEdits(declaredAt.file, text, declaredAt.range.start, deployment.liveSpec);
-    // Skip edits that the built deployer object lacks: the file may hold its generator, or a parent may patch it.
+    // Keep only the edits that the built deployer object has too. The file can differ from the built object: it may
+    // hold the generator of that object, or a parent unit may patch the object.
     const isAsBuilt = ({ keys, after }: Edit): boolean =>
       keys.includes("sources") || equalValues(valueAt(deployer.value, ...keys) ?? null, after ?? null);
     return edits.filter(
@@ -119,7 +120,8 @@ export function createCauseLocator(
         return finding;
       const { file, range, note, mayBeSecret } = cause;
       causeFiles.add(file);
-      // A renamed object's data loss is reported on the new object, which loses nothing and so is not "affected".
+      // When a rename loses data, the finding is attached to the new object. The new object itself loses nothing, so it
+      // gets no "it affects" note.
       const isAtSuccessor = finding.code === removesObject.code && losesData(finding);
       const related: PlanFinding["related"][number][] = [];
       if (note !== undefined) related.push({ message: note, file, range });

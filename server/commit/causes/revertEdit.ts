@@ -41,7 +41,8 @@ interface Attempt {
 export function revertEdit(edit: Edit, formerText: string, text: string): string | undefined {
   const newline = detectNewline(text === "" ? formerText : text);
   const formerLines = formerText.replace(/\r?\n/g, newline);
-  // A non-YAML file can only be restored as a whole. Do so only if it has a single change, which a range indicates.
+  // A non-YAML file can only be restored as a whole, so restore it only if it has a single change. `edit.range` is set
+  // only in that case.
   if (edit.path.length === 0) return edit.range && formerLines;
   if (hasSeveralChanges(edit)) return undefined;
   const former = openSide(edit.file, formerLines, edit.formerPath, newline);
@@ -58,7 +59,10 @@ export function revertEdit(edit: Edit, formerText: string, text: string): string
   return undefined;
 }
 
-/** Whether a multi-line string, such as embedded Helm values, changed across lines. Any of them may be the cause. */
+/**
+ * Whether the change of a multi-line string, such as embedded Helm values, spans several lines. It is then unknown
+ * which of those lines causes the finding.
+ */
 function hasSeveralChanges({ before, after }: Edit): boolean {
   if (typeof before !== "string" || typeof after !== "string") return false;
   const { range, newText } = computeSpanningEdit(before, after);
@@ -73,7 +77,8 @@ function openSide(file: string, text: string, path: KeyPath, newline: string): S
 
 function planRevert({ before, after }: Edit, former: Side, current: Side): Attempt {
   if (before === undefined) return planDeletion(former, current);
-  // If a scalar list item has another index than the former one, keep it as an addition and reinsert the former.
+  // If a scalar list item is at a different index than the item that it seems to replace, treat the two as unrelated:
+  // keep the new item, and reinsert the old item at its former index.
   const isOtherItem =
     typeof current.path.at(-1) === "number" && current.path.at(-1) !== former.path.at(-1) && !isCollection(before);
   if (after === undefined) return planInsertion(before, former, current);

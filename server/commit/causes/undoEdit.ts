@@ -42,7 +42,8 @@ function revertAll(
     const formerText = formerTexts.get(file) ?? "";
     const text = texts.get(file);
     const latestText = result.get(file)?.newText ?? text ?? "";
-    // An earlier step may have moved the edit, or undone it.
+    // An earlier revert in this file may have shifted this edit or undone it, so look the edit up again in the latest
+    // text.
     const moved =
       latestText === text ? edit : listEdits(file, formerText, latestText).find((other) => isSameEdit(edit, other));
     if (moved === undefined) continue;
@@ -106,7 +107,7 @@ function listObjectNames(file: string, text: string): string | undefined {
   return names === undefined || names.length === 0 || names.flat().includes(undefined) ? undefined : names.join("\n");
 }
 
-/** Lists the edits of older files that start to refer to a new one. */
+/** Lists the edits that add a reference to `newFile` to a file that already existed. */
 function listNewEntries(newFile: string, { edits, formerTexts, root }: ChangedTexts): readonly Edit[] {
   return edits.filter(
     ({ file, keys, after }) =>

@@ -34,7 +34,9 @@ import { findUncheckedParts, type UncheckedPart, type UncheckedParts } from "./u
 type Verdict = Pick<ChangedFile, "status" | "cause" | "reason" | "isCountedInPlan">;
 type ObjectChanges = Pick<ChangedFile, "gains" | "loses" | "edits">;
 
-/** One side of a file. `text` is undefined if it may not or cannot be read. */
+/**
+ * A file's content in the base or the head revision. `text` is undefined if reading the file is not allowed or fails.
+ */
 type FileSide = { readonly text: string | undefined } | undefined;
 
 /** Undefined if a side of the file cannot be read, so that any of its objects may have changed. */
@@ -97,7 +99,8 @@ export async function accountForFiles(
     const verdicts = await flatMapUnits(readers, async (unit) => [await judgeByUnit(unit, file, listObjectChanges)]);
     const [verdict] = verdicts.toSorted((a, b) => statusOrder.indexOf(a.status) - statusOrder.indexOf(b.status));
     if (removedUnit?.isShown) return verdict?.status === "notChecked" ? verdict : { status: "shown" };
-    // If the file declared the removed unit, the verdicts of its remaining units do not cover that removal.
+    // If the file declared the removed unit, report that removal: the verdicts of the other units that read the file do
+    // not cover it.
     if (removedUnit !== undefined && (verdict === undefined || removedUnit.isDeclaredHere))
       return describeRemovedUnit(removedUnit.unit, getRepositoryRelativeName(file, [revision.root]));
     const [gap] = gapsByFile.get(file) ?? [];
@@ -188,7 +191,8 @@ async function judgeByPlan(
   const { fails, shownKeys, unreadChange, firstReason, reasonsByFile, firstAcceptedReason, acceptedReasonsByFile } =
     outlinePlan(plan);
   if (fails) return { status: "shown" };
-  // An object that nothing is known to deploy differs from the base. Any input of its build may be the cause.
+  // One of the unit's objects differs from the base, but no known deployer applies that object. Any input of the build
+  // may have caused the difference, so this file counts as not checked.
   if (unreadChange !== undefined && shownKeys.length === 0 && plan.unit.source.kind !== "files")
     return { status: "notChecked", cause: unreadChange.cause, reason: unreadChange.reason };
   const undeployed = acceptedReasonsByFile.get(file)?.find(({ cause }) => cause === "undeployed");
@@ -212,20 +216,22 @@ async function judgeByPlan(
   if (changedKeys.length > 0 && changedKeys.every(isAmongShown)) return { status: "shown" };
   const name = getRepositoryRelativeName(file, [revision.root]);
   const inputChange = plan.inputChanges?.find((change) => change.name === name);
-  // A gap of the whole unit is placed in its Chart.yaml or kustomization, and is not about that file.
+  // A gap that concerns the whole unit is located in the unit's Chart.yaml or kustomization. Its location therefore
+  // does not mean that the gap is about that file.
   const isAboutFile =
     ownVerdict !== undefined && !["chart", "kustomization", "rules"].includes(head.files.getRole(file).kind);
   if (isAboutFile) return verdict;
   if (inputChange?.before !== inputChange?.after) return toPartVerdict((await findParts(plan)).unrendered) ?? verdict;
-  // An accepted gap is in every plan of its unit. It is this file's verdict only if the file's edit may affect the part
-  // that was not checked.
+  // A gap that the user has put out of scope appears in every plan of its unit, whatever changed. So it becomes this
+  // file's verdict only if the file's edit may affect the unchecked part.
   const isAccepted = verdict.status === "outOfScope";
   const hasSameObjects = changedKeys.length === 0 && hasWrittenObjects(head, file);
   if (shownKeys.length === 0) return isAccepted && hasSameObjects ? { status: "noEffect" } : verdict;
   if (changedKeys.length > 0 && !isAccepted) return verdict;
   if (hasSameObjects) return { status: "shown" };
   const { unrendered, unpredicted } = await findParts(plan);
-  // If the file has an `inputChange`, its two outlines are equal here, so the edit does not affect the unrendered part.
+  // If the file has an `inputChange`, then its `before` and `after` are equal, since the other case returned above. The
+  // edit then does not affect the part that was not rendered.
   const part = unpredicted ?? (inputChange === undefined ? unrendered : undefined);
   return toPartVerdict(part) ?? { status: "shown" };
 }

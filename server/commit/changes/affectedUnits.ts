@@ -79,13 +79,19 @@ export interface UnitChanges {
   findNamesake(unit: ApplyUnit): ApplyUnit | undefined;
   /** Returns the unit of the head that continues one of the base; undefined if the change removes it. */
   findSuccessor(former: ApplyUnit): ApplyUnit | undefined;
-  /** Returns the unit of the head that applies this one's deployer object, if the change reaches that. */
+  /**
+   * Returns the head's unit that applies the deployer object of `unit`. Undefined if the change does not reach that
+   * parent unit.
+   */
   findParent(unit: ApplyUnit): ApplyUnit | undefined;
-  /** Whether a unit of the head continues one that was applied by hand from another folder. */
+  /** Whether a unit of the head is a manually applied unit of the base that has moved to another folder. */
   isMoved(unit: ApplyUnit): boolean;
   /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
   findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
-  /** Names a ConfigMap or Secret of a unit that the change edits, and that its builds could not look up. */
+  /**
+   * Returns the name of a ConfigMap or Secret that the unit refers to and the change edits, if the unit's builds could
+   * not look that object up.
+   */
   findUnresolvedChange(unit: ApplyUnit): string | undefined;
   readonly uses: UnitUses;
   readonly records: BuildRecords;
@@ -98,9 +104,12 @@ export interface UnitChanges {
 interface UnitPair {
   readonly unit: ApplyUnit;
   readonly former: ApplyUnit | undefined;
-  /** False if the units hold their deployer objects as written, which a parent's build may change. */
+  /**
+   * Whether the two units have their deployer objects as a parent's build produces them. If false, the objects are as
+   * written in their files, and a parent's build may still patch them.
+   */
   readonly isAsBuilt: boolean;
-  /** Set if its parent did not apply its deployer object in the base. */
+  /** Set if, in the base revision, the unit's parent did not yet apply the unit's deployer object. */
   readonly isNewChild?: boolean;
 }
 
@@ -296,7 +305,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   // A build can change an object that no changed file holds. The units that refer to it are then visited in another
   // round.
   do {
-    // Parents go first, so that their children are compared as built.
+    // Compare parents before their children, so that each child is compared with the deployer object that its parent
+    // builds.
     const reachedRoots = roots.filter(
       (root) => needsComparison(root) && (root.former !== undefined || uses.get(root.unit) !== "abandoned"),
     );

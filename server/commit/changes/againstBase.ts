@@ -89,7 +89,8 @@ export function createBaseComparison(
   async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
     const unresolvedChange = changes.findUnresolvedChange(unit);
     if (unresolvedChange !== undefined) return withUnresolvedChange(prediction, unresolvedChange);
-    // The chart may read a changed file that its build does not show, so its unknown values may have changed too.
+    // The chart may read a changed file without its build showing that read. The values that cannot be predicted may
+    // then have changed too, so do not mark them as unchanged.
     if (unit.source.kind === "chart" && records.hasUnprovenChanges(unit)) return prediction;
     const plan =
       prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
@@ -136,7 +137,10 @@ export function createBaseComparison(
     return crd && `${formatObjectKey(crd)} changes`;
   }
 
-  /** Whether the simulated cluster has the base's version of the unit. A `note` means that it has an earlier commit. */
+  /**
+   * Whether the simulated cluster has the unit as the base revision defines it. If `note` is set, the cluster has the
+   * unit from an earlier commit instead.
+   */
   const standsForBase = (unit: ApplyUnit): boolean =>
     findClusterView !== undefined && findClusterView(unit).own?.note === undefined;
 

@@ -77,7 +77,7 @@ async function checkApiVersion(
   return finding === undefined ? planned : withFinding(unpredicted, finding);
 }
 
-/** Returns the served version of a built-in kind, if the key has another. */
+/** If the key names a built-in kind with an API version that is not served, returns a version that is served. */
 function findBuiltInReplacement(key: ObjectKey): string | undefined {
   if (isBuiltInKind(key)) return undefined;
   const group = getApiGroup(key.apiVersion);

@@ -26,7 +26,10 @@ export interface BackstopContext extends RemovalContext {
   readonly isRealCluster: boolean;
   /** Whether the base lacks the unit. */
   readonly isNewUnit: boolean;
-  /** Names what else in the change can alter an object, as a clause. */
+  /**
+   * Describes another part of the change that can alter an object whose rendering is unchanged, such as an edited CRD.
+   * The result is a clause for a message.
+   */
   findOtherCause(): Promise<string | undefined>;
   /** Plans the base against the same cluster. A change that this plan has too is not caused by the Git change. */
   planBase(): Promise<Plan | undefined>;
@@ -49,8 +52,9 @@ export async function applyBackstop(plan: Plan, versions: ObjectVersions, contex
 }
 
 /**
- * Names the objects that differ from the base, and that the apply leaves as the cluster has them. If the base's version
- * would change such an object, the cluster has the edit already. Otherwise the edit has no effect there.
+ * Explains the objects that differ from the base revision although the apply leaves them unchanged. If applying the
+ * base's version would change the live object, then the cluster already has the edit. Otherwise the edit has no effect
+ * in this cluster.
  */
 async function explainUnchangedObjects(
   plan: Plan,
@@ -253,7 +257,7 @@ async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context:
     const { action, object, file, removal, handover, findings } = planned;
     const equality = removal === undefined && action !== "unchanged" ? versions.findEquality(object, file) : undefined;
     if (equality === undefined) continue;
-    // An object with a generated name is really created by every apply, which is no effect of this change.
+    // Every apply creates an object with a generated name anew, so that creation is not an effect of this change.
     if (isSentAnew(planned)) replacements.set(planned, settleHook(planned));
     else if (equality !== "certain" || handover !== undefined || !["create", "update", "replace"].includes(action))
       continue;

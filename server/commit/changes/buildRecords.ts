@@ -19,7 +19,7 @@ interface ComparedBuilds {
 
 export interface BuildRecords {
   add(builds: ComparedBuilds): void;
-  /** Lists a changed file's path, and those through which links lead to it. */
+  /** Lists the paths of a changed file: its real path, and each path that reaches it through a symbolic link. */
   listPaths(changedFile: string): readonly string[];
   /**
    * Lists the units of the head whose build, on either side, has read a changed file, or that may read it through a
@@ -30,7 +30,7 @@ export interface BuildRecords {
   mayReadMore(unit: ApplyUnit): boolean | undefined;
   /** Whether a file changes that the unit may read, although its builds do not show it. */
   hasUnprovenChanges(unit: ApplyUnit): boolean;
-  /** Whether a unit is built from a tag or commit, which the changed files are no part of. */
+  /** Whether a unit is built from a fixed tag or commit, and so does not get the changed files. */
   isPinned(unit: ApplyUnit): boolean;
   /** Whether the head's build of a unit gave no objects at all, because it was refused or has no source. */
   lacksRendering(unit: ApplyUnit): boolean;

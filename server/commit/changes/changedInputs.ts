@@ -33,15 +33,18 @@ export interface Sides {
   readonly revision: Revision;
 }
 
-/** A set of files that also holds each kustomization and chart that includes one of them. */
+/**
+ * A set of files that is closed under inclusion: adding a file also adds every kustomization and chart that includes
+ * it.
+ */
 export interface FileClosure {
   readonly files: ReadonlySet<string>;
   add(files: Iterable<string>): Promise<void>;
   /** Whether the path is one of the files, or a folder around one. */
   covers(target: string): boolean;
   /**
-   * Whether one of the paths is a folder, such as a link to one or a submodule. The indexes cannot tell what includes
-   * the files in it.
+   * Whether one of the added paths is a folder, such as a submodule or a symbolic link to a folder. The indexes cannot
+   * tell which kustomizations or charts include the files inside such a folder.
    */
   hasFolder(): boolean;
 }
@@ -92,7 +95,10 @@ export function listIncludingFolders({ head, base, revision }: Sides, file: stri
   ];
 }
 
-/** `listDependents` names further files that belong to the closure if a path in it, or a folder around one, does. */
+/**
+ * Creates an empty closure. `listDependents` is called for each file in the closure and each folder that contains one,
+ * and the files that it returns are added too.
+ */
 export function createFileClosure(
   sides: Sides,
   loadTexts: LoadTexts,
@@ -195,15 +201,18 @@ export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, ro
   return [path.basename(declaredAt.file) === "Chart.yaml" ? path.dirname(declaredAt.file) : declaredAt.file];
 }
 
-/** Returns a path as it is, or the folder with which it begins if it has a template, a variable or a wildcard. */
+/**
+ * Returns the leading folders of a path, up to its first template, variable or wildcard: `apps/{{name}}/base` gives
+ * `apps/`. A path without any of those is returned unchanged.
+ */
 export function findFixedPart(pattern: string): string {
   const [prefix = "", variablePart] = pattern.split(/[{$*?[]/, 2);
   return variablePart === undefined ? prefix : prefix.slice(0, prefix.lastIndexOf("/") + 1);
 }
 
 /**
- * Whether a path from which a unit is built has changed. In a folder with a kustomization, only what that includes
- * counts.
+ * Whether a file or folder from which a unit is built has changed. If the folder has a kustomization, only the files
+ * that the kustomization includes count.
  */
 async function isPathChanged(changed: FileClosure, target: string): Promise<boolean> {
   if (listFolderAndAncestors(target).some((ancestor) => changed.files.has(ancestor))) return true;
@@ -231,7 +240,8 @@ export async function hasChangedInput(
     if (isReadByPlugin ? changed.covers(target) : await isPathChanged(changed, target)) return true;
   }
   if (declaration?.isManifest !== false) return false;
-  // A release of a helmfile also depends on the settings around it, and on the files that those and its own entry name.
+  // A helmfile release also depends on the helmfile's settings outside `releases`, and on every file that is named in
+  // those settings or in the release's own entry.
   const [settingsBefore, settings = ""] = getInputTexts(sides, declaration.file).map((text) =>
     text?.replace(releasesPattern, ""),
   );

@@ -68,8 +68,8 @@ export function listChangedReferences(before: RenderedUnit, after: RenderedUnit)
 }
 
 /**
- * Lists the keys whose values differ in ConfigMaps and Secrets. A rendering keeps `${KEY}` where the value is secret or
- * uncertain.
+ * Lists the keys whose values differ between the two versions of each ConfigMap or Secret. Comparing renderings can
+ * miss such a change, because `${KEY}` is left unsubstituted if the value is secret or uncertain.
  */
 export function listChangedVariables(references: readonly (readonly [Value, Value])[]): readonly string[] {
   return references.flatMap(([formerObject, object]) =>

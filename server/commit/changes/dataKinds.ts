@@ -28,7 +28,8 @@ export function confirmDataKinds(
 ): DataKindSettings {
   const former = unit && findFormerUnit(unit);
   const releaseRules = former?.source.kind === "chart" ? former.source.release.rules : undefined;
-  // A unit that moves into an exempt folder deletes what it deployed from its former one.
+  // If the unit has moved, use the base's settings for its former folder. Even if the new folder is exempt, the objects
+  // that get deleted were deployed from the former folder.
   const hasMoved =
     unit !== undefined &&
     former !== undefined &&
@@ -54,7 +55,10 @@ export function readDataKinds({ files }: UnitTree, paths: readonly (string | und
   return Object.fromEntries(paths.flatMap((file) => Object.entries((file && files.getRules(file)?.dataKinds) || {})));
 }
 
-/** Says why a loss is reported although the head exempts its kind. */
+/**
+ * Adds a note if data loss is reported for a kind that the head's `dataKinds` exempt. The note explains that the
+ * exemption must be merged first.
+ */
 export function noteNewExemptions(plan: Plan, sides: PairedSides): Plan {
   const lostObjects = listFindings([plan]).flatMap((finding) => (losesData(finding) && finding.lostObjects) || []);
   if (lostObjects.length === 0) return plan;

@@ -17,8 +17,8 @@ const maxValues = 2_000;
 
 export async function listEncryptedChanges(revision: Revision, { gaps, texts }: Plan): Promise<readonly InputChange[]> {
   const encryptedFiles = new Set(gaps.flatMap(({ cause, file }) => (cause === "encrypted" ? file : [])));
-  // A generator's encrypted env file leaves no gap: its object is rendered with the ciphertext, and under another name
-  // after each edit.
+  // Check env files too. An encrypted env file of a kustomize generator causes no gap: the generated object is rendered
+  // with the ciphertext, and gets a new name after each edit.
   const mayBeEncrypted = (file: string): boolean =>
     encryptedFiles.has(file) || (isEnvFile(file) && texts.files.includes(file));
   const changes: InputChange[] = [];

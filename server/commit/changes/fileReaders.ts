@@ -19,8 +19,8 @@ export interface FileReaders {
   /** The units of the head that were compared with the base. */
   readonly readers: readonly ApplyUnit[];
   /**
-   * A unit that read or was declared in the file, and that the change removes. `isShown`: another unit's plan shows the
-   * effects of that removal.
+   * A unit that the change removes, and that either read the file or was declared in it. `isShown` is true if another
+   * unit's plan shows the effects of the removal.
    */
   readonly removedUnit:
     | { readonly unit: ApplyUnit; readonly isShown: boolean; readonly isDeclaredHere: boolean }

@@ -1,6 +1,6 @@
 /**
- * What no rendering can show of a change: the inputs of a unit, chart or base that was not rendered, and encrypted
- * keys.
+ * Lists the parts of a change that no rendering can show: edits to the inputs of a unit, chart or kustomize base that
+ * was not rendered, and edits to the keys of encrypted files.
  */
 
 import { basename, join } from "node:path";
@@ -94,7 +94,8 @@ async function outlineInput(
   const textAfter = toComparableText(await readTextWithin(file, revision.root));
   if (textBefore === undefined || textAfter === undefined) return undefined;
   const role = (textAfter === "" ? base.files.getRole(formerFile) : head.files.getRole(file)).kind;
-  // Jsonnet that a kustomization reads is a generator's data, and may be a Secret's value as a whole.
+  // Show nothing of a Jsonnet file that a kustomization reads. The file is a generator's data, so its whole text may
+  // become a Secret value.
   if (role === "overlayInput" && jsonnetNamePattern.test(file)) return undefined;
   if (!yamlNamePattern.test(file))
     return role === "template" && !isUnrendered ? undefined : outlineText(file, textBefore, textAfter);
@@ -114,7 +115,8 @@ async function outlineInput(
     return undefined;
   const isManifest = role === "manifest" || isListedAsResource(sides, file);
   const writtenAfter = readWrittenObjects(textAfter, file);
-  // Match by substring, since a build can add a prefix or suffix, unless a longer name in the file matches too.
+  // Whether a planned object was built from an object written in the file. Names match by substring, since a build can
+  // add a prefix or suffix. If several written names match, only the longest counts.
   const isBuiltFrom = ({ object, file: source, removal }: PlannedObject, { kind, name }: ObjectKey): boolean =>
     object.kind === kind &&
     object.name.includes(name) &&

@@ -14,7 +14,7 @@ import { createReachSearch, type OpenReader } from "./openReaders.ts";
 export interface InputSets {
   /** The files that may read a changed file in a way that no index lists, such as kustomizations with plugins. */
   readonly readerFiles: readonly string[];
-  /** Whether a change lies within the reach of the unit's own declaration. */
+  /** Whether the unit's own declaration may read a changed file, for example through a plugin that it configures. */
   isDeclarationReached(unit: ApplyUnit): boolean;
   /** Lists the changed files that a unit may read although its builds in base and head do not show it. */
   listUnprovenChanges(after: BuiltUnit, before: BuiltUnit | undefined): Promise<readonly string[]>;
@@ -25,7 +25,8 @@ export function hasCompleteInputs({ selection, rendered }: BuiltUnit): boolean {
   if (rendered === undefined) return selection.unit.source.kind === "files";
   const { refusal, leftOut = [] } = rendered.rendering;
   if (refusal !== undefined || leftOut.some(({ code }) => code === "plugin")) return false;
-  // An unknown value may be a values file whose name or content is a template.
+  // If a Helm release has an unknown value, the cause may be a values file whose name or content is a template. So a
+  // partly known release counts as having incomplete inputs.
   return rendered.release === undefined || !isPartlyKnown(rendered.rendering);
 }
 
@@ -53,7 +54,8 @@ export async function openInputSets(
       const { selection, rendered } = after;
       if (selection.isUnused || rendered?.isPinned) return [];
       const isComplete = hasCompleteInputs(after) && (before === undefined || hasCompleteInputs(before));
-      // A build may have read a file and still lack its objects, as for an encrypted one.
+      // Continue if the build left something out, even with complete inputs. A build can read a file and still lack
+      // that file's objects, as happens with an encrypted file.
       if (isComplete && rendered?.rendering.leftOut === undefined) return [];
       const unit = rendered?.unit ?? selection.unit;
       const changes = new Set(

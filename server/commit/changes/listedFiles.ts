@@ -1,6 +1,7 @@
 /**
- * A manifest that no unit lists is grouped with its neighbours, as a unit of plain manifests. When a change lists or
- * unlists it, that group would seem to lose or gain its objects, although only the listing unit does.
+ * Prevents false deletions and creations when a change adds a manifest to a unit's file list, or removes it. A manifest
+ * that no unit lists is grouped with its neighbours into a unit of plain manifests. That group would seem to lose or
+ * gain the manifest's objects, although only the listing unit does.
  */
 import path from "node:path";
 import { toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
@@ -9,7 +10,7 @@ import type { InputFileText } from "../../unit/types/public.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 
-/** Takes the files that a unit reads on the other side out of each side's units of plain manifests. */
+/** Removes a file from the head's units of plain manifests if a unit of the base lists that file, and vice versa. */
 export function dropFilesListedOnOtherSide({ head, base, revision }: Sides): void {
   dropFiles(head, base, (file) => toMountPath(revision, file));
   dropFiles(base, head, (file) => toWorkingTreePath(revision, file));
@@ -33,7 +34,10 @@ function dropFiles(tree: UnitTree, other: UnitTree, toOtherPath: (file: string) 
   }
 }
 
-/** A kustomization that is put beside plain manifests, or taken away, continues their unit. */
+/**
+ * Whether the unit is the folder's own kustomization, with no deployer. Adding or removing such a kustomization beside
+ * plain manifests does not make them a different unit.
+ */
 function isFolderItself({ deployer, source }: ApplyUnit, folder: string): boolean {
   return deployer === undefined && source.kind === "kustomization" && source.folder === folder;
 }

@@ -9,9 +9,10 @@ import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 
 /**
- * Maps the ID of each moved unit to its former unit. A new and a removed unit match if a file that only one has equals
- * a file that only the other has, and neither matches a third unit. If several units share that file, as overlays share
- * their base, a folder name that is unique on each side decides. `findFormerByPath` finds the units that did not move.
+ * Maps the ID of each moved unit to its unit in the base. A new unit matches a removed unit if a file that exists only
+ * in the head has the same text as a file that exists only in the base, and neither unit matches a third. If several
+ * units share that file, as overlays share their base, they are matched by folder name, which must be unique on each
+ * side. `findFormerByPath` finds the units that did not move.
  */
 export function matchMovedUnits(
   { head, base, revision }: Sides,

@@ -22,7 +22,10 @@ export interface Namesakes {
    * A folder that is named after another cluster or stage is taken to hold a different object.
    */
   findMoved(unit: ApplyUnit): ApplyUnit | undefined;
-  /** Whether the unit continues one of another folder, so that it is only presumed to be for the same cluster. */
+  /**
+   * Whether the unit's match in the base is in another folder. It is then only assumed that both deploy to the same
+   * cluster.
+   */
   isFromOtherFolder(unit: ApplyUnit): boolean;
 }
 

@@ -32,8 +32,8 @@ export interface ObjectVersion {
   /** The path in the working tree of the file in which the object begins. */
   readonly file: string | undefined;
   /**
-   * Set for what a chart has besides the objects of an upgrade: a CRD in `crds/`, or the outline of another operation's
-   * hook.
+   * Set for a chart's object that a Helm upgrade does not apply. `crd` is a CRD in `crds/`, and `idleHook` is the
+   * outline of a hook that runs only in another operation.
    */
   readonly extra?: "crd" | "idleHook";
 }

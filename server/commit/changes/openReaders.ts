@@ -28,7 +28,10 @@ import { getRepositoryRelativeName } from "../../repository/deployers/public.ts"
 import type { UnitTree } from "../selection/unitTree.ts";
 import { createPathLister, findFixedPart } from "./changedInputs.ts";
 
-/** A file that makes its build read further files, or a declaration whose own paths are not all known. */
+/**
+ * A reader of files that no index lists. It is either a file that makes its build read further files, such as a
+ * kustomization with a plugin, or a declaration whose input paths are not all known.
+ */
 export type OpenReader =
   | { readonly kind: "file"; readonly file: string; readonly changesInReach: readonly string[] }
   | { readonly kind: "declaration"; readonly declaration: ApplyDeclaration };
@@ -36,7 +39,10 @@ export type OpenReader =
 export interface ReachSearch {
   /** Lists the readers that have a changed file within their reach. */
   listReaders(): Promise<readonly OpenReader[]>;
-  /** Lists the changed files within the reach of a declaration, which may be one that only a build shows. */
+  /**
+   * Lists the changed files that a declaration may read. The declaration need not be in the index: it may come from a
+   * build's output.
+   */
   listChanges(declaration: ApplyDeclaration): Promise<readonly string[]>;
 }
 
@@ -47,8 +53,9 @@ const wordSeparator = /[^\w./@+-]+/;
 const maxFollowedFiles = 5_000;
 
 /**
- * `documentation` has the changed files that no kustomization includes and no chart reads, so that only a program
- * could.
+ * Creates the search for changed files that plugins and Jsonnet may read. `documentation` holds the changed
+ * documentation files that no kustomization includes and no chart reads. Only a program, such as a plugin, could read
+ * those.
  */
 export function createReachSearch(head: UnitTree, revision: Revision, documentation: ReadonlySet<string>): ReachSearch {
   const { root } = revision;
@@ -56,7 +63,10 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
   const getName = (file: string): string => getRepositoryRelativeName(file, [root]);
   const changedFiles = revision.changedFiles.filter((file) => head.files.getRules(file)?.deploymentInput !== false);
   const textsByFile = new Map<string, Promise<string | undefined>>();
-  /** Empty if there is no file that a build may read. Undefined if the read fails: the file may then name any path. */
+  /**
+   * Reads a file that may name further paths. Returns an empty string if the path is not a file that a build may read.
+   * Returns undefined if the read fails, and the file must then be assumed to name any path.
+   */
   const readText = (file: string): Promise<string | undefined> =>
     getOrCompute(textsByFile, file, async () => {
       const inputText = head.inputTexts.get(file);
@@ -208,7 +218,8 @@ export function createReachSearch(head: UnitTree, revision: Revision, documentat
 function listOuterPaths(text: string, folders: readonly string[]): readonly string[] {
   if (!text.includes("../")) return [];
   const words = text.split(wordSeparator).filter((word) => word.includes("../"));
-  // What follows a variable, as in `$PWD/../shared`, starts with a slash.
+  // Prefix "./" to keep the word relative. In `$PWD/../shared`, for example, the part after the variable starts with a
+  // slash.
   return words.flatMap((word) => folders.map((folder) => path.resolve(folder, `./${word}`)));
 }
 

@@ -32,7 +32,10 @@ const documentPattern = /\.(?:md|markdown|rst|adoc)$/i;
 const hiddenFilePattern = /(?:^|\/)\.[^/]+\.ya?ml$/;
 /** The keys with which an Application or a HelmRelease names a file of any type. */
 const fileReferencePattern = /fileParameters|valueFiles|valuesFiles?/;
-/** The key of an Argo CD plugin, which holds a map. */
+/**
+ * Matches the key `plugin:` of an Argo CD Application. It requires that a map may follow, so a plain string value does
+ * not match.
+ */
 const pluginPattern = /\bplugin["']?:[ \t]{0,99}[{&*#\r\n]/;
 const maxChangedFiles = 1_000;
 
@@ -48,7 +51,8 @@ export async function isOutOfReach(
     hasDocumentationName(name) ||
     workflowPattern.test(name) ||
     isHiddenFileOfOtherTool(name);
-  // A link can give a file another name and place. Piped input differs from the base whatever Git says.
+  // Give up if there are symbolic links, since a link can make a file appear under another name and in another folder.
+  // Also give up on piped input, which differs from the base whatever Git reports.
   if (
     changedFiles.length === 0 ||
     changedFiles.length > maxChangedFiles ||

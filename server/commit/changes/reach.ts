@@ -73,7 +73,8 @@ export async function findReach(
     [...head.files.index.findNaming(target), ...base.files.index.findNaming(toMountPath(revision, target))].map(
       ({ file }) => toWorkingTreePath(revision, file),
     );
-  // A reached unit is found through its parent, so the file that declares it counts as reached too.
+  // When a unit is reached, also count the file that declares the unit as reached. The unit is only found through its
+  // parent, which applies that file.
   const reached = createFileClosure(sides, loadTexts, listDeclaringFiles);
   const objectNames = new Set<string>();
   const fileNames = new Set<string>();
@@ -149,21 +150,24 @@ export async function findReach(
         .some((target) => listDeclaringFiles(target).length > 0)
     )
       continue;
-    // A parent's patch can add a reference to any file, such as a values file.
+    // Search for mentions of the file's name, since a parent unit's patch can add a reference to any file, such as a
+    // values file.
     if (includingFolders.length === 0) fileNames.add(getLastWord(file));
     const isApplicable =
       includingFolders.length > 0 ||
       (/\.(?:ya?ml|json)$/.test(file) && mayHoldObjects(head.inputTexts.get(file) ?? (await readText(file))));
     if (!hasDeployers || !isApplicable) continue;
-    // A patch can point a deployer at a folder that no object names as written.
+    // Search for mentions of the folder's name too. A patch can point a deployer at a folder that no unpatched deployer
+    // object names.
     for (const folder of includingFolders.length > 0 ? includingFolders : [path.dirname(file)])
       fileNames.add(getLastWord(folder));
-    // A changed manifest outside the run's inputs has no unit of its own as a fallback, so compare every unit.
+    // A changed manifest that is among the run's inputs is at least checked as a unit of its own. Any other changed
+    // manifest is not, so compare every unit.
     reachesEverything ||= !head.inputTexts.has(file) && !base.inputTexts.has(toMountPath(revision, file));
   }
   if (objectNames.size + fileNames.size > 0) await addMentioningFiles();
-  // The units that templates and generators declare are known only after rendering, so always treat those files as
-  // reached.
+  // Always treat the files of templates and generators as reached, since the units that they declare are known only
+  // after rendering.
   const generatorFiles = head.files.index
     .listUnrenderedObjects()
     .flatMap(({ value, file }) => (isGenerator(value) ? file : []));

@@ -48,7 +48,10 @@ export function settleRedefinedObjects(
   });
 }
 
-/** `position` counts the definitions above this one in its file. */
+/**
+ * Compares one definition of an object with the base's definition at the same position in the same file. `position` is
+ * the number of earlier definitions of the object in that file.
+ */
 function compareWithOwnFormer(
   planned: PlannedObject,
   position: number,

@@ -43,19 +43,19 @@ export interface CascadedObject extends PrunedObject {
   readonly owner: ObjectKey;
   readonly deployedBy: ApplyUnit;
   readonly isRemote: boolean;
-  /** Whether the build of its unit lacks it. */
+  /** Whether the object is missing from its unit's build output. */
   readonly isLeftOut: boolean;
 }
 
 interface RemovedUnit {
   readonly unit: ApplyUnit;
-  /** Whether it, or a unit above it, deploys to another cluster. */
+  /** Whether the unit or one of its ancestors deploys to another cluster. */
   readonly isRemote: boolean;
 }
 
 interface Cascade {
   readonly objects: readonly CascadedObject[];
-  /** The deployer objects that go with their generator. */
+  /** The generated deployer objects that are deleted together with their generator. */
   readonly generatedKeys: readonly ObjectKey[];
   /** Whether a unit could not be rendered in full. */
   readonly isIncomplete: boolean;
@@ -163,8 +163,8 @@ export async function findPossibleCascade(
 }
 
 /**
- * Lists the units whose deployer object the change takes out of its file, and that were applied by hand, so that no
- * plan has their deletion.
+ * Lists the units whose deployer object was applied by hand and is now removed from its file. No parent unit applied
+ * such an object, so no plan shows its deletion.
  */
 export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitChanges): readonly ApplyUnit[] {
   const changedFiles = new Set(revision.changedFiles);

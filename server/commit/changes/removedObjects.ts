@@ -1,6 +1,6 @@
 /**
- * The backstop for objects that only the base renders: each is deleted, possibly deleted, named as left behind, or a
- * gap.
+ * Accounts for each object that the base renders and the head does not, in case the prediction missed it. Each such
+ * object is reported as deleted, as possibly deleted, as left behind in the cluster, or as a gap.
  */
 
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
@@ -36,7 +36,7 @@ export interface RemovalContext extends DiffRequest {
   readonly sides: Sides;
   /** Whether the cluster is simulated from the base revision. */
   readonly isSimulated: boolean;
-  /** Whether the plan is to have every object of its unit. */
+  /** Whether the plan should cover every object of its unit, and not only a selection. */
   readonly isWhole: boolean;
   /** Whether another unit gains the object. */
   isMoved(key: ObjectKey): Promise<boolean>;
@@ -171,7 +171,7 @@ function planDeletionBesideGap(
 
 export interface PossibleDeletion extends PrunedObject {
   readonly key: ObjectKey;
-  /** The deployer object whose deletion takes it along. */
+  /** The deployer object whose deletion cascades to this object. */
   readonly owner?: ObjectKey;
   readonly race: string;
 }

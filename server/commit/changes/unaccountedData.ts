@@ -47,14 +47,20 @@ import {
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
 
 export interface DataAccount {
-  /** Adds the possible deletions that the run does not predict. `runs` are those of its commit. */
+  /**
+   * Adds to `run` the possible deletions that its prediction missed. `runs` are the predictions of all units in the
+   * same commit.
+   */
   complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit>;
   /**
-   * Plans the data that a unit of another cluster may delete there. That is a plan of its own, since the reports leave
-   * out a unit that is set aside.
+   * Plans the possible data loss of a unit that deploys to another cluster. The result is a separate plan, because
+   * reports leave out the plan of a unit for another cluster.
    */
   planOtherCluster(run: PredictedUnit): Promise<PredictedUnit | undefined>;
-  /** Plans what may go with the deployer objects that the change removes, and that no other deployer applied. */
+  /**
+   * Plans the possible cascading deletions for each deployer object that the change removes and that no other deployer
+   * applied.
+   */
   planRemovedRoots(): Promise<readonly PredictedUnit[]>;
 }
 
@@ -65,14 +71,15 @@ interface Departure extends PossibleDeletion {
 
 interface LosingDeparture {
   readonly departure: Departure;
-  /** The objects with data that go with it. */
+  /** The objects that hold data and are deleted together with the departing object. */
   readonly losses: readonly CascadedObject[];
 }
 
 const otherClusterCondition = "It is in another cluster, which was not read";
 
 /**
- * The gaps that a read of the cluster causes. They have their own exit code, and the editor fills them from the base.
+ * The gap causes that come from reading the cluster. Such gaps have their own exit code, and the editor fills them in
+ * from the base revision.
  */
 const readGapCauses: readonly GapCause[] = ["not-permitted", "unreachable", "unlisted-kinds", "no-schema", "stale"];
 
@@ -188,7 +195,10 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     return losses;
   }
 
-  /** Lists the departures that hold data or take some along, apart from what a plan has or another unit takes over. */
+  /**
+   * Lists the pruned objects that lose data, either their own or that of objects deleted with them. Skips an object
+   * that a plan already covers or that another unit takes over.
+   */
   async function listLosingDepartures(
     run: PredictedUnit,
     before: Deployment,
@@ -375,7 +385,7 @@ function createStillDeployedTest(
 
 /** Returns a test whether the plans of a commit say what becomes of an object of this run. */
 function createPlannedTest(run: Plan, runs: readonly Plan[]): (key: ObjectKey) => boolean {
-  // What a generator deletes is in a plan of its own.
+  // The deletions that a generator causes are in a separate plan, whose ID ends with `@` and this unit's ID.
   const ownRuns = [
     run,
     ...runs.filter(({ unit }) => unit.id.endsWith(`@${run.unit.id}`) && unit.deployer === undefined),

@@ -17,7 +17,7 @@ export interface UncheckedPart extends NotCheckedReason {
 export interface UncheckedParts {
   /** Objects that a side's rendering lacks, such as those of a remote base. */
   readonly unrendered: UncheckedPart | undefined;
-  /** An object whose rendering differs for another reason than its own manifest, and for which nothing is predicted. */
+  /** An object that has no prediction, and whose rendering changed although its own manifest did not. */
   readonly unpredicted: UncheckedPart | undefined;
 }
 

@@ -20,13 +20,16 @@ import {
 export type UnitUse =
   /** A deployer applies it, the user has named it, or its repository has no deployer. */
   | "applied"
-  /** It is or declares a deployer object that no deployer applies, which is how a cluster is bootstrapped. */
+  /**
+   * No deployer applies the unit's deployer object, or the deployer object that its files declare. Such an object is
+   * applied by hand, which is how a cluster is bootstrapped.
+   */
   | "byHand"
   /** Another declaration of the same deployer object is more likely to be the one in the cluster. */
   | "superseded"
   /**
-   * No deployer reads it, in a repository that has deployers: a recursive search found it beside their folders, or it
-   * is a deployer object that the change puts where no deployer applies it.
+   * The repository has deployers, but none of them reads the unit. Either a recursive search found the unit outside the
+   * deployers' folders, or the change puts the unit's deployer object where no deployer applies it.
    */
   | "unread"
   /** The unit only looks new, because the change removes the deployer or kustomization that applied or disabled it. */
@@ -34,7 +37,10 @@ export type UnitUse =
 
 export interface UnitUses {
   get(unit: ApplyUnit): UnitUse;
-  /** Returns the other declaration of the unit's deployer object with which its objects are counted. */
+  /**
+   * If the unit duplicates another declaration of the same deployer object, returns the unit of that declaration. The
+   * objects of both are counted under the returned unit.
+   */
   findOriginal(unit: ApplyUnit): ApplyUnit | undefined;
 }
 
@@ -85,7 +91,10 @@ export function createUnitUses(
     });
   }
 
-  /** A kustomization that has lost its deployer, or its last overlay, looks like a new one for kubectl. */
+  /**
+   * Whether a kustomization is left over because the change removed its deployer or the last overlay that included it.
+   * Such a kustomization would otherwise look like a new unit that kubectl applies.
+   */
   function isAbandonedKustomization(unit: ApplyUnit): boolean {
     if (!getToolProfile(unit).isAssumed || unit.source.kind !== "kustomization" || findFormerUnit(unit) !== undefined)
       return false;
@@ -106,13 +115,17 @@ export function createUnitUses(
     }
     if (former === undefined && (hasLeftDeployer(unit) || isLeftOutOfSource(head, unit.declaredAt.file)))
       return "unread";
-    // The change may have moved the declaration that is in use away from its copy, so the rivals of the base count too.
+    // Check the rival declarations in the base too. The change may have moved the declaration that is in use, so that
+    // it is no longer a rival of this copy in the head.
     return isOutranked(listHeadRivals(unit)) || (former !== undefined && isOutranked(listBaseRivals(former)))
       ? "superseded"
       : "byHand";
   }
 
-  /** A deployer object that is no longer listed looks like one that is applied by hand. */
+  /**
+   * Whether a deployer object is left over because the change stops listing its file. Such an object would otherwise
+   * look as if it were applied by hand.
+   */
   function isAbandonedDeployer(unit: ApplyUnit): boolean {
     const appliers = listDeclarationAppliers(head, unit);
     const isAbandoned = (applier: ApplyUnit): boolean =>
@@ -126,7 +139,7 @@ export function createUnitUses(
     );
   }
 
-  /** Whether the change moves the deployer object, as it is, out of the reach of the deployer that applied it. */
+  /** Whether the change moves the deployer object, unedited, to a place that its former deployer does not read. */
   function hasLeftDeployer(unit: ApplyUnit): boolean {
     const remainingFiles = new Set(
       head.catalog.findDeployedUnitsNamed(unit.name).map(({ declaredAt }) => declaredAt.file),
@@ -161,7 +174,8 @@ export function createUnitUses(
   function findOriginal(unit: ApplyUnit): ApplyUnit | undefined {
     const { name, deployer, parent, declaredAt } = unit;
     if (deployer === undefined) return undefined;
-    // Each declaration of a parent has its own instance of the children.
+    // If the parent is declared twice, each declaration has its own copy of this unit. The original is then the copy
+    // under the original parent.
     const originalParent = parent && findOriginal(parent);
     if (originalParent !== undefined)
       return head.catalog

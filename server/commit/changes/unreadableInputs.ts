@@ -1,6 +1,6 @@
 /**
- * Finds the base's inputs that the deployer could read and we cannot, such as Git LFS files. A rendering may skip such
- * a file without an error.
+ * Finds the base's input files that the real deployer could read but this tool cannot, such as Git LFS files. A
+ * rendering may skip such a file without an error.
  */
 import path from "node:path";
 import { memoize } from "../../../shared/util/collections.ts";

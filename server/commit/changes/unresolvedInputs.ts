@@ -10,7 +10,9 @@ import { listChangedVariables, listUsedVariables } from "./compareBuilds.ts";
 export interface UnresolvedInputs {
   /** The objects, such as "ConfigMap settings". */
   readonly references: readonly string[];
-  /** The variables that the rendering still has. A chart may use any value. */
+  /**
+   * The variables that remain unsubstituted in the rendering. It is "any" for a chart, since a chart may use any value.
+   */
   readonly variables: ReadonlySet<string> | "any";
 }
 

@@ -12,7 +12,8 @@ export function markUntouchedGaps(plan: PredictedUnit, sides: Sides, former: App
   const isConfined = gaps.some(isAboutMissingInput) && isConfinedToManifests(plan, sides, former);
   function isUntouched(gap: Gap): boolean {
     if (changedFiles.has(gap.file)) return false;
-    // A missing input also leaves the unit's deletions unknown, which is reported where the unit is declared.
+    // A missing input causes a second gap, because the unit's deletions are then unknown too. That gap has the cause
+    // "unknown-input" and is located at the unit's declaration.
     return (
       isConfined && (isAboutMissingInput(gap) || (gap.cause === "unknown-input" && gap.file === unit.declaredAt.file))
     );

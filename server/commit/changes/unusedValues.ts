@@ -39,7 +39,7 @@ export async function findUnusedValues(
   function isSuspect(probe: ValuesProbe, { keys, value, file }: GivenValue): boolean {
     if (isMap(value) || value === null || keys[0] === "global") return false;
     if (former === undefined || formerProbe === undefined || !formerIds.has(toId(keys))) {
-      // A file that other releases take too may hold the value for one of them.
+      // Skip a values file that other releases use too, since the value may be meant for one of them.
       const isShared = file !== head.unit.declaredAt.file && head.listOtherUnitNamesUsing(file).length > 0;
       return !isShared && !isDeclared(probe, keys) && !probe.isMentioned(keys);
     }
@@ -87,7 +87,10 @@ export async function findUnusedValues(
   });
 }
 
-/** Whether the chart's defaults have the key, or an empty place above it for the user to fill. */
+/**
+ * Whether the chart's default values declare the key. A parent key that is left empty for the user to fill, such as
+ * `annotations: {}`, declares every key below it.
+ */
 function isDeclared({ defaults }: ValuesProbe, keys: readonly string[]): boolean {
   return keys.some((_, index) => {
     const { value } = defaults.get(toId(keys.slice(0, index + 1))) ?? {};

@@ -1,7 +1,8 @@
 /**
- * Reads which objects a unit's own files hold, without a build. This is the fallback for a build that is incomplete or
- * yields nothing. Only identities are followed: namespaces, prefixes, suffixes, written variables and patches that
- * delete. Other patches and replacements are not applied.
+ * Reads the objects in a unit's own files, without a build. This is the fallback for a build that is incomplete or
+ * yields nothing. It applies only what decides an object's name, namespace or existence: namespaces, name prefixes and
+ * suffixes, variables written in the files, and patches that delete an object. Other patches and replacements are not
+ * applied.
  */
 import path from "node:path";
 import {
@@ -25,7 +26,9 @@ import { type ObjectVersion, readWrittenObjects, toVersion } from "./objectVersi
 export interface WrittenObject extends ObjectVersion {
   /** The path in the object's own tree. */
   readonly file: string;
-  /** The name before any prefix or suffix, by which patches find it too. */
+  /**
+   * The object's name before a kustomization adds a prefix or suffix. A patch can target the object by this name too.
+   */
   readonly writtenName: string;
   /** Set if it comes from a chart's template, so that its name may be an expression. */
   readonly isTemplate?: true;
@@ -36,8 +39,9 @@ const maxReads = 5_000;
 const maxObjects = 20_000;
 
 /**
- * With `isUnbuilt`, this also reads a chart's templates and the manifests in a folder without a kustomization.
- * Otherwise the build has those, or has left them out on purpose.
+ * Lists the objects written in a unit's files. A chart's templates, and the manifests in a folder without a
+ * kustomization, are read only if `isUnbuilt` is set. Otherwise the build either has their objects already or has left
+ * them out on purpose.
  */
 export async function listWrittenObjects(
   tree: UnitTree,
@@ -69,7 +73,10 @@ export async function listWrittenObjects(
     return undefined;
   }
 
-  /** `inherited` are the objects that a component is given. `ancestors` ends a cycle. */
+  /**
+   * Reads the objects of one kustomization. If it is a component, `inherited` holds the objects of the kustomization
+   * that uses it. `ancestors` lists the including folders, to stop at a cycle.
+   */
   async function readLayer(
     folder: string,
     layer: Value,

@@ -24,7 +24,8 @@ export function adviseOnConflict(
   if (role === "controller" || hasPlatformOptOut(owner.manager))
     return "That program may write the field again, or may only have filled it in once. Run kubectl ownership resolve with your inputs to see the choices";
   const retireCommand = composeRetireCommand([owner]);
-  // Only kubectl takes a client-side entry over by itself, which is what `migrate` plans without `--retire`.
+  // kubectl takes over the managedFields entry of a client-side apply by itself, and plain `migrate` previews that.
+  // Helm does not take over kubectl's entry, so it needs `migrate --retire`.
   if (kind === "clientSide" || (isHelm && owner.manager === helmManager))
     return `An earlier client-side apply left this entry. Preview the takeover with ${isHelm && kind === "clientSide" ? retireCommand : "kubectl ownership migrate"}, or use ${force}`;
   const acceptance = objectKind === "Secret" ? "leave the field out" : "use the live value";
@@ -37,8 +38,8 @@ export function adviseOnConflict(
 const dataKindPattern = /^(?:persistentvolume(?:claim)?|namespace|customresourcedefinition|secret|statefulset)s?$/i;
 
 /**
- * Advises on a hook whose object exists already. Only an install or upgrade takes its hooks from the chart, and not
- * from the stored release.
+ * Advises on a Helm hook that fails because its object already exists. Editing the chart helps directly only for an
+ * install or upgrade, since other operations take their hooks from the stored release.
  */
 export function adviseOnExistingHook({ options, hookEvent = "" }: FailedCommand, kind = ""): string {
   const mayHoldData = dataKindPattern.test(kind);

@@ -78,7 +78,8 @@ const otherTools: OptionsByPattern = [
   [/field Terraform tried to update/, { forceConflicts: "force = true" }],
   [/kubernetes_manifest/, { forceConflicts: "force_conflicts = true in the field_manager block" }],
   [/failed to run apply/, { forceConflicts: "force_conflicts = true", serverSide: "server_side_apply = true" }],
-  // This sync is server-side already, except for the step that migrates the object.
+  // An Argo CD sync with this error already uses server-side apply. Only its migration step is client-side, so advise
+  // turning that step off.
   [/perform client-side apply migration/, { serverSide: "the sync option ClientSideApplyMigration=false" }],
   [
     /objects failed to apply|Failed sync attempt|Sync operation to|serverSideDiff|"\/dev\/shm\//,

@@ -11,7 +11,10 @@ export interface KnownApplyError {
   readonly fieldPathFormat?: "schema" | "validation";
   /** Set if `reason` is a whole sentence. Objects that the text mentions before the match are then ignored. */
   readonly isSentence?: true;
-  /** Follows the object's name and the field path. `{group}` is replaced with that named group of the pattern. */
+  /**
+   * The explanation, which is shown after the object's name and the field path. `{group}` is replaced with the text
+   * that the pattern's named group `group` captured.
+   */
   readonly reason: string;
   /** A function if the advice names a command option, since each tool spells its options differently. */
   readonly advice: string | ((options: CommandOptions) => string);

@@ -48,7 +48,8 @@ export function findSuspects({ errors }: ApplyFailure, plan: Plan): readonly Sus
     .flatMap((plannedObject) => {
       const matches = errors.map((error) => findErrorSourceInObject(error, plan, plannedObject));
       const strength = matches.reduce((sum, match) => sum + (match?.matchStrength ?? 0), 0);
-      // An object that has further conflicts would have failed with a longer error.
+      // Prefer an object whose predicted number of conflicts equals the number in the error. An object with more
+      // conflicts would have failed with a longer error.
       const hasSameConflictCount =
         plannedObject.serverMessage?.startsWith(`Apply failed with ${errors.length} conflict`) === true;
       return matches.some((match) => match !== undefined)
@@ -58,7 +59,8 @@ export function findSuspects({ errors }: ApplyFailure, plan: Plan): readonly Sus
 }
 
 /**
- * Returns the sources of each error of the failure, all taken from the objects that match the failure as a whole best.
+ * Returns the source locations for each error of the failure. All locations come from the highest-ranked suspects,
+ * which are the objects that best match all the errors together.
  */
 export function chooseSources(
   { errors, count }: ApplyFailure,

@@ -35,7 +35,10 @@ export function toUndoFile(patch: PatchCommand): PatchFile | undefined {
   return patch.undoBody === undefined ? undefined : toPatchFile({ ...patch, body: patch.undoBody }, "undo-");
 }
 
-/** The line that sends a file which was written for `folder`, a path from where the line is run. */
+/**
+ * Returns the command line that sends a patch file with `--patch-file`. `folder` is the folder that the file's name is
+ * relative to, as a path from the directory in which the command will run.
+ */
 export function composePatchFileLine({ lineWithoutPatch, name }: PatchFile, folder = "."): string {
   const file = path.posix.join(folder.replaceAll(path.sep, "/"), name);
   return `${lineWithoutPatch} --patch-file ${composeCommandLine([file]) ?? name}`;
@@ -57,7 +60,7 @@ export interface PastableCommand {
   readonly command: AdvisedCommand;
   /** The command line, with `--patch-file` if it sends a JSON patch. Other commands keep their original line. */
   readonly line: string;
-  /** The line that undoes it until the next apply, if there is one. */
+  /** The command line that undoes the command, if there is one. It works only until the next apply. */
   readonly undoLine: string | undefined;
 }
 

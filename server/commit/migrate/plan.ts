@@ -63,7 +63,9 @@ export interface MigratedObject {
   readonly notPredicted?: string;
   /** Why the API server refuses the object, with or without conflicts. */
   readonly refused?: string;
-  /** What the migration would destroy. Its apply then gets no command. */
+  /**
+   * What the migration would destroy. If this is set, no command is offered for the apply that includes this object.
+   */
   readonly harm?: string;
   /** The conflicts that will fail the apply; empty if it is forced. */
   readonly conflicts: readonly string[];
@@ -140,7 +142,8 @@ function planSingleApplyMigration(
     );
   const undoPatches = predictions.flatMap(({ snapshot }) => buildUndoPatch(snapshot) ?? []);
   const migratedObjects = predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration));
-  // Offer no commands unless every object has an undo command, and none is harmed: one command applies them all.
+  // Offer no commands if any object lacks an undo patch or would be harmed. A single command applies all the objects,
+  // so that object cannot be left out.
   const commands =
     undoPatches.length < predictions.length || migratedObjects.some(({ harm }) => harm !== undefined)
       ? []

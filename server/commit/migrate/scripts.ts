@@ -9,7 +9,7 @@ import { type WriteProblem, writeNewFile } from "./newFile.ts";
 import { type PatchFile, writePatchFiles } from "./patchFiles.ts";
 
 export interface Script {
-  /** The lines of its heading. */
+  /** The comment lines at the top of the script. */
   readonly comments: readonly string[];
   readonly patches: readonly PatchFile[];
   /** The message that the script prints after an object's name if its patch fails. */
@@ -28,7 +28,7 @@ interface Shell {
   /** The words before a script's name that run it. */
   readonly runner: readonly string[];
   readonly start: readonly string[];
-  /** Follows a command, and prints `message` if that has failed. */
+  /** Returns the script line that goes after a command, and that prints `message` if the command failed. */
   composeFailureCheck(message: string): string;
 }
 

@@ -15,9 +15,9 @@ import {
 } from "./unitOrder.ts";
 
 /**
- * `missingDependencies` holds a dependency that is neither in the commit nor in the cluster, for each unit that has
- * one. The units of `liveSpecUnitIds` were planned with their spec in the cluster, so they do not wait for their
- * parent.
+ * Returns a decision for each unit that is blocked from starting. `missingDependencies` maps a unit's ID to a
+ * dependency that is neither in the commit nor in the cluster. The units in `liveSpecUnitIds` were planned with their
+ * live spec, so they do not wait for their parent to apply a new spec.
  */
 export function findBlockedUnits(
   plans: readonly Plan[],
@@ -92,7 +92,8 @@ export function findBlockedUnits(
 
   // Sort topologically: a unit always has more transitive predecessors than any unit that it waits for.
   const orderedPlans = plans.toSorted((a, b) => order.countPredecessors(a) - order.countPredecessors(b));
-  // The unit that deletes a dependency may come anywhere in that order, so a first round finds out whether it starts.
+  // Make two passes, and count deleted dependencies only in the second. The unit that deletes a dependency may come
+  // anywhere in the sorted order, so the first pass determines whether that unit starts at all.
   for (const countsDeletions of [false, true])
     for (const plan of orderedPlans) {
       const decision = plan.decision?.cause === "suspended" ? undefined : decide(plan, countsDeletions);

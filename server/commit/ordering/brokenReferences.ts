@@ -26,8 +26,8 @@ export interface ReferenceContext {
   /** Lists the files that may have a manifest of the target. */
   listFilesWith(target: Target): readonly string[];
   /**
-   * Predicts the units outside the run whose files provide a `missing` target or refer to a `lost` one. `unsureNames`
-   * are the missing targets that a unit which was not predicted may still provide.
+   * Predicts the units outside the run whose files may define a `missing` target or refer to a `lost` target. In the
+   * result, `unsureNames` lists the missing targets that may still be defined by a unit that was not predicted.
    */
   predictOthers(
     missing: readonly Target[],
@@ -179,7 +179,8 @@ function findBrokenReferences(linked: readonly Linked[], context: ReferenceConte
     const offer: OfferedObject | undefined = nearOffers[0]?.offer ?? liveOffer;
     if ((!loss && !reference.isNew) || (liveOffer && satisfies(liveOffer, reference))) return undefined;
     if (offer !== undefined && filler !== undefined) return undefined;
-    // Another unit provides the target. That it deploys to a different cluster is only a guess, so report nothing.
+    // Report nothing if another unit provides the target. That unit seems to deploy to a different cluster, but this is
+    // only a guess.
     if (offer === undefined && allOffers.some(({ planned }) => !loss || planned.action === "create")) return undefined;
     const isSeen = loss !== undefined || offer !== undefined || reference.live === "absent";
     if ((!isSeen && reference.user !== "flux") || mayBeMade(user, reference)) return undefined;

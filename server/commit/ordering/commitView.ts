@@ -24,8 +24,8 @@ import { collectEarlierResults, listNeeds, reportLatePrerequisites } from "./pre
 import { createUnitOrder, type UnitOrder } from "./unitOrder.ts";
 
 /**
- * Returns a function that predicts one of `units` against what the others do. It renders the unit again only if its
- * view is not empty.
+ * Returns a function that predicts one of `units`, taking the effects of the other units into account. The function
+ * renders the unit again only if such an effect reaches it, so that its `CommitView` is not empty.
  */
 export function createCommitPredictor(
   units: readonly CommitUnit[],
@@ -77,9 +77,9 @@ function isPointedAtOtherFolder(plan: Plan, order: UnitOrder): boolean {
 }
 
 /**
- * Finds a unit's controller object, project and ConfigMaps as the cluster will hold them. They differ from the written
- * ones if an overlay patches them, or if their apply drops a null, keeps what somebody set in the cluster, or does not
- * happen.
+ * Finds a unit's deployer object, project and ConfigMaps as they will be stored in the cluster. A stored object can
+ * differ from its manifest: an overlay may patch it, and its apply may drop a null, keep a field that someone set in
+ * the cluster, or not happen at all.
  */
 function findStoredInputs(
   { unit: { deployer, declaredAt, parent }, findings }: Plan,

@@ -27,7 +27,8 @@ export function listContainerDeletions(runs: readonly Plan[]): readonly Deletion
 
 /** Finds the first object that the unit can no longer apply after the deletion. */
 export function findStrandedObject({ decision, objects }: Plan, deleted: PlannedObject): PlannedObject | undefined {
-  // A release is not applied again until it changes, and neither is a suspended unit.
+  // Skip a unit that is not applied again, and so cannot fail: a suspended unit, or a Helm release that has not
+  // changed.
   if (decision?.cause === "suspended" || (decision?.action === "nothing" && decision.verdict === undefined))
     return undefined;
   return objects.find((object) => object.action !== "fail" && object.hook === undefined && needs(object, deleted));

@@ -58,8 +58,8 @@ export async function addLossesOfMixedStates(run: PredictedUnit, commit: CommitR
   if (unit === undefined) return run;
   const specFirst = mayGetSpecFirst(unit) ? await runWithOldFiles(unit, commit) : run;
   const specFirstLosses = listFurtherLosses(specFirst, run, commit);
-  // If one parent updates both a release and its source, it applies the release first. Files-first is then predicted
-  // only to see whether that order is safe to advise.
+  // If the same parent updates both a release and its source, the parent applies the release first, so the new files
+  // cannot arrive first. That order is then predicted only to see whether it is safe to advise.
   const mayGetFilesFirst = unit.isInRepository || unit.sourceUpdater !== unit.parent;
   const filesFirst = mayGetFilesFirst || specFirstLosses.size > 0 ? await runWithOldSpec(unit, commit) : run;
   const filesFirstLosses = listFurtherLosses(filesFirst, run, commit);
@@ -96,7 +96,8 @@ function findChangedUnit(run: PredictedUnit, { order }: CommitRuns): ChangedUnit
   if (keepsSpec && !values.some(findUpdater)) return undefined;
   const source = inputs?.findArtifactSource(controller);
   const sourceUpdater = source && findUpdater(source);
-  // An Application may have the values of a remote chart in another source.
+  // An Application with several `sources` may take a remote chart's values from another source, so it counts as having
+  // files in the repository.
   const isInRepository =
     files.kind !== "chart" || files.release.remote === undefined || valueAt(liveSpec, "sources") !== undefined;
   if (!isInRepository && !sourceUpdater) return undefined;
@@ -260,7 +261,10 @@ function listLosses({ objects }: Plan): readonly PlannedObject[] {
   return objects.filter((object) => isDestroyedNow(object) && (losesData(object) || losesData(findSuccessor(object))));
 }
 
-/** Whether the old spec depends on the parent, which must then have applied the same revision first. */
+/**
+ * Whether the unit's old spec has a dependency on the unit's parent. If so, the unit cannot start before the parent has
+ * applied the same revision.
+ */
 function waitsForParent(oldRun: Plan, run: Plan, { runs, order }: CommitRuns): boolean {
   const parent = order.findDeclaration(run)?.parent;
   if (parent === undefined) return false;

@@ -18,7 +18,7 @@ export interface CommitContext {
   getHistory(plan: Plan): Promise<UnitHistory>;
   /** Reads the spec that the unit's object has in the cluster. */
   fetchLiveSpec(unit: PredictedUnit): Promise<Value | undefined>;
-  /** Reads those of the objects that the unit's cluster has. */
+  /** Reads the live objects for `keys` from the unit's cluster, and omits the objects that do not exist. */
   fetchLiveObjects(unit: ApplyUnit, keys: readonly ObjectKey[]): Promise<readonly Value[]>;
   /**
    * Finds the commit that has the unit's old files: the deployed one if the clone has it, or else the base of the

@@ -15,7 +15,10 @@ interface Move {
   readonly destination: Plan;
 }
 
-/** The entries of the other units that apply a live object which `origin` no longer has. */
+/**
+ * Finds where an object that leaves `origin` arrives: lists its entries in the plans of other units that apply the same
+ * live object.
+ */
 function listArrivals(key: ObjectKey, origin: Plan, order: UnitOrder): ReturnType<UnitOrder["listEntries"]> {
   return order
     .listEntries(getObjectId(key), origin)
@@ -36,14 +39,17 @@ export function listAdoptedObjects(origin: Plan, order: UnitOrder): readonly Obj
 }
 
 export function resolveMovedObjects(plans: readonly PredictedUnit[], order: UnitOrder): readonly PredictedUnit[] {
-  /** The new entry of each changed object; undefined if it leaves its plan. */
+  /** Maps a planned object to the entry that replaces it, or to undefined if it is to be dropped from its plan. */
   const replacements = new Map<PlannedObject, PlannedObject | undefined>();
 
   for (const origin of plans) {
     const movesById = new Map<ObjectId, Move>();
     const removals = origin.objects.filter((object) => object.removal !== undefined && !isDeferred(object));
     const removalsById = new Map(removals.map((removed) => [getObjectId(removed.object), removed]));
-    /** An object that goes with its owner shares the owner's fate, unless the owner is deleted for good. */
+    /**
+     * Finds the move of a removed object. An object that would be deleted with its owner takes the owner's outcome if
+     * the owner is kept, or if a race decides the owner's deletion.
+     */
     const findMove = (removed: PlannedObject): Move | undefined => {
       const owner = removed.removal?.owner && removalsById.get(getObjectId(removed.removal.owner));
       const ownerMove = owner && findMove(owner);

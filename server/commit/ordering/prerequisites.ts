@@ -45,8 +45,8 @@ interface PrerequisiteBase {
   readonly isNew: boolean;
   readonly isDeferred: boolean;
   /**
-   * Whether the objects of its own unit can use it. Helm cannot map a kind whose new CRD is a template of the same
-   * release.
+   * Whether the unit that provides this prerequisite can also use it in the same apply. Helm, for example, cannot
+   * resolve a kind whose new CRD is a template of the same release.
    */
   readonly servesOwnUnit: boolean;
 }
@@ -121,8 +121,8 @@ export function listNeeds(
   const getTiming = ({ provider, servesOwnUnit }: ProvidedPrerequisite): Timing => {
     if (provider === plan) return servesOwnUnit ? "before" : "after";
     if (order.isAfter(plan, provider)) return "before";
-    // An Argo CD Application may create the provider's own object in an earlier sync wave and retry, so that is only a
-    // race.
+    // A provider that starts after this unit is normally too late. For an Argo CD Application it is only a race, since
+    // the Application may create the provider's deployer object in an earlier sync wave and then retry.
     return order.isAfter(provider, plan) && !getUnitOrdering(plan.unit)?.isIndependent ? "after" : "racing";
   };
   const sharesCluster = memoize((provider: Plan) => order.sharesCluster(plan, provider));

@@ -34,15 +34,18 @@ type Name = Pick<Target, "name" | "namespace">;
 export interface BrokenReference {
   readonly user: Linked;
   readonly reference: LinkedReference;
-  /** The target, if only its key or port is missing. */
+  /** The referenced object. Set only if that object exists but lacks the referenced key or port. */
   readonly offer: OfferedObject | undefined;
   /** The change that takes the target away. */
   readonly loss: (Linked & { readonly offer: ObjectLinks["formerOffers"][number] }) | undefined;
   /** An ExternalSecret that names the target, but does not create it. */
   readonly filler: (Linked & { readonly offer: OfferedObject }) | undefined;
-  /** What the reference should probably say. With `offer`, `name` is that of a key or port. */
+  /** The name that the reference was probably meant to have. If `offer` is set, `name` is the name of a key or port. */
   readonly nearest: Name | undefined;
-  /** False if only the repository is known to lack the target. */
+  /**
+   * Whether the cluster or a plan confirms that the target is missing. False if it is only known to be missing from the
+   * repository.
+   */
   readonly isSeen: boolean;
 }
 
@@ -69,8 +72,8 @@ export function findNearestTarget(
   if (loss && successor?.kind === kind && (successor.namespace ?? namespace) === namespace)
     return toName(toWrittenName(loss.run, successor).name);
   const declared = user === "flux" && !loss ? listDeclared(kind) : [];
-  // The repository declares the target, but no planned unit has it. The unit that applies it may set its namespace, so
-  // suggest no other name.
+  // Suggest no other name if the repository declares the target and no planned unit has it. The reference may be right,
+  // since the unit that applies the target may set its namespace.
   if (
     declared.some((one) => one.name === name && (one.namespace ?? namespace) === namespace) &&
     !candidates.some((one) => one.offer.name === name)

@@ -22,8 +22,8 @@ export function markRenamedUnits(plans: readonly PredictedUnit[]): readonly Pred
     adoptingPlans.flatMap(({ objects }) => objects.filter(isAdopted).map(({ sharedWith }) => sharedWith)),
   );
   const newNames = new Set(adoptingPlans.map(describeUnitByKind));
-  // The finding for a deleted object is reported on the object that replaces it. If a renamed object also replaces one
-  // that is really deleted, it must keep that finding.
+  // The finding about a deleted object is attached to the object that replaces it. If a renamed object also replaces an
+  // object that is really deleted, the renamed object must keep that finding.
   const blamedNames = new Set(
     deletions.flatMap(({ object, removal }) =>
       removal?.successor && !formerNames.has(getName(object)) ? getName(removal.successor) : [],

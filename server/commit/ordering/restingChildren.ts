@@ -1,6 +1,7 @@
 /**
- * Gives a parent Application its alternative verdict if none of the listed children syncs. Argo CD removes empty values
- * from a child Application only when it syncs that child, so until then the parent stays Synced.
+ * Replaces a parent Application's verdict with the one in `ifChildrenRest` if none of the child Applications listed
+ * there will sync. Argo CD removes empty values from a child Application only when it syncs that child, so until then
+ * the parent stays Synced.
  */
 import type { UnitDecision } from "../../repository/deployers/public.ts";
 import type { PredictedUnit } from "../../unit/types/public.ts";
@@ -15,7 +16,10 @@ export function settleParentsOfRestingUnits(plans: readonly PredictedUnit[]): re
   });
 }
 
-/** These causes stop a sync before it is requested. The others, such as a failed dry run, end one that has begun. */
+/**
+ * The causes that prevent a sync from being requested at all. Other causes, such as a failed dry run, end a sync that
+ * has already begun.
+ */
 const causesWithoutRequest: readonly UnitDecision["cause"][] = ["comparison-error", "would-empty", "retries-exhausted"];
 
 function rests(decision: UnitDecision | undefined): boolean {

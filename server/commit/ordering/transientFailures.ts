@@ -10,8 +10,8 @@ import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public
 import { createUnitOrder, describeUnitByKind, getObjectIdInPlan } from "./unitOrder.ts";
 
 /**
- * Withdraws the predictions of such failures. `runs` hold the deletions that really happen. Undefined if there is no
- * such failure.
+ * Withdraws each predicted failure that is avoided if another unit deletes the live object first. `runs` hold the
+ * deletions that really happen. Returns undefined if there is no such failure.
  */
 export function markTransientFailures(
   predictions: readonly PredictedUnit[],

@@ -1,6 +1,6 @@
 /**
- * A HelmRelease whose parent does not apply it now still follows its chart. If the commit changes that chart, the
- * release is upgraded or reinstalled with its live spec.
+ * Handles a HelmRelease whose parent unit does not apply it in this commit. Flux still watches the release's chart, so
+ * if the commit changes that chart, the release is upgraded or reinstalled with its live spec.
  */
 
 import { isCertainFailure, isDeferred, willUnitFail } from "../../unit/plan/public.ts";
@@ -8,7 +8,10 @@ import type { PredictedUnit } from "../../unit/types/public.ts";
 import { type PredictWithLiveSpec, withNote } from "./model.ts";
 import { describeUnitByKind, type UnitOrder } from "./unitOrder.ts";
 
-/** Returns the prediction of such a release with that spec; undefined for any other unit. */
+/**
+ * Predicts a HelmRelease with its live spec if its parent does not apply it in this commit. Returns undefined for any
+ * other unit.
+ */
 export async function predictUnappliedRelease(
   run: PredictedUnit,
   order: UnitOrder,

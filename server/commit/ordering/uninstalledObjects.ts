@@ -1,12 +1,15 @@
 /**
- * Lists what a reinstall deletes where the release has no plan that shows it, as when its chart is not fetched or does
- * not render.
+ * Lists the objects that reinstalling a Helm release deletes, for a release whose own plan cannot show them. That
+ * happens if its chart is not fetched or does not render.
  */
 import { getObjectId } from "../../repository/deployers/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { getControllerId } from "./unitOrder.ts";
 
-/** Adds the deletions to the plan that updates the HelmRelease. They get no finding, since the HelmRelease has it. */
+/**
+ * Adds the deleted objects to the plan that updates the HelmRelease. They get no findings of their own, since the
+ * finding about the reinstall is on the HelmRelease.
+ */
 export function addUninstalledObjects(plans: readonly PredictedUnit[]): readonly PredictedUnit[] {
   const reinstalledIds = new Set(plans.filter(({ decision }) => decision?.uninstall).map(getControllerId));
   const listDeletions = ({

@@ -21,7 +21,7 @@ import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 export interface UnitOrder {
   /** The units that must be ready before this one starts. */
   listDependencies(plan: Plan): readonly Plan[];
-  /** The unit's own object in the plan of the unit that applies it. */
+  /** Finds the parent unit that applies this unit's deployer object, and that object's entry in the parent's plan. */
   findDeclaration(plan: Plan): { readonly parent: Plan; readonly object: PlannedObject } | undefined;
   /** Like `findDeclaration`, but only if the unit cannot act before its parent has changed that object. */
   findTrigger: UnitOrder["findDeclaration"];
@@ -29,7 +29,10 @@ export interface UnitOrder {
   isAfter(plan: Plan, other: Plan): boolean;
   /** Whether `plan` starts only after `other` has also pruned. */
   isAfterPruning(plan: Plan, other: Plan): boolean;
-  /** Like `isAfter`, but only by dependencies that are already in force, on units that read the same source. */
+  /**
+   * A stricter form of `isAfter`. It follows a dependency only if the dependency is already in force in the cluster and
+   * both units read the same source.
+   */
   isCertainlyAfter(plan: Plan, other: Plan): boolean;
   countPredecessors(plan: Plan): number;
   /** The plan entries of an object, in all units that share the cluster of `plan`. */
@@ -95,7 +98,7 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
   const listAwaitedChildren = (plan: Plan): readonly Plan[] => {
     const awaited = getUnitOrdering(plan.unit)?.awaitedObjects ?? [];
     return (childrenByParentId.get(plan.unit.id) ?? []).filter(
-      // A child whose object does not change is still ready from the last commit, so nothing waits for it.
+      // Wait only for a child whose deployer object changes. Any other child is still Ready from the last commit.
       (child) =>
         findTrigger(child) !== undefined &&
         (awaited === "all" || awaited.some((key) => getObjectId(key) === getControllerId(child))),
@@ -129,7 +132,8 @@ export function createUnitOrder(plans: readonly Plan[]): UnitOrder {
     findTrigger,
     isAfter,
     isCertainlyAfter(plan, other) {
-      // Ignore the dependencies of a unit whose spec the commit updates: it may act before its parent has applied that.
+      // Ignore the dependencies of a unit whose spec the commit updates. The unit may start before its parent has
+      // applied the new spec.
       const listBinding = (step: Plan): readonly Plan[] =>
         findDeclaration(step)?.object.action === "update"
           ? []

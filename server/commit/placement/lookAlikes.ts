@@ -39,7 +39,10 @@ export function createEnvironmentLabeler(workspace: Workspace): (unit: ApplyUnit
   };
 }
 
-/** Whether two units have the same deployer object by name, and are not mere copies of one declaration. */
+/**
+ * Whether two units with the same name are separate instances, and not copies of one declaration. Separate instances
+ * have the same kind and namespace, but a different parent or spec.
+ */
 function isOtherInstance(unit: ApplyUnit, other: ApplyUnit): boolean {
   const own = unit.deployer?.value;
   const others = other.deployer?.value;

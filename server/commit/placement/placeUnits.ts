@@ -47,7 +47,7 @@ export type PlanInCluster = (
 ) => Promise<PlannedSelection & { readonly selection: UnitSelection }>;
 
 const here: Placement = { runsHere: true };
-/** Limits on the other units that are planned to place one. */
+/** Limits on how many other units are planned to decide whether one unit runs in this cluster. */
 const maxParents = 3;
 const maxDepth = 6;
 const maxWitnesses = 5;
@@ -84,8 +84,8 @@ export function createUnitPlacer(
   }
 
   /**
-   * Whether the user named the unit, a file or folder that only it uses, or the file that declares it. The folder of
-   * that file counts too, unless it also declares one of `rivals`.
+   * Whether the user named the unit, a file or folder that only this unit uses, or the file that declares the unit.
+   * Naming the declaring file's folder counts too, unless that folder also declares one of `rivals`.
    */
   function isNamed(unit: ApplyUnit, rivals: readonly ApplyUnit[] = [unit]): boolean {
     const { isRequested = false, inputs = [] } = selectionsById.get(unit.id) ?? {};
@@ -142,8 +142,8 @@ export function createUnitPlacer(
     const destination = unit.deployer && findDestination(unit.deployer.value);
     if (destination !== undefined) {
       if (placement?.runsHere) return placement;
-      // A unit that does not render has no placement. Only a chart can fail because of the cluster that it is rendered
-      // for.
+      // A unit that fails to render has no placement. Continue only for a chart with errors, since only a chart can
+      // fail to render because it was rendered for the wrong cluster.
       if (placement === undefined && (unit.source.kind !== "chart" || errorCodes.size === 0)) return undefined;
       const reason = `${describeController(unit.deployer)} ${destination.description}`;
       if (placement?.evidence !== "same-name")
@@ -244,7 +244,7 @@ export function createUnitPlacer(
     ];
   }
 
-  /** Whether the unit, or one that it declares in turn, declares one whose destination is proven to be this cluster. */
+  /** Whether the unit has a child or grandchild unit whose destination is proven to be this cluster. */
   async function declaresUnitForThisCluster({ childUnits }: UnitOutline, depth: number): Promise<boolean> {
     const destinationIds = new Set(childUnits.flatMap((child) => getDestinationId(child) ?? []));
     for (const id of [...destinationIds].slice(0, 4 * maxWitnesses)) if (await isDestinationProven(id)) return true;
@@ -255,8 +255,9 @@ export function createUnitPlacer(
   }
 
   /**
-   * Decides whether a unit that the cluster lacks is for another cluster rather than a first install. It is if its
-   * namespace is missing too or the base already had it, and a variant of it fits this cluster.
+   * Decides whether a unit that is absent from the cluster belongs to another cluster, or is a first install. It
+   * belongs to another cluster if two conditions hold. First, its namespace is missing too, or the base revision
+   * already had the unit. Second, a variant of the unit matches this cluster.
    */
   async function judgeAbsentUnit(
     outline: UnitOutline,

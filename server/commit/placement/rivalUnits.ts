@@ -16,8 +16,8 @@ const maxRivals = 10;
 const maxUnitsPerObject = 100;
 
 /**
- * Returns a function that lists a unit's rivals: they use the files of its objects, declare objects of those names, or
- * track them.
+ * Returns a function that lists a unit's rivals. A rival is another unit that uses the same files, declares objects
+ * with the same names, or is recorded on the live objects as their deployer.
  */
 export function createRivalFinder(
   { catalog }: Workspace,

@@ -12,7 +12,9 @@ export interface UnitOutline {
   /** The objects that the unit sends, except Namespaces, which many units share. */
   readonly objects: readonly (Pick<PlannedObject, "object" | "file"> & { readonly isLive: boolean })[];
   readonly errorCodes: ReadonlySet<string>;
-  /** Whether the cluster was asked, and lacks something of the unit or has it differently. */
+  /**
+   * Whether the cluster was queried, and one of the unit's objects is missing there or differs from its live object.
+   */
   readonly differs: boolean;
   readonly childUnits: readonly ApplyUnit[];
 }

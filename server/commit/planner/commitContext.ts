@@ -10,8 +10,8 @@ import type { Planner } from "./planSelection.ts";
 import { createUnitHistories } from "./unitHistories.ts";
 
 /**
- * `getSession` returns a session that all units share, so that each kind is listed only once. `getPlanner` has the
- * cluster as one unit sees it.
+ * Creates the context for running a commit. `getSession` returns a session that all units share, so that each kind is
+ * listed only once. `getPlanner` returns a planner with one unit's view of the cluster.
  */
 export function createCommitContext(
   { files, getRuleConfig }: Planner,

@@ -235,7 +235,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
         predict(selection.unit, view, (options) => planWithGenerators(selection, options));
       const commit = createCommit(maxUnitsAtOnce);
       const completeIds = new Set<string>();
-      // Every shard takes the units in the same order, since the second one to create an object gets the warning.
+      // Sort the units into the same order in every shard. If two units create the same object, the later unit gets the
+      // warning, so the shards must agree on which is later.
       const positionsById = new Map([...seenUnitIds].map((id, position) => [id, position]));
       const firstLevel = [...units, ...contextUnits].sort(
         (a, b) => (positionsById.get(a.id) ?? 0) - (positionsById.get(b.id) ?? 0),

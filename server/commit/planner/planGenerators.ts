@@ -64,7 +64,8 @@ export async function planGeneratorDeletions(
     );
     if (plannedGenerator !== undefined) await addDeletions(generator, plannedGenerator);
   }
-  // The status of a deleted generator may lag behind what it owns, so the cluster is asked for the rest.
+  // A deleted generator's status may not yet list every object that the generator owns, so look up the remaining
+  // objects in the cluster.
   const listedNames = new Set(
     plan.objects.flatMap(({ object, removal }) =>
       generators.some((one) => one.object === removal?.owner) ? object.name : [],

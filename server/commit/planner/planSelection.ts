@@ -124,7 +124,8 @@ async function renderAndPlan(
     planner.render(unit, { trace, ...releaseReads.renderContext, ...(options.signal && { signal: options.signal }) });
   const needsFieldTracing = options.locations === true || (!isWhole && writtenInputs.length < inputs.length);
   const renderedUnit = await render(needsFieldTracing ? "fields" : "objects");
-  // A component's patches fail without the objects of a kustomization that uses it, and its variables have no values.
+  // A kustomize component may not work when it is built alone: its patches fail without the objects of a kustomization
+  // that uses it, and its variables have no values.
   const needsIncluder = ({ refusal, objects }: RenderedUnit["rendering"]): boolean =>
     refusal?.code === "failed" || objects.some(({ value }) => printJson(value).includes("${"));
   if (isUnusedComponent(selection) && needsIncluder(renderedUnit.rendering))
@@ -135,7 +136,8 @@ async function renderAndPlan(
   const unchangedInputs = renderedUnit.isPinned ? [] : writtenInputs;
   const isSetByInputs = (object: RenderedObject): boolean =>
     inputs.some(({ path = "" }) => hasFieldSetInFile(object, path));
-  // A patch that only deletes fields is not the source of any value, so it may affect any object.
+  // Select all objects if no rendered field comes from the inputs. An input may be a patch that only deletes fields,
+  // which cannot be traced and so may affect any object.
   const selectsAllObjects =
     isWhole || (unchangedInputs.length === 0 && !renderedUnit.rendering.objects.some(isSetByInputs));
   const isSelectedObject = (object: RenderedObject): boolean => selectsAllObjects || isSetByInputs(object);
@@ -172,7 +174,8 @@ async function renderAndPlan(
       return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
     },
   );
-  // Other units refer to this one by its object as built, whose namespace and dependencies a parent may set.
+  // Give the plan the deployer object as built, since other units refer to this unit by that object. A parent's build
+  // may set the object's namespace and dependencies.
   const { deployer, source } = renderedUnit.unit;
   const plan = withUnusedInputs(
     deployer === undefined ? sessionPlan : { ...sessionPlan, unit: { ...sessionPlan.unit, deployer, source } },

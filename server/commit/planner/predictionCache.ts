@@ -7,7 +7,7 @@ import type { PredictedUnit, PredictionCache } from "../../unit/types/public.ts"
 import { listUnitPaths } from "../changes/changedInputs.ts";
 
 export function createPredictionCache(): PredictionCache {
-  /** Each unit's results, by the view of the commit that they were predicted with. */
+  /** Each unit's predictions, keyed by unit ID and then by the view of the commit that the prediction used. */
   const resultsByUnitId = new Map<string, Map<string, { readonly plan: PredictedUnit }>>();
   return {
     async getOrPredict<Result extends { readonly plan: PredictedUnit }>(
@@ -15,7 +15,8 @@ export function createPredictionCache(): PredictionCache {
       view: unknown,
       predict: () => Promise<Result>,
     ) {
-      // An edit during the prediction drops this map, and the outdated result with it.
+      // Get the unit's map before predicting. An edit during the prediction removes that map from the cache, so the
+      // outdated result is never served.
       const results = getOrCompute(resultsByUnitId, unitId, () => new Map());
       const key = printKey(view);
       const result = (results.get(key) as Result | undefined) ?? (await predict());
@@ -32,7 +33,7 @@ export function createPredictionCache(): PredictionCache {
       const listPlans = (unitId: string): readonly PredictedUnit[] =>
         [...(resultsByUnitId.get(unitId)?.values() ?? [])].map(({ plan }) => plan);
       const unitIds = [...resultsByUnitId.keys()];
-      // A unit without a result is being predicted, perhaps from the old text.
+      // A unit without a result is still being predicted, perhaps from the old text, so count it as edited.
       const editedIds = new Set(unitIds.filter((id) => listPlans(id).length === 0 || listPlans(id).some(readsChange)));
       // A parent's build can patch the object that declares a unit.
       const hasEditedParent = ({ unit }: PredictedUnit): boolean =>

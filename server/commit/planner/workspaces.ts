@@ -38,8 +38,8 @@ export function openServiceWorkspaces(options: WorkspaceOptions): ServiceWorkspa
   function openRevisionWorkspace(revision: Revision): Workspace {
     const { roots, repositoryRoots = roots } = disk;
     const toRevisionPath = (folder: string): string => toMountPath(revision, folder);
-    // Remove the working tree from PATH here. The revision's own roots are in a mount, so its check would still allow a
-    // program from the working tree to run.
+    // Remove the working tree's folders from PATH here. The revision's workspace removes only its own roots, which are
+    // in a mount, so it would still allow a program from the working tree to run.
     const env = options.catalog?.env ?? process.env;
     return openWorkspace({
       ...options,

@@ -25,8 +25,8 @@ export async function confirmInnerOverlays(
     getOrCompute(renderingsById, unit.id, async () => (await planner.render(unit, { trace: "objects" })).rendering);
 
   /**
-   * Whether a kustomization that includes the overlay keeps the names of all its objects, so that its plan has them
-   * already.
+   * Whether a kustomization that includes the overlay renders all of the overlay's objects under the same names. The
+   * plan of that kustomization then already covers those objects.
    */
   async function isAppliedByIncluder({ unit, includers }: InnerUnit): Promise<boolean> {
     const listIds = async (one: ApplyUnit) =>

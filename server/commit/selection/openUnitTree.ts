@@ -55,7 +55,8 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
   /** Indexes the repository around these files, unless their folders are already indexed. */
   async function indexFiles(paths: readonly string[]): Promise<void> {
     const unindexedFiles = paths.filter((file) => path.isAbsolute(file) && !indexedFolders.has(path.dirname(file)));
-    // A refresh also loads the folders of the objects that declare the files' units.
+    // The folders may be loaded already: an earlier refresh also loaded the folders of the objects that declare its
+    // files' units.
     const isLoaded = hasIndexed && unindexedFiles.every((file) => files.hasLoaded(path.dirname(file)));
     hasIndexed = true;
     // Stdin has no repository around it, so the scan waits for the first file on disk.

@@ -68,9 +68,11 @@ export async function selectReleasesUsingInputs(
 }
 
 /**
- * Returns a test, from the index alone, for whether a unit takes its referenced objects from a nearer file than this
- * one, as when two clusters' folders define the same source. A unit finds an object in the builds of its ancestors, or
- * else in the nearest file that has one in the right namespace.
+ * Returns a test for whether a unit takes its referenced objects from a file that is nearer to it than `file`. That
+ * happens when the folders of two clusters define the same source, for example. The test uses only the index.
+ *
+ * A unit looks for an object first in the builds of its ancestors, and then in the nearest file that has the object in
+ * the right namespace.
  */
 function createHiddenFileCheck({ files, catalog }: Planner): (file: string, unit: ApplyUnit) => boolean {
   const objectsByName = groupBy(files.index.listUnrenderedObjects(), ({ value }) => formatKindAndName(value));

@@ -41,7 +41,7 @@ export interface UnitSelection {
 }
 
 interface SelectionOptions {
-  /** All plain manifests form one unit. Otherwise those of each folder do. */
+  /** If true, all plain manifests form one unit. If false, each folder's plain manifests form a separate unit. */
   readonly isSingleApply: boolean;
   /** The cluster is simulated from the base revision, so no live object can show that a manifest is applied. */
   readonly isSimulated: boolean;

@@ -53,7 +53,7 @@ export function isUnlistedBelowKustomization(
 ): boolean {
   if (file === undefined || isNamed || isInNamedFolder || catalog.findUnitsUsing(file).length > 0) return false;
   const folder = listFolderAndAncestors(path.dirname(file)).find(files.index.existsIn);
-  // A kustomization at the top of a repository says nothing about its other folders.
+  // Ignore a kustomization at the repository root. It does not imply that the folders which it leaves out are unused.
   if (folder === undefined || files.getWorkspaceScope().repositoryRoots.includes(folder)) return false;
   const role = files.getRole(file);
   return (
@@ -160,7 +160,10 @@ export function findUnrenderedSource(
     : create(file, describePipe(reason, `kubecfg show ${fileArgument}`));
 }
 
-/** Whether a Jsonnet file is data of a chart, or is left to the plan of the Application whose folder holds it. */
+/**
+ * Whether a Jsonnet file belongs to another unit: it is a data file in a chart, or it lies in the folder of an Argo CD
+ * Application whose plan accounts for it.
+ */
 export function isJsonnetOfOtherUnit(
   { files }: Workspace,
   { path: file = "", isNamed }: InputFileText,

@@ -56,7 +56,10 @@ export function createUnusedFilePlan(
   return assemblePlan(unit, [{ findings: finding === undefined ? [] : [finding], texts: new Map([[file, text]]) }]);
 }
 
-/** Whether the unit is a component that was only found in a folder. Nothing includes it, or it would not be a unit. */
+/**
+ * Whether the unit is a kustomize component that a folder search found, and that the user did not name. Such a
+ * component is unused: if a kustomization included it, it would not be a unit of its own.
+ */
 export function isUnusedComponent({ unit, inputs }: UnitSelection): boolean {
   const isComponent = ({ path: file, text, isNamed }: InputFileText): boolean =>
     !isNamed && file === unit.declaredAt.file && /^kind: Component\b/m.test(text);

@@ -11,8 +11,9 @@ import { isLeftOutOfSource } from "../changes/unitUse.ts";
 import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
 
 /**
- * Changes "create" to "not checked" for an object that the change moves here from such a manifest, and for an
- * AppProject or deployer object whose file a deployer starts to apply.
+ * Changes "create" to "not checked" for objects that may already have been applied by hand. These are objects that the
+ * change moves into this unit from a manifest that no deployer read, and AppProjects or deployer objects whose file a
+ * deployer starts to apply.
  */
 export function settleAdoptedObjects(plan: Plan, sides: Sides): Plan {
   const toName = (file: string): string => getRepositoryRelativeName(file, [sides.revision.root]);
@@ -58,7 +59,10 @@ const indexDepartedObjects = memoize((sides: Sides) => {
   return groupBy(departed, ({ key }) => getName(key));
 });
 
-/** Reads the base's version of a manifest, unless a deployer applies that or leaves it out. */
+/**
+ * Reads the objects in the base's version of a manifest. Returns none if a deployer applied the manifest in the base,
+ * or if the manifest was disabled or excluded from a deployer's source.
+ */
 function readUndeployedObjects({ base, revision }: Sides, file: string): readonly ObjectVersion[] {
   const formerFile = toMountPath(revision, file);
   const isUndeployed =

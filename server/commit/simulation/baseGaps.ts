@@ -45,8 +45,8 @@ export function selectNewGaps(baseGaps: readonly BaseGap[], head: RenderedUnit):
 }
 
 /**
- * Whether the unit comes from a chart that applies itself, and the base had its template but could not render it, for
- * example because it named another repository then.
+ * Whether the unit is declared by a template that exists in the base but could not be rendered there. This applies only
+ * to a chart that deploys itself. The base's version of that chart may have named another repository, for example.
  */
 export function wasUnrendered({ base, revision }: Sides, { parent, declaredAt }: ApplyUnit): boolean {
   const formerFile = toMountPath(revision, declaredAt.file);
@@ -55,7 +55,8 @@ export function wasUnrendered({ base, revision }: Sides, { parent, declaredAt }:
 }
 
 /**
- * Whether the base may have declared a unit that it does not show, in a version of the unit's file that does not parse.
+ * Whether the base's version of the unit's declaring file does not parse. The base may then have declared the unit,
+ * although the unit was not found there.
  */
 export async function mayHideDeclaration(
   base: Omit<Mount, "entries">,

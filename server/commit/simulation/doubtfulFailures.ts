@@ -62,8 +62,8 @@ export function settleObjectFailures(
 
 /**
  * Turns the failure of a whole unit into a warning and a gap if its deployer object is superseded, unread or a
- * leftover. A leftover is one that no deployer applies, that the change does not edit, and that had the same error in
- * the base.
+ * leftover. A deployer object is a leftover if no deployer applies it, the change does not edit it, and it had the same
+ * error in the base.
  */
 export function settleUnitFailures(
   plan: Plan,

@@ -100,8 +100,9 @@ async function openEarlierCommit(
   }
 
   /**
-   * Applies a child of a failing parent. It keeps its deployer object from the parent's last build, but applies the
-   * files of later commits, so it gets a gap if those changed.
+   * Applies a child unit whose parent does not build. The child keeps the deployer object from the parent's last
+   * successful build, but in a real cluster it goes on applying the files of later commits. So the child gets a gap if
+   * its files have changed since that build.
    */
   async function applyChild(selection: UnitSelection, parent: ApplyUnit): Promise<readonly UnitSelection[]> {
     const { unit } = selection;

@@ -46,7 +46,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
   const isAffected = ({ id }: ApplyUnit): boolean => affectedIds.has(id);
   const headUnits = [...head.selections.values()].map(({ unit }) => unit);
   const skippedIds = new Set(headUnits.flatMap((unit) => (isAffected(unit) ? [] : (findFormerUnit(unit)?.id ?? []))));
-  // A second declaration of a deployer object is a new unit, but finds what the first one has deployed.
+  // If the change declares an existing deployer object a second time, the copy counts as a new unit. In the cluster it
+  // still meets the objects that the first declaration deployed.
   const findPredecessor = (unit: ApplyUnit): ApplyUnit | undefined =>
     findFormerUnit(unit) ?? changes.findNamesake(unit);
   const formerUnits = headUnits.filter(isAffected).flatMap((unit) => findPredecessor(unit) ?? []);
@@ -95,7 +96,10 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
         release: undefined,
       });
   }
-  /** The removed generators that could not be expanded in the base. One that remains gets its own gap in the head. */
+  /**
+   * The names of the removed generators that could not be expanded in the base. A generator that the change keeps is
+   * not listed, since it gets its own gap in the head.
+   */
   const unexpandedNames = new Set(
     [...appliedById.values()].flatMap(({ unit, outcome }) =>
       outcome !== "built" && isGenerator(unit.declaration?.value ?? null) && !findSuccessor(unit) ? unit.name : [],
@@ -140,8 +144,8 @@ export async function simulateBase(sides: Sides, changes: UnitChanges): Promise<
       const object = ownObjects.get(id) ?? objectsById.get(id)?.find(({ applied }) => isInSameCluster(applied))?.object;
       const candidates = unitsByControllerId.get(id) ?? [];
       const { controller } = candidates.find((other) => other === own) ?? candidates.find(hasSameRoot) ?? {};
-      // If this unit did not build in the base, its version of a child's deployer object is unknown, so do not use the
-      // written one. A `note` means that only an earlier commit built.
+      // If this unit did not build in the base, the child deployer objects that it applied are unknown, so do not fall
+      // back to them as written. If `note` is set, the unit built only in an earlier commit.
       const isUnbuilt = own !== undefined && (own.outcome !== "built" || own.note !== undefined);
       if (object === undefined && isUnbuilt && controller !== own.controller) return undefined;
       // Do not fall back to the deployer object as written: it lacks defaults and tracking labels, which the unit that

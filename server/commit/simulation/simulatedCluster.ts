@@ -49,7 +49,7 @@ export interface ClusterView {
   readonly own: AppliedUnit | undefined;
   /** Whether the unit's Helm release exists; undefined if that is unknown. */
   readonly hasRelease?: boolean | undefined;
-  /** Set if a unit that was not applied here has a LimitRange. */
+  /** Set if a unit that is not part of the simulation has a LimitRange, so that this view may lack that LimitRange. */
   readonly mayLackLimitRanges?: boolean;
   findObject(key: ObjectKey): AppliedObject | undefined;
   listApplied(kind: string): readonly Value[];
@@ -87,8 +87,8 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
 }
 
 /**
- * Adds a gap "deletions were not checked" for each unknown part of the unit's apply in the base. Their `kinds` are
- * empty, so the deletions that are known are still predicted.
+ * Adds a gap "deletions were not checked" for each unknown part of the unit's apply in the base. Each gap has an empty
+ * `kinds` list, so that it does not suppress the deletions that can be predicted.
  */
 function addBaseGaps(rendered: RenderedUnit, own: AppliedUnit | undefined): RenderedUnit {
   const { unit, rendering } = rendered;
@@ -117,8 +117,8 @@ function markEditedHooks(rendered: RenderedUnit, own: AppliedUnit | undefined): 
 }
 
 /**
- * Drops the base's gap for a remote source or plugin that the head lacks too. The head reports that gap, and in the
- * base it would make every new object of the unit unknown.
+ * Drops the base's gap for a remote source or plugin if the head could not render that part either. The head already
+ * reports the gap. Keeping it in the base would turn every new object of the unit into an unknown one.
  */
 function withoutSharedGaps(view: ClusterView, rendered: RenderedUnit | undefined): ClusterView {
   const { own } = view;

@@ -10,8 +10,8 @@ import type { Gap, PlannedObject, PredictedUnit } from "../../unit/types/public.
 import { listChangedReferences, listChangedVariables, usesVariable } from "../changes/compareBuilds.ts";
 
 /**
- * Marks such objects as unchanged, and puts unchanged encrypted files out of scope. `renderings` is undefined for plain
- * manifests.
+ * Marks an unpredictable object as unchanged if it has the same inputs in base and head, and puts unchanged encrypted
+ * files out of scope. `renderings` is undefined for plain manifests.
  */
 export function settleUnchangedUnknowns(
   plan: PredictedUnit,

@@ -39,7 +39,8 @@ function isUnlistedEntry({ head, base, revision }: Sides, file: string): boolean
       (groupByFolder(tree).get(folder) ?? []).flatMap((other) => tree.catalog.findUnitsUsing(other)),
     )
     .filter(({ deployer, source }) => deployer !== undefined && source.kind === "kustomization");
-  // A root that is applied by hand may lie beside the files that it deploys.
+  // Exclude a file that declares one of these units or an ancestor. Such a root deployer object is applied by hand, and
+  // may lie beside the files that it deploys.
   const isRoot = readers
     .flatMap((reader) => listUnitAndAncestors(reader))
     .some(({ declaredAt }) => toWorkingTreePath(revision, declaredAt.file) === file);

@@ -51,8 +51,9 @@ export function hasKnownManager({ deployer }: ApplyUnit, { applier }: PlannedObj
 }
 
 /**
- * Takes the new objects of an unread unit, or of a new copy of a declaration, out of scope, so that their files are
- * listed. They keep their diffs and findings. A project stays planned, since it is usually applied by hand.
+ * Marks the new objects of a unit as out of scope if no deployer reads the unit, or if the unit is a new copy of an
+ * existing declaration. The report then lists their files, and the objects keep their diffs and findings. An AppProject
+ * stays planned, since it is usually applied by hand.
  */
 export function settleUnreadCreations(plan: Plan, { catalog }: UnitTree, { uses, findFormerUnit }: UnitChanges): Plan {
   const { unit, objects } = plan;

@@ -1,6 +1,6 @@
 /**
- * A deployer object without a namespace cannot be looked up, and neither can its inventory. In a simulated cluster it
- * lives where its tool usually has it.
+ * Gives a deployer object without a namespace its tool's usual namespace in the simulated cluster. Without a namespace,
+ * neither the object nor its inventory could be looked up.
  */
 import { memoize } from "../../../shared/util/collections.ts";
 import type { GitOpsObject, WorkspaceFiles } from "../../io/files/public.ts";

@@ -15,7 +15,7 @@ import { withSavedObjectsOf } from "./oldProblems.ts";
 /** The state that is kept between plans for as long as the user's changes start from the same commit. */
 export interface Baseline {
   readonly commit: string;
-  /** The commit's inputs, and the texts of those that could be read. */
+  /** `files` are the input files in the commit, and `texts` holds the text of each file that could be read. */
   readonly files: ReadonlySet<string>;
   readonly texts: TextsByPath;
   readonly head: KeptWorkspace;
@@ -30,8 +30,8 @@ export interface Baseline {
 export type BaselineKind = "cluster" | "base";
 
 /**
- * Drops the renderings that depend on the cluster when the reference changes: a rendering may contain values that it
- * looked up there.
+ * Records whether the changes are compared with the cluster or with the base. If that choice has switched, drops the
+ * renderings that depend on the cluster, since they may contain values that were looked up there.
  */
 export function renderFor(baseline: Baseline, reference: BaselineKind): void {
   if ((baseline.renderedFor ?? reference) !== reference)

@@ -55,11 +55,16 @@ interface FollowedFile {
   readonly file: string;
   text: string;
   version: number;
-  /** The last plan's revision of the file's findings, which is shown until the next plan is ready. */
+  /**
+   * The corrections that the last plan made to the file's findings. They stay in effect until the next plan is ready.
+   */
   revision?: FindingRevision & { readonly ownIds: ReadonlySet<string> };
   lenses?: LensesByDocument;
   hadStatus?: boolean;
-  /** Set once the file's applier is known. Until then the file's own verdict may be about another object. */
+  /**
+   * Set once it is known who applies the file. Until then, the file's own verdict may be based on the wrong live
+   * object.
+   */
   isRead?: boolean;
   wasHeldBack?: boolean;
   /** Set if the file repeats findings of other files, which are hidden while those files are open (`echoes.ts`). */
@@ -296,8 +301,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       if (files?.length !== 0) session.filesChanged(files);
       if (files !== undefined) store.check.onDiskChange(files);
       store.unsavedFiles.onDiskChange(files);
-      // An event without paths may be a finished download. That and a change of saved live objects, which need not be
-      // in Git, both invalidate the plans like a change of the cluster.
+      // Treat two kinds of event as a change of the cluster: an event without paths, which may be a finished download,
+      // and a change of saved live objects, which need not be tracked in Git.
       if (files?.some(session.holdsLiveObjects)) invalidatePlans("cluster");
       else tracker.invalidate(files === undefined ? "cluster" : "disk");
     },

@@ -16,8 +16,8 @@ export interface ReadFailure {
   readonly state: "refused" | "signedOut" | "unreachable";
   readonly message: string;
   /**
-   * Set if the cause may be only that the user has not connected. Such a failure counts only if the cluster has
-   * answered other reads.
+   * Set if the read may have failed only because the user has not connected to the cluster. Such a failure counts only
+   * if the cluster has answered other reads.
    */
   readonly mayLackConsent?: true;
 }
