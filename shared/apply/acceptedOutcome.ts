@@ -29,8 +29,9 @@ export function buildAcceptedOutcome(
     request.manager === kubectlManager
       ? updateLastAppliedAnnotation(writeResult.object, request.config)
       : writeResult.object;
-  // When an object is created, only its status and server-set metadata are reset, not its other reset fields. On update
-  // the namespace is reset too, so a cluster-scoped object gets none.
+  // On create, the server resets only the status and the server-set metadata, and not the rest of
+  // `request.resetFields`. On update it resets all of those and the namespace too, so a cluster-scoped object never
+  // gains a namespace.
   const resetFields =
     request.live === undefined
       ? union(serverSetMetadata, intersection(request.resetFields, statusFieldSet))

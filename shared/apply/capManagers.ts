@@ -23,8 +23,8 @@ export function capManagers(entries: readonly ManagedFieldsEntry[]): readonly Ma
     );
   let updateCount = updatesOldestFirst.length;
   /**
-   * The identity of the oldest entry of each API version. That entry becomes the bucket when a second entry must be
-   * merged, unless a bucket exists.
+   * The identity of the oldest entry of each API version. When a second entry of that version must be merged, the two
+   * form the "ancient-changes" bucket entry. If that bucket already exists, the oldest entry is left as it is.
    */
   const firstKeyByVersion = new Map<string, string>();
   for (const { apiVersion, time, ...entry } of updatesOldestFirst) {

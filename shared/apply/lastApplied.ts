@@ -87,8 +87,8 @@ export function exceedsAnnotationSizeLimit(annotations: ReadonlyMap<string, stri
 }
 
 /**
- * JSON as Go's standard encoder prints it. Differs from `printJson` with `html` only in `1e-7` (there `1e-07`) and in
- * the short escapes of backspace and form feed.
+ * Prints JSON as Go's `encoding/json` does. The output differs from that of `printJson` with `html` in only two ways:
+ * this function prints `1e-7` instead of `1e-07`, and it uses the short escapes for backspace and form feed.
  */
 function printAsGoEncodingJson(value: Value): string {
   if (value instanceof Map) {

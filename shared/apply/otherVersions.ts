@@ -40,8 +40,9 @@ export function explainUncertaintyAcrossVersions(
     [...iteratePaths(set)].every((path) =>
       isSameFieldAcrossVersions(path, atWriteVersion, atEntryVersion, isSameIfAbsent),
     );
-  // A field that the write touches may not exist yet, so its absence is harmless. An owned field that is absent is not:
-  // the conversion could fill it from any other field.
+  // A field that the write touches may not exist in the live object yet, so it counts as the same in both versions even
+  // if it is absent. A field that the other manager owns does not count as the same if it is absent, because the
+  // version conversion could fill it from any other field.
   if (areSameAcrossVersions(touchedFields, true) || areSameAcrossVersions(filter(entry.fields), false))
     return undefined;
   return `${reasonPrefix}, which names some fields differently`;

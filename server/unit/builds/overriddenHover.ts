@@ -41,7 +41,8 @@ export function buildOverriddenValueHover(
   const objectRange = shiftRange(sourceObject.range, document.start);
   const index = build.rendering.objects.findIndex(({ sources, value }) => {
     const origin = sources.get("");
-    // A HelmRelease or a generator is the origin of other objects, whose fields do not correspond to its own.
+    // Skip the objects that a HelmRelease or a generator produces. The source map names the HelmRelease or generator as
+    // their origin, but their fields do not correspond to its fields.
     if (origin?.isDeclaration || stringAt(value, "kind") !== sourceObject.kind) return false;
     return origin !== undefined && origin.file === file.path && rangesTouch(origin.value, objectRange);
   });

@@ -27,7 +27,8 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     return [];
   const answers = listRenderedKeys(build, sources).map((key) => sources.live.answer(file.target, key));
   const source = answers.flatMap((answer) => ("source" in answer ? answer.source : []))[0];
-  // Without a cluster, only a CRD that the user supplied can tell that a version is not served.
+  // When comparing with saved files instead of a cluster, an API version counts as not served only if a CRD that the
+  // user supplied says so.
   const isUnserved = (key: ObjectKey): boolean =>
     source?.from === "file"
       ? findBundledKind(key.apiVersion, key.kind) === undefined &&
@@ -41,8 +42,9 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     managerNames: file.names,
     dataKinds: file.dataKinds,
     passedFlags: upgradeFlags?.passed ?? [],
-    // Prefer the release's own record, and then any client-side evidence: a client-side upgrade leaves no managedFields
-    // entry on objects that it does not change.
+    // Decide whether Helm last applied client-side or server-side. Prefer the method that the release records.
+    // Otherwise any object that was applied client-side decides, because a client-side upgrade leaves no managedFields
+    // entry on the objects that it does not change.
     lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],
     release,
     rendering,
@@ -63,8 +65,8 @@ function listLiveReleaseObjects(
   sources: SnapshotDependencies,
 ): readonly LiveReleaseObject[] {
   const lastRelease = sources.releases.findLast(file.target, release);
-  // Without a revision, `helm get manifest` prints the latest one, so a supplied manifest need not be that of the
-  // deployed one.
+  // Treat a manifest that the user supplied (it has no `method`) as unread. Without `--revision`, `helm get manifest`
+  // prints the latest revision, which may not be the deployed revision.
   const findReleased = (key: ObjectKey): LiveReleaseObject["released"] =>
     lastRelease?.method === undefined ? "unread" : (lastRelease.findManifest(key) ?? "absent");
   const renderedObjects = sources.documentCache
@@ -122,8 +124,8 @@ export function listReleaseReads(
 }
 
 /**
- * Lists the revisions of a release that the helm command upgrades, and starts the search for a CRD that its `lookup`
- * lacks.
+ * Fetches the list of a release's revisions if the helm command upgrades the release. If a `lookup` in the chart failed
+ * on an unknown kind, also starts searching the workspace for that kind's CRD.
  */
 export async function fetchReleaseRevisions(
   sources: SnapshotDependencies,

@@ -19,11 +19,11 @@ export interface RenderedFieldPosition {
   /** True if this line declares the field, so that deleting the line removes the field. */
   readonly isInDeclaringFile: boolean;
   /**
-   * True if the line does not tell which object is meant: it names a chart or remote base, or renames the objects of an
-   * overlay.
+   * True if the hover must name the object, because the source line does not identify it. That is the case for a line
+   * that names a chart or a remote base, or that renames the objects of an overlay.
    */
   readonly needsObjectName: boolean;
-  /** True if a finding at this position already names the overlay. */
+  /** True if there is a finding at this position. The finding names the overlay, so the hover need not repeat it. */
   readonly hasFinding: boolean;
 }
 
@@ -94,7 +94,10 @@ export function isFileEmbeddedAsValue({ rendering }: UnitBuild, { path = "" }: O
   );
 }
 
-/** Adapts a build's hover to the source file. `fixes`: the fixes for findings at that position. */
+/**
+ * Adapts the hover of a rendered field for display in the source file, adding the names of the object and the unit
+ * where needed. `fixes` are the fixes for the findings at that position.
+ */
 export function adaptHoverToSource(
   renderedHover: LocatedHover,
   { object, range, needsObjectName, hasFinding }: RenderedFieldPosition,

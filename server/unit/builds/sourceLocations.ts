@@ -127,8 +127,8 @@ function locateTemplateLine(
 }
 
 /**
- * Returns a related note for a finding that is shown in a values file. It points to the chart's line in the unopened
- * `.field-ownership.yaml`, where the finding belongs.
+ * Returns related information that points to the line of `.field-ownership.yaml` that names the chart. It is for a
+ * finding that belongs on that line, but is shown in a values file because `.field-ownership.yaml` is not open.
  */
 export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[] {
   const chartLine = build.release && locateChartLine(build.release, build.rendering.files);
@@ -171,8 +171,8 @@ export function mapFindingToSource(
   const source = object && type && findNearestSource(object, finding.causePath ?? finding.path, type);
   const traced = source && { build, object, source, snapshot, finding };
   if (traced && isChartNoise(traced)) return undefined;
-  // The build's findings are not shown in a file that sets values without belonging to the unit, such as a variables
-  // ConfigMap.
+  // The value may come from a file outside the unit, such as a ConfigMap of Flux variables. The build's findings are
+  // not shown in such a file, so locate the finding at the line that uses the value.
   const isOutside = source !== undefined && build.rendering.outside?.has(source.file) === true;
   const displayedSource =
     isOutside && object && type ? findNearestSource(object, finding.path, type, build.rendering.outside) : source;
@@ -203,8 +203,8 @@ export function locateObjectSource({ rendering, unit }: UnitBuild, index: number
 }
 
 /**
- * If the user just deleted the missing field from this file, returns the range of its parent key. The build's source
- * map could attribute that key to any file.
+ * Locates a finding about a field that the user has just deleted from this file: returns the range of the field's
+ * parent key. The build's source map is not used, because it could attribute the parent key to another file.
  */
 function locateDeletedField(
   file: OpenFile,
@@ -302,7 +302,8 @@ function locateObjectInFile(
   { sources }: RenderedObject,
 ): Range | undefined {
   const origin = sources.get("");
-  // A line that names a chart or remote base covers many objects, whose verdict is in the kustomization's own lens.
+  // In a kustomization, return no range for an object that comes from a chart or a remote base. The line that names
+  // that source stands for many objects, and the kustomization's own code lens shows their result.
   if (file.role.kind === "kustomization")
     return origin?.file === file.path && !origin?.isDeclaration ? origin?.value : undefined;
   if (origin?.file === file.path) return origin?.value;
@@ -335,8 +336,9 @@ function adaptAdvice(traced: TracedFinding): Advice {
 }
 
 /**
- * Words the edits that the advice proposes. In a patch, a values file or the line that names a remote source, deleting
- * the line would not remove just that field, so the removal is worded differently.
+ * Returns the wording for the edits that a finding's advice proposes. The usual advice is to delete the field's line.
+ * That would not remove just the field if the line is in a patch or a values file, or names a remote source, so these
+ * cases get other wording.
  */
 function describeSourceEdits(traced: TracedFinding): AdviceContext {
   const { build, object, source } = traced;
@@ -364,7 +366,8 @@ export function findAdviceContext(
 }
 
 function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, key, writtenBy }: FieldSource): string {
-  // An entry of `replicas` is applied after the patches of its kustomization.
+  // A `count` key belongs to an entry of a kustomization's `replicas` list. Kustomize applies that entry after the
+  // patches, so a patch alone cannot remove the field.
   if (
     key !== undefined &&
     writtenBy === undefined &&

@@ -47,7 +47,8 @@ function isAllowed({ kind, name }: LookupRequest): boolean {
 async function readObject(request: LookupRequest, sources: LookupSources): Promise<Value | undefined> {
   const { findSaved, cluster, target, signal } = sources;
   const key = { ...request, namespace: request.namespace || undefined };
-  // A request without a namespace finds no namespaced object, while `Cluster.get` would use the context's namespace.
+  // Helm's `lookup` finds no namespaced object if the namespace is empty. Return early, because `Cluster.get` would
+  // fall back to the namespace of the kubeconfig context.
   if (key.namespace === undefined && (await findResource(request, sources))?.namespaced) return undefined;
   const savedObject = findSaved(key)?.value();
   if (savedObject !== undefined)

@@ -30,7 +30,10 @@ import { belongsToRelease } from "./inventories.ts";
 import { describeRelease } from "./releases.ts";
 
 export interface ReleaseReadResult {
-  /** The other deployed releases of the namespace whose Secrets are saved too. Those in the cluster are never read. */
+  /**
+   * The other deployed releases in the same namespace whose release Secrets are among the saved objects. The Secrets of
+   * other releases are never read from the cluster.
+   */
   readonly neighbours?: readonly { readonly release: HelmRelease; readonly answer: StoredRelease }[];
   /**
    * The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects.
@@ -41,8 +44,8 @@ export interface ReleaseReadResult {
 
 export interface LastReleaseReader {
   /**
-   * Reads a release's Secret, including its values, from the saved objects or else the cluster. The cluster is asked
-   * only after a call of `announce`, and not at all without one.
+   * Reads a release's Secret, including its values, from the saved objects or else from the cluster. `announce` is
+   * called before the cluster is queried. If `announce` is undefined, the cluster is not queried.
    */
   readLastRelease(
     unit: ApplyUnit,

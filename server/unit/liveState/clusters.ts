@@ -18,7 +18,10 @@ export interface ClusterAccess {
   readonly loadClient: (() => Promise<Cluster>) | undefined;
   /** Returns undefined if the workspace is untrusted or cluster access is off. */
   loadAllowed(): Promise<Cluster> | undefined;
-  /** Like `loadAllowed`, with what the kubeconfig says of a target; undefined also if it cannot resolve the target. */
+  /**
+   * Returns the cluster client together with the target's details from the kubeconfig. Returns undefined if
+   * `loadAllowed` does, or if the kubeconfig cannot resolve the target.
+   */
   openTarget(target: ClusterTarget): Promise<(ResolvedTargetDescription & { readonly client: Cluster }) | undefined>;
   /** Returns the cluster client only if it was already loaded. */
   getClientIfLoaded(): Promise<Cluster> | undefined;

@@ -28,18 +28,21 @@ import {
 import type { SessionEnvironment } from "./environment.ts";
 
 export interface CommitStore {
-  /** Undefined until `read` has finished, and outside Git. It keeps its identity until more has been read. */
+  /**
+   * Returns an object's Git history, or undefined if `read` has not finished or the file is not in a Git repository.
+   * The same instance is returned until more history has been read.
+   */
   getHistory(file: OpenFile, id: VersionedId): CommitHistory | undefined;
   /** Whether some of the requested history has not been read yet. */
   lacks(file: OpenFile, request: HistoryRequest): boolean;
-  /** `build` is the rendering that `file` shows, if any. */
+  /** Reads the requested history from Git. If `file` holds rendered output, `build` is the unit that was rendered. */
   read(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<void>;
   /** Makes the next `read` ask Git again. The old answers stay until then. */
   expire(): void;
   onFileClosed(): void;
 }
 
-/** One listing of the commits, with the versions that have been read since. */
+/** The result of listing a file's or unit's Git commits once, with the versions read from those commits so far. */
 interface Reading {
   readonly source: VersionSource;
   readonly git: GitHistory;
@@ -122,7 +125,7 @@ export function createCommitStore({
     if (git === undefined) return undefined;
     const listedIds = git.commits.map(({ id }) => id);
     const [lastId = ""] = listedIds;
-    // A unit's versions that were needed before are read again, so that its findings do not flicker.
+    // For a unit, also reread the commits that earlier requests needed, so that the unit's findings do not flicker.
     const otherIds = source.readsAllVersions ? listedIds : (published.get()?.objectsByCommit.keys() ?? []);
     const wantedIds = [...new Set([lastId, ...request.versions, ...otherIds])];
     const commitIds = source.readsAllVersions ? wantedIds : wantedIds.slice(0, maxVersionsPerRead);

@@ -20,7 +20,7 @@ export type CommittedObjects = (id: VersionedId) => CommittedVersion;
 
 export const unreadableObjects: CommittedObjects = () => ({ manifest: undefined, isExact: false });
 
-/** A plain file or a unit, as far as Git records it. */
+/** A plain file or a unit whose earlier versions can be read from Git. */
 export interface VersionSource {
   readonly root: string;
   /** The current texts of its files in the repository. */
@@ -29,7 +29,8 @@ export interface VersionSource {
   readonly readsAllVersions: boolean;
   readonly isPinned: boolean;
   /**
-   * `trackedFiles`: those that the last commit has. Returns `unreadableObjects` once the source has used up its limits.
+   * Returns the objects that one commit's `texts` would deploy, or `unreadableObjects` once this source has used up its
+   * limits on parsing or rendering. `trackedFiles` are the source's files that exist in the last commit.
    */
   readVersion(texts: ReadonlyMap<string, string>, trackedFiles: ReadonlySet<string>): Promise<CommittedObjects>;
 }
@@ -71,7 +72,10 @@ const maxRenders = 4;
 /** No further render starts once the earlier ones have taken this long. */
 const maxRenderingMs = 20_000;
 
-/** `objectsByTexts` outlives the source, so that the same texts are rendered once. */
+/**
+ * Creates the `VersionSource` of a rendered unit. `objectsByTexts` caches the rendered objects and outlives the source,
+ * so that the same texts are rendered only once.
+ */
 export function createUnitSource(
   build: RenderedUnit,
   objectsByTexts: Map<string, CommittedObjects>,
@@ -136,7 +140,8 @@ async function usesOnlyCommittedInputs(
   texts: ReadonlyMap<string, string>,
 ): Promise<boolean> {
   const { unit, release, rendering } = rendered;
-  // A release that only a helm command line describes is not exact: Git records neither its flags nor its remote chart.
+  // If only a helm command line describes the release, Git records neither its flags nor its remote chart. A commit
+  // then cannot be rendered exactly.
   if (
     unit.declaration === undefined &&
     release !== undefined &&
@@ -145,8 +150,8 @@ async function usesOnlyCommittedInputs(
     return false;
   // A packed chart is always rendered as it is on disk.
   if (release?.chart.endsWith(".tgz") && !(await isSameOnDisk(release.chart, texts.get(release.chart)))) return false;
-  // A repository file that is on disk but not in the commit makes the result inexact. One that is not on disk was
-  // generated from the other inputs.
+  // The rendering is inexact if it read a repository file that is on disk but not in the commit. A file that is not on
+  // disk either is harmless, because it was generated from the other inputs.
   for (const file of rendering.files.keys())
     if (!texts.has(file) && isWithin(file, root) && (await findStats(file)) !== undefined) return false;
   return true;

@@ -13,7 +13,8 @@ export interface CrdLookup {
   /** Returns the kind from a workspace CRD; undefined if there is none or the scan is pending. */
   findCustomKind(apiVersion: string, kind: string): CustomKind | undefined;
   /**
-   * Returns the kind from a CRD that the same commit applies first. `isNew`: the cluster does not have that CRD yet.
+   * Returns a custom kind whose CRD is applied earlier in the same commit. In the result, `isNew` is true if the
+   * cluster does not have that CRD yet.
    */
   findKindAppliedEarlier(
     apiVersion: string,

@@ -6,7 +6,8 @@ import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 
 /**
- * Whether hovers read the object's own managedFields: it is a saved live object, or a dump without a live counterpart.
+ * Whether hovers use the managedFields that are written in the file instead of those in the cluster. They do for a
+ * saved live object, and for an exported object for which no live object was found.
  */
 export function usesEmbeddedManagedFields(
   liveStore: LiveObjectStore,
@@ -21,8 +22,9 @@ export function usesEmbeddedManagedFields(
 }
 
 /**
- * Whether an object that shows its own managedFields also gets no findings, because no cluster was queried for it. A
- * failed read is still reported, as for any manifest.
+ * Whether an exported object gets no findings. That is so if it is displayed with the managedFields in its file and no
+ * cluster was queried for it. If the cluster was queried and the read failed, the failure is reported as for any
+ * manifest.
  */
 export function isLiveDumpWithoutFindings(liveStore: LiveObjectStore, file: OpenFile, object: ObjectSummary): boolean {
   if (!usesEmbeddedManagedFields(liveStore, file, object)) return false;

@@ -47,7 +47,10 @@ export interface InventoryLookup {
     release: TrackingOwner,
     renderedKeys: readonly ObjectKey[],
   ): Promise<void>;
-  /** Starts no search until the returned function is called, for a caller that is about to read the last releases. */
+  /**
+   * Pauses the cluster searches for release objects until the returned function is called. A caller that is about to
+   * read the last releases uses this, since their manifests make the searches unnecessary.
+   */
   pauseSearches(): () => void;
   /** Marks all searches as expired, so that the next one queries the cluster again. */
   expireSearches(): void;
@@ -116,8 +119,8 @@ export function createInventoryLookup(
           );
       const isPruningEnabled = deployer.getPrunePolicy({ controller }, null).notPrunedReason === undefined;
       if (keys.length > 0 || !isPruningEnabled || answer?.state === "absent") return { appliedObjectKeys: keys };
-      // Saved objects substitute for the cluster. Objects that the deployer wrote without tracking metadata are never
-      // pruned, so there is no gap.
+      // Saved objects stand in for the cluster. If they include an object that the deployer wrote without tracking
+      // metadata, report no gap: the deployer never prunes such objects.
       const isUntracked = (object: Value): boolean =>
         isWrittenBy(deployer, object) && deployer.findTrackingOwner(object, { controller }) === undefined;
       if (!appliesOtherFolder && live.findSavedObjectKeys(target, deployer.manager, isUntracked).length > 0)
@@ -187,8 +190,8 @@ export function createInventoryLookup(
 }
 
 /**
- * Describes the kinds that could not be listed. A role that is limited to some kinds always has this gap, so it gets
- * its own cause, which the user can put out of scope.
+ * Describes the gap for the kinds that could not be listed. A user whose RBAC role covers only some kinds always has
+ * this gap. That case therefore has its own cause, `unlisted-kinds`, which the user can put out of scope.
  */
 function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boolean): NotCheckedReason {
   const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;

@@ -25,8 +25,8 @@ export function decodeClusterAnswer(answer: ObjectReadResult): LiveLookupResult 
 }
 
 /**
- * Flags ownership as unknown if the API server does not track managedFields for the object. `kind`: the cluster's
- * description, if any.
+ * Flags ownership as unknown if the API server does not track managedFields for the object. `kind` is the cluster's
+ * description of the object's kind, if that was read.
  */
 export function markIfOwnersNotTracked(
   answer: LiveLookupResult,

@@ -113,7 +113,10 @@ export function createLiveObjectCache(
     if (answer.state === "live") readTimesById.set(read.id, read.watch?.isHealthy === true ? "watched" : answer.readAt);
   }
 
-  /** Call before a watch ends or fails, to record that its last event was current until now. */
+  /**
+   * Records that the cached object was up to date until now, if its watch is healthy. Call this just before the watch
+   * ends or is marked as failed.
+   */
   function recordWatchUpToDate(read: CachedObjectState): void {
     if (read.watch?.isHealthy !== true) return;
     read.answeredAt = now();

@@ -59,7 +59,10 @@ export function createNamespaceChecker(
   const read = async ({ target, key }: ClusterObjectKey, maxAgeMs: number): Promise<void> =>
     reads.needsRead(target, key, maxAgeMs) ? reads.fetch(target, key) : reads.getPendingRead(target, key);
 
-  /** The namespaces in which the objects would be created, as far as they need a check. */
+  /**
+   * Lists the namespaces to check: those in which the absent objects would be created, except the namespaces that
+   * always exist.
+   */
   function listNamespaces(objects: readonly ClusterObjectKey[]): readonly ClusterObjectKey[] {
     return objects.flatMap(({ target, key }) => {
       const name = live.findNamespaceOfAbsentObject(target, key);

@@ -19,8 +19,9 @@ export interface LiveObjectListCache {
     namespace: string | undefined,
   ): Promise<ObjectList>;
   /**
-   * Returns the objects that the user may list: those of all namespaces, or else of the usual one. None after a
-   * failure. It is for a single run, so each list is requested once.
+   * Lists a resource in all namespaces or, if the user may not do that, in its `usualNamespace`, such as "argocd".
+   * Returns no objects if listing fails. This is meant for a single run: each list is requested once and never
+   * refreshed.
    */
   listAccessibleObjects(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
   /** Returns the cached result of `search`, and refreshes it in the background if it is too old. */

@@ -46,8 +46,8 @@ export interface HelmReleaseStore {
    */
   findLast(target: ClusterTarget, release: TrackingOwner | undefined): LastHelmRelease | undefined;
   /**
-   * Whether a manifest is known to be this release's. For one that the user supplied, its live objects' annotations
-   * decide.
+   * Whether `manifest` is known to belong to `release`. If the user supplied the manifest, the Helm release annotations
+   * on the live objects that it lists decide.
    */
   isManifestOf(target: ClusterTarget, release: TrackingOwner | undefined, manifest: LastHelmRelease): boolean;
   /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
@@ -68,7 +68,10 @@ export interface HelmReleaseStore {
   isListingUnavailable(target: ClusterTarget, release: HelmRelease): boolean;
   /** Lists the revisions again, from the metadata of the release's Secrets. */
   fetchRevisions(target: ClusterTarget, release: HelmRelease): Promise<void>;
-  /** Finds another release whose manifest has been read, and lists the object. */
+  /**
+   * Finds a release other than `release` whose manifest contains the object. Only the manifests that have already been
+   * read are searched.
+   */
   findOtherListingRelease(release: TrackingOwner, object: ClusterObjectKey): HelmRelease | undefined;
   /** Lists the Helm releases in the target's cluster; empty unless the user has connected to it. */
   listClusterReleases(target: ClusterTarget): Promise<readonly InstalledRelease[]>;
@@ -80,7 +83,7 @@ type ReleaseInCluster = HelmRelease & { readonly target: ClusterTarget };
 
 interface LoadedRelease extends ReleaseInCluster {
   readonly releaseObjectKeys: readonly ClusterObjectKey[];
-  /** The parsed release. Becomes undefined once Helm writes to one of its `members` again. */
+  /** The parsed release. It becomes undefined once Helm writes to one of the release's objects again. */
   readonly lastRelease: Derived<LastHelmRelease | undefined>;
 }
 
@@ -232,8 +235,8 @@ export function findHelmReleaseOfObject(snapshot: Snapshot): ReadableHelmRelease
 }
 
 /**
- * Returns the unit's release if it exists, so that its manifest can be read. Only that shows whether an object without
- * the release's annotations belongs to it.
+ * Returns the unit's Helm release if that release exists, so that its manifest can be read. If an object lacks Helm's
+ * release annotations, only the manifest shows whether the object belongs to the release.
  */
 function findExistingReleaseOfUnit({ policy, releaseHistory = "none" }: Snapshot): HelmRelease | undefined {
   const { name, namespace } = policy?.release ?? {};
@@ -265,7 +268,8 @@ function parseRelease(manifest: string, method: LastHelmRelease["method"]): Last
   const releaseObjects = splitDocuments(manifest).flatMap(({ text }) =>
     maskDocumentSecrets(parseDocument(text)).objects.map(({ value }) => value),
   );
-  // An object's API version may have changed since the release, and its namespace is matched below.
+  // Index the objects without API version and namespace. The API version may have changed since the release, and
+  // `findManifest` matches the namespace separately.
   const getIdWithoutNamespace = (key: ObjectKey): ObjectId => getObjectId({ ...key, namespace: undefined });
   const objectsById = new Map<ObjectId, Map<string | undefined, Value>>();
   for (const value of releaseObjects) {

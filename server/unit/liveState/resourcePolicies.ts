@@ -17,7 +17,10 @@ export interface ResourcePolicyStore {
   /** Lists the PersistentVolumeClaims of `namespace`, or of all namespaces if it is empty. */
   fetchClaims(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
-  /** The minor version of the API server, which limits the Pod Security Standard. Undefined unless it was read. */
+  /**
+   * Returns the API server's minor version, or undefined if it was not read. It limits the version of the Pod Security
+   * Standards that the server can enforce.
+   */
   getServerMinor(target: ClusterTarget): number | undefined;
   /** Reads the API server's version. Repeated calls are cheap, because the cluster client caches it. */
   fetchServerMinor(target: ClusterTarget): Promise<void>;

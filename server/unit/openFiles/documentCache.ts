@@ -63,10 +63,14 @@ export interface DocumentCache {
   /** Returns every declaration of the object `id` in these documents, in text order. */
   findObjectValues(yamlDocuments: readonly YamlDocument[], id: VersionedId): readonly Value[];
   /**
-   * Drops a file's parses, and keeps the links of its objects. For a batch run with more documents than stay parsed.
+   * Frees a file's parsed documents, but keeps the references that its objects make (`YamlDocument.links`). A batch run
+   * calls this if it has more documents than the cache can hold.
    */
   dropParses(file: OpenFile): void;
-  /** Call on every edit: only single edits reveal what is being typed. Long texts are skipped. */
+  /**
+   * Updates the last valid parse of the edited documents, except very long ones. Call this after every edit, because
+   * only the difference made by a single edit shows what is being typed.
+   */
   onEdit(file: OpenFile): void;
   /** Keeps analyzing the previous version of these half-typed documents until typing pauses. */
   holdLastValidParse(file: OpenFile, yamlDocuments: readonly YamlDocument[]): void;
@@ -249,7 +253,10 @@ function replaceLastValidParses(
   if (!hasSameElements(file.parts, updatedDocuments)) file.parts = updatedDocuments;
 }
 
-/** Whether an object is looked up in the cluster. That includes possible hooks, which the live object may confirm. */
+/**
+ * Whether an object is looked up in the cluster. An object that may be a hook is looked up too, because its live object
+ * may confirm that it is one.
+ */
 export function isComparedWithLive(object: ObjectSummary, role: FileRole): boolean {
   return role.kind === "manifest" && object.namelessReason === undefined;
 }

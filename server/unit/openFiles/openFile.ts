@@ -41,7 +41,10 @@ export interface YamlDocument {
   previousVersion?: YamlDocument | undefined;
   /** The most recently edited line. */
   editedLine?: Range;
-  /** Analyzed instead of this document while it is unfinished; null if there is none, undefined until determined. */
+  /**
+   * The last valid parse, which is analyzed instead of this document while the document is half typed. It is null if
+   * there is none, and undefined until it has been determined.
+   */
   lastValidParse?: LastValidParse | null | undefined;
   /** The ranges that error recovery dropped, if this document replaces a text with syntax errors. */
   readonly gaps?: readonly Range[];

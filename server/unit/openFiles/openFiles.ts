@@ -13,8 +13,8 @@ export interface OpenFiles {
   get(uri: string): OpenFile | undefined;
   listAll(): readonly OpenFile[];
   /**
-   * Starts tracking a file. `role` overrides the role detected on disk; `getAppliedAs` then describes how the file is
-   * applied.
+   * Starts tracking a file. If `role` is given, it overrides the role that is detected from the disk, and
+   * `getAppliedAs` describes how the file is applied.
    */
   add(source: SourceFile, role?: FileRole, getAppliedAs?: () => FileApplyContext | undefined): OpenFile;
   /** Creates an untracked `OpenFile` for a file that is not open, so that edits to it can be computed. */
@@ -148,7 +148,10 @@ export function listDeployerKeys({ target, deployers, unit }: OpenFile): readonl
     .map((key) => ({ target, key }));
 }
 
-/** Compares deployer objects by identity, since they all serialize to the same JSON. */
+/**
+ * Whether two file configurations are equal. Their deployer objects are compared by identity, because all deployer
+ * objects serialize to the same JSON.
+ */
 function isSameFileConfig(oldConfig: FileConfig, newConfig: FileConfig): boolean {
   return hasSameElements(oldConfig.deployers, newConfig.deployers) && isSameJson(oldConfig, newConfig);
 }

@@ -58,7 +58,10 @@ export function createTargetResolver(
 
   const getSettings = (path: string | undefined): Settings => findFolder(path)?.settings ?? getSessionConfig().settings;
 
-  /** Returns the origin of the kubeconfig or context if the user did not choose it. */
+  /**
+   * Returns where the choice of kubeconfig or context comes from, if the workspace made it instead of the user: the
+   * settings of a workspace folder, or a `.field-ownership.yaml`.
+   */
   function findClusterChoiceOrigin(
     path: string | undefined,
     context: string | undefined,

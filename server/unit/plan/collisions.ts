@@ -1,4 +1,7 @@
-/** Reports an object that is applied while its predecessor still holds something exclusive, such as a node port. */
+/**
+ * Reports an object that is applied while the older object that it replaces still holds something exclusive, such as a
+ * node port.
+ */
 
 import { asMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -96,8 +99,9 @@ export async function findCollisions(
         return everywhere.length > 0 ? everywhere : list(object, resource, key.namespace);
       }),
     );
-    // Ignore a holder that another deployer tracks, which may delete it first, or that has an owner: KEDA's autoscaler,
-    // for example, is deleted with its ScaledObject.
+    // Ignore a live object that holds the same exclusive key (such as a node port) if something else manages it. If
+    // another deployer tracks the object, that deployer may delete it before this apply. If the object has an
+    // ownerReference, it is deleted with its owner, as KEDA's autoscaler is with its ScaledObject.
     const isManaged = (one: Value): boolean =>
       listAt(one, "metadata", "ownerReferences").length > 0 ||
       deployers.some((deployer) => deployer.findTrackingOwner(one, {}));
@@ -124,7 +128,8 @@ export async function findCollisions(
   async function check(object: LinkedObject): Promise<Collision | readonly never[]> {
     const { planned, key, getLive, getManifest } = object;
     if (!rivalsByKind.has(key.kind) || planned.action === "unchanged" || planned.removal !== undefined) return [];
-    // Skip an existing Ingress or autoscaler: its webhook may already have accepted the overlap.
+    // Skip an Ingress or autoscaler that already exists: the admission webhook may already have accepted its overlap
+    // with another object.
     if (key.kind !== "Service" && getLive() !== undefined) return [];
     const heldIds = new Set(listKeyIds(getLive()));
     for (const exclusive of listExclusiveKeys(getManifest(), key.namespace)) {
@@ -143,14 +148,15 @@ export async function findCollisions(
         holder.removal === undefined &&
         (holderKey.namespace ?? key.namespace) !== key.namespace &&
         key.kind === "Service";
-      // A Service in another namespace may be another team's, so deleting it is not advised. In a simulation it may
-      // even be in another cluster, so nothing is reported.
+      // The node port is held by a Service in another namespace. That Service may be another team's, so do not advise
+      // deleting it. If the cluster is simulated, the Service may really be in another cluster, so report nothing.
       if (isElsewhere && key.namespace !== undefined)
         return isSimulated ? [] : reportTakenPort(unit, object, exclusive, holderKey);
-      // The failure is not certain if a user may sync with pruning, or if kubectl is only assumed because there is no
-      // cluster.
+      // The collision is not certain to fail the apply if a user may sync with pruning, which deletes the old object.
+      // Nor is it certain if there is no cluster and kubectl is only assumed to be the deployer.
       const isCertain = webhook === undefined && (isDeleted || (!prunesOnRequest && (keepsInventory || !isSimulated)));
-      // Do not advise a manual delete if a controller deploys the object: it would restore it until the commit arrives.
+      // Do not advise deleting the old object by hand if a controller deploys it. The controller would recreate the
+      // object until the new commit reaches the cluster.
       const isRestored = unit.deployer !== undefined && isDeleted;
       const args = ["delete", formatResourceArgument({ live: decodeLiveObject(holder.live) })];
       const line = isSimulated ? undefined : composeKubectlCommand({ source, namespace: holderKey.namespace }, args);
@@ -176,7 +182,10 @@ export async function findCollisions(
   return [...copies, ...(await Promise.all(objects.map(check))).flat()];
 }
 
-/** Reports a Service that asks for a node port which another Service of the unit keeps, or asks for first. */
+/**
+ * Reports a Service whose node port is taken by another Service of the same unit. The other Service either has the port
+ * already and keeps it, or requests the port earlier in the apply.
+ */
 function findCopiedNodePorts(unit: ApplyUnit, objects: readonly LinkedObject[]): readonly Collision[] {
   // Without a cluster, two plain manifests may be alternatives that are never applied together.
   const mayBeAlternative = ({ source }: LinkedObject) =>

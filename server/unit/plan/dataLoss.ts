@@ -16,8 +16,8 @@ export function losesData({ verdict, severity }: Pick<PlanFinding, "verdict" | "
 }
 
 /**
- * Such as "claim wiki/data" or "claim wiki/data and 2 more". `isCertain`: some of it is lost at once, rather than
- * perhaps or later.
+ * A summary of the data that is lost. `subject` names the objects, as in "claim wiki/data" or "claim wiki/data and 2
+ * more". `isCertain` is true if some of the data is lost at once, rather than possibly or by a later apply.
  */
 export interface DataLoss {
   readonly subject: string;
@@ -53,7 +53,8 @@ export function isCertainLoss({ verdict, isDeferred }: PlanFinding): boolean {
 /** Lists the distinct objects that these findings of the plans destroy, in the order of the findings. */
 export function listLostObjects(plans: readonly Plan[], findings: readonly PlanFinding[]): readonly ObjectName[] {
   const objects = findings.flatMap((finding) => finding.lostObjects ?? findOwnObject(plans, finding) ?? []);
-  // A chart may leave out the namespace, which another finding knows from the live object.
+  // Two findings may name the same object with and without its namespace: a chart may omit the namespace, while the
+  // live object has it. Merge such names.
   return [...groupBy(objects, ({ kind, name }) => `${kind} ${name}`).values()].flatMap((namesakes) => {
     const namespaces = new Set(namesakes.flatMap(({ namespace }) => namespace || []));
     const [{ kind, name }] = namesakes;
@@ -71,16 +72,17 @@ function findOwnObject(plans: readonly Plan[], finding: PlanFinding): ObjectName
 }
 
 /**
- * The object that a report names beside a finding. The loss of a renamed object is reported at its successor, which
- * loses nothing.
+ * Returns the object that a report names beside a finding. If an object is renamed, the finding about its loss is
+ * attached to the new object. The new object loses nothing, so the old object is returned.
  */
 export function getSubject({ code, lostObjects, object }: PlanFinding): ObjectName | undefined {
   return (code === removesObject.code ? lostObjects?.[0] : undefined) ?? object;
 }
 
 /**
- * Finds the warnings of a reinstall whose lost objects all have a finding of their own in the same file.
- * The HelmRelease and the objects of its release are in different plans, so both report the loss.
+ * Finds the redundant warnings about reinstalling a Helm release. A warning is redundant if every object that it
+ * reports as lost has its own finding in the same file. This happens because the HelmRelease and the objects of its
+ * release are in different plans, and both plans report the loss.
  */
 export function findRestatedLosses(plans: readonly Plan[]): ReadonlySet<PlanFinding> {
   const losses = listFindings(plans).filter(losesData);

@@ -1,5 +1,6 @@
 /**
- * Reports a pod that needs an object which the same apply creates only after waiting for that pod, or deletes first.
+ * Reports a pod that cannot start because of the apply order. The pod needs an object that the same apply either
+ * creates only after waiting for the pod, or deletes before the pod starts.
  */
 
 import { stringAt } from "../../../shared/fieldpath/value.ts";
@@ -33,8 +34,8 @@ export async function findEarlyReferences(
   ): Promise<boolean> {
     const { apiVersion, kind, namespace, name } = reference;
     const isMade = key.kind !== kind;
-    // A simulated cluster has no hooks and no objects that controllers create, so assume that only a first apply lacks
-    // them.
+    // A simulated cluster contains neither hooks nor objects that controllers create. Assume that such an object is
+    // missing on the first apply, and exists on later applies.
     if (links.context === undefined && (isMade || getStep().role === "hook")) return isFirstApply;
     const answer = await fetchOnce(live, file.target, isMade ? { apiVersion, kind, namespace, name } : planned.object);
     return (

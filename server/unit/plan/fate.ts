@@ -20,7 +20,10 @@ export function isCertainFailure(object: PlannedObject): boolean {
   return object.action === "fail" && !object.isFailureWaived && !isDeferred(object);
 }
 
-/** Records what a run does with an object. Only a change can be deferred, and a deferred one keeps its first cause. */
+/**
+ * Records an object's fate: whether and when a run of its deployer takes the predicted action. Only an object that
+ * changes can be deferred to a later apply. An object that is already deferred keeps the cause that was recorded first.
+ */
 export function withFate(object: PlannedObject, fate: Fate | undefined): PlannedObject {
   if (fate === undefined) return object;
   if (fate.cause === "in-sync") return leaveAlone(object);
@@ -32,7 +35,10 @@ export function withFate(object: PlannedObject, fate: Fate | undefined): Planned
   return fate.when === "later" && (!isChange(object) || isDeferred(object)) ? object : { ...object, fate };
 }
 
-/** An object that the deployer does not send is unchanged, unless it holds an edit or a failure for a later apply. */
+/**
+ * Updates an object that the deployer considers in sync and so does not send. The object becomes unchanged, unless a
+ * later apply would fail on it or would apply an edit that the deployer ignores for now.
+ */
 function leaveAlone(object: PlannedObject): PlannedObject {
   const fate = { when: "later", cause: "in-sync" } as const;
   if (object.action === "fail") return { ...object, fate, isFailureWaived: true };

@@ -16,15 +16,15 @@ import type { Plan } from "../types/plan.ts";
 import { findRestatedLosses, getSubject, isCertainLoss, listLostObjects, losesData } from "./dataLoss.ts";
 
 /**
- * The terminal groups repeated findings by itself. The editor prints related information in the hover, which must stay
- * short.
+ * Where the findings are displayed, which decides how they are merged. The terminal report groups repeated findings by
+ * itself. The editor shows related information in a hover, which must stay short.
  */
 type Output = "editor" | "annotations" | "terminal";
 
 /**
- * Folds the deletions at one location into the most serious one, whatever their units. Except in the terminal, also
- * folds the findings at one location that say the same about several objects of a unit. The folded findings become
- * related information.
+ * Merges findings that are at the same location. Findings about deletions are merged into the most serious one, even
+ * across units. Findings that say the same thing about several objects of one unit are merged too, except in the
+ * terminal. The merged findings become related information of the finding that remains.
  */
 export function foldProblems(plans: readonly Plan[], output: Output = "editor"): readonly Plan[] {
   function getCauseKey(finding: ObjectFinding<PlanFinding>): unknown {
@@ -116,7 +116,10 @@ function foldOthers(
   };
 }
 
-/** Turns `other` into related information of `first`. `plan` is that of `first`, and can locate only its own files. */
+/**
+ * Converts the finding `other` into related information of the finding `first`. The plan is the one that contains
+ * `first`, and it can resolve locations only in its own files.
+ */
 function toRelated(
   first: ObjectFinding<PlanFinding>,
   other: ObjectFinding<PlanFinding>,

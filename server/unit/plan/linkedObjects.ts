@@ -42,7 +42,10 @@ export interface LinkedObject {
   getStep(): SequenceStep;
   /** The object after the apply, with what other managers keep. */
   predictResult(): Value | undefined;
-  /** False if the field, or an item beside it, depends on an input that is not known here. */
+  /**
+   * Whether the field at this JSON pointer is known. False if the field depends on a rendering input that is not
+   * available, or if the field is a list or map to which such an input may add items.
+   */
   isKnown(pointer: string): boolean;
   locate(pointer: string): FieldSite;
 }

@@ -13,7 +13,10 @@ export function selectListedFiles(files: readonly ChangedFile[] = []): readonly 
   return files.filter(({ status }) => status !== "shown" && status !== "noEffect");
 }
 
-/** Selects the listed files for which no plan has a gap, and that the user has not accepted. */
+/**
+ * Selects the listed files that still have to be counted as not checked. This excludes the files that a plan already
+ * counts as a gap, and those that the user has put out of scope.
+ */
 export function selectUncountedFiles(files: readonly ChangedFile[] = []): readonly ChangedFile[] {
   return selectListedFiles(files).filter(({ status, isCountedInPlan }) => status !== "outOfScope" && !isCountedInPlan);
 }

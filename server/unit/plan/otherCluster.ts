@@ -13,7 +13,10 @@ import {
 import type { Plan, PredictedUnit } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
-/** Removes all that was predicted for this cluster. With `keepsValidation`, the findings that need no cluster stay. */
+/**
+ * Discards the predictions of a unit that deploys to another cluster, since they were made against the wrong cluster.
+ * With `keepsValidation`, the findings that need no cluster are kept.
+ */
 export function setAside(plan: Plan, placement: OtherCluster, keepsValidation = false): PredictedUnit {
   const notChecked: NotCheckedReason = {
     cause: "other-target",

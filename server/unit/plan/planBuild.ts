@@ -81,7 +81,10 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
   };
 }
 
-/** Marks the release's hooks, each with what the deployer does to an existing object of its name. */
+/**
+ * Marks the objects that are Helm hooks. Each hook gets the action that the deployer takes, which depends on what the
+ * deployer does to an existing object with the same name.
+ */
 function withHookActions(
   { sources }: PlanContext,
   build: UnitBuild,
@@ -109,8 +112,8 @@ function noteOnlyRelease({ release }: UnitBuild): readonly string[] {
 }
 
 /**
- * Explains differences that may come only from the version of Helm. A release that was last applied client-side is
- * taken for Helm 3's.
+ * Returns a note if the chart was rendered by a different major version of Helm than the release was applied with,
+ * since that alone can cause differences. A release that was last applied client-side is assumed to come from Helm 3.
  */
 function noteOtherHelmMajor(
   { rendering: { helmMajor }, release }: UnitBuild,
@@ -163,8 +166,8 @@ function reportStoredHelmValues(
     return hasDeletions || removesFields ? { notes: [note], gaps: [] } : emptyReport;
   }
   const nextStep = `Use --read-release, or give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
-  // The chart's defaults match what another field manager set, so only the stored values can tell whether Helm will
-  // conflict with it.
+  // Another field manager owns a field that Helm sends, and its value matches the chart's default. The release's stored
+  // values may set a different value, so only they can tell whether Helm will conflict with that manager.
   const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
   if (takenOverObject !== undefined) {
     const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
@@ -174,8 +177,8 @@ function reportStoredHelmValues(
     (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
   if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
   const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
-  // A difference from the cluster may come from a stored value, and the upgrade would then not make that change. A
-  // deletion has a warning.
+  // A predicted create or update may come only from rendering without the stored values, and the real upgrade would
+  // then not make that change. Report this as a gap. A predicted deletion already has its own warning.
   const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
   if (!isDifferent || !mayReadValues(release, rendering)) return { notes: [`${reason}. ${nextStep}`], gaps: [] };
   const shortReason = "Helm's last release and its values were not read";
@@ -207,7 +210,10 @@ function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps
   });
 }
 
-/** Plans a unit that has no build. `isNamed` and `decision` are as for `listBuildFailures`. */
+/**
+ * Returns the findings and gaps of a unit that has no build, such as one that failed to render. `isNamed` is true if
+ * the user asked for this unit. `isNamed` and `decision` are passed on to `listBuildFailures`.
+ */
 export function planRenderProblems(
   renderedUnit: RenderedUnit,
   config: RuleSettings,
@@ -223,7 +229,7 @@ export function planRenderProblems(
 
 /**
  * Lists a gap for whatever is missing from a unit's rendering: the whole unit, or the inputs that could not be
- * rendered. A problem that `findings` report as an error needs none.
+ * rendered. A problem gets no gap if `findings` already report it as an error.
  */
 function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFinding[]): Plan["gaps"] {
   const { unit, rendering } = renderedUnit;

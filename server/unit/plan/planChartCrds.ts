@@ -20,7 +20,8 @@ export function planChartCrds(
 ): readonly PlannedObject[] {
   const { file, unit, rendering } = build;
   const isServerSide = objects.some(({ applier }) => applier?.decided && applier.with === "server-side");
-  // Helm 3 skips a CRD that exists. Server-side, Helm 4 applies it on an install, and Flux forces it on an upgrade too.
+  // Tools differ on a CRD that already exists. Helm 3 skips it. With server-side apply, Helm 4 applies it on an
+  // install, and Flux force-applies it on an upgrade too.
   const appliesExistingCrds = unit.deployer === undefined && isServerSide;
   const overwritesCrds =
     getToolProfile(unit).charts.overwritesCrds === true && (isServerSide || build.release?.upgradesCrds === "replace");
@@ -91,7 +92,8 @@ export function planChartCrds(
 }
 
 /**
- * Whether the chart's CRD changes the live spec. `versions` is atomic, so a field that only the live one has counts.
+ * Whether applying the chart's CRD changes the spec of the live CRD. The `versions` list is atomic and is replaced
+ * whole, so a field that only the live list has also counts as a change.
  */
 function hasOtherSpec(crd: Value, live: Value): boolean {
   const spec = valueAt(crd, "spec") ?? null;
@@ -102,7 +104,7 @@ function hasOtherSpec(crd: Value, live: Value): boolean {
   );
 }
 
-/** The chart's spec over the live one, which keeps the server's defaults. */
+/** Merges the spec of the chart's CRD over the live spec, so that the defaults that the API server added are kept. */
 function mergeCrdSpec(live: Value, crd: Value): Value {
   const liveSpec = valueAt(live, "spec");
   const spec = valueAt(crd, "spec");

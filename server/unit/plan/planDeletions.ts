@@ -26,8 +26,8 @@ export function planDeletions(
     removals.gaps.length === 0
       ? []
       : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
-  // If no object could be checked, the plan already says so and needs no deletion gap. An RBAC denial does not count:
-  // it concerns one kind, which may be out of scope.
+  // If no object could be checked, the plan already says so, and a further gap for the deletions is not needed. An RBAC
+  // denial is the exception: it concerns only one kind, which the user may have put out of scope.
   const isNothingChecked =
     outcomes.length > 0 &&
     outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");

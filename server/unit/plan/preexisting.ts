@@ -43,7 +43,10 @@ function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): s
   ]);
 }
 
-/** `basePlan` is the plan of the base, against the cluster simulated from it or against the same cluster as `plan`. */
+/**
+ * Marks the findings of `plan` that the base revision has too. `basePlan` is the plan of the base revision. It was made
+ * either against a cluster simulated from the base, or against the same cluster as `plan`.
+ */
 export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
   const formerKeys = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
   function mark<F extends PlanFinding>(finding: F, isApplied: boolean): F {
@@ -91,7 +94,10 @@ export function noteOldErrors(plan: Plan, oldErrors: ReadonlySet<PlanFinding>): 
   return { ...plan, findings: plan.findings.map(note), objects };
 }
 
-/** Divides a plan into that of the change and, if there are any, one with only the findings that the base had. */
+/**
+ * Splits a plan in two: a plan without the preexisting findings, and a plan with only those findings. The second plan
+ * is omitted if no finding is preexisting.
+ */
 export function splitPreexisting(plan: Plan): readonly [change: Plan, preexisting?: Plan] {
   if (!listFindings([plan]).some(({ isPreexisting }) => isPreexisting)) return [plan];
   function select(isOld: boolean): Plan {

@@ -1,6 +1,6 @@
 /**
- * Runs one predicted unit by `Deployer.run`, and records the fate of each object. The prediction is left as it is, so a
- * commit can run a unit again.
+ * Simulates the deployer's run of one predicted unit (`Deployer.run`), and records each object's fate. The prediction
+ * is not modified, so the simulation of a commit can run the same unit again.
  */
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { deferredApply } from "../../checks/rules/public.ts";
@@ -24,7 +24,10 @@ import type { PlannedObject } from "../types/plannedObject.ts";
 import { isUncertain, withFate } from "./fate.ts";
 import { willUnitFail } from "./summary.ts";
 
-/** Why another unit of the commit keeps this one from starting. `settings` are for the finding that says so. */
+/**
+ * The reason why a unit cannot start, when the cause is another unit of the same commit. `settings` are the rule
+ * settings for the finding that reports this.
+ */
 export interface Hold {
   readonly decision: UnitDecision;
   readonly settings: RuleSettings;
@@ -40,7 +43,8 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
   const settings = hold?.settings ?? deployment?.settings;
   if (settings === undefined) return unit;
   const steps = new Map(unit.objects.map((object) => [object, toStep(object)]));
-  // A file that is planned alone is only part of its unit, so use its deployer's decision only if nothing starts.
+  // A file that is planned alone is only part of its unit. Use the deployer's decision for such a file only if the
+  // decision is to start no apply at all.
   const fileDecision =
     run === undefined && startsNothing(decision) && decision?.cause !== "unchanged" ? decision : undefined;
   const obstacle = hold ? { ...hold.decision, ...(isCompared && { verdict: "blocked" as const }) } : fileDecision;
@@ -52,14 +56,18 @@ export function runUnit(unit: PredictedUnit, hold?: Hold): PredictedUnit {
       );
   if (result === undefined) return unit;
   const { objects, findings } = recordRun(unit, steps, result, settings);
-  // If nothing starts, the reason comes first, and replaces the earlier `deferredApply` findings.
+  // If the deployer starts no apply, put the finding that explains why first. It replaces the earlier `deferredApply`
+  // findings.
   const allFindings = startsNothing(result.decision)
     ? [...findings, ...unit.findings.filter(({ code }) => code !== deferredApply.code)]
     : [...unit.findings, ...findings];
   return { ...unit, ...(result.decision && { decision: result.decision }), objects, findings: allFindings };
 }
 
-/** Whether one deployer applies the file, and decides by its comparison. */
+/**
+ * Whether the file has exactly one deployer, and that deployer applies only when it sees a difference from the live
+ * objects, as Argo CD does.
+ */
 export function isDecidedByComparison({ deployers }: OpenFile): boolean {
   return deployers.length === 1 && findDeployer({ controller: deployers[0] })?.decidesByComparison === true;
 }
@@ -69,7 +77,7 @@ export function isDecidedByComparison({ deployers }: OpenFile): boolean {
  */
 export type UnitFacts = Pick<UnitSteps, "hasAllObjects" | "assumesHelmEnabled" | "editedHooks">;
 
-/** What Argo CD reads from the unit's session. */
+/** The data from the unit's session that is needed to simulate Argo CD's comparison. */
 interface ComparisonInputs extends UnitFacts, Pick<UnitSteps, "now"> {
   readonly config: DeployerConfig;
   readonly settings: RuleSettings;
@@ -161,7 +169,10 @@ function recordRun(
   const removalsById = new Map(
     unit.objects.filter(({ removal }) => removal).map((object) => [getObjectId(object.object), object]),
   );
-  /** An object without a step shares the fate of the removed object that deployed it. */
+  /**
+   * Finds the apply step that decides an object's fate. An object that is deleted by cascade has no step of its own, so
+   * it uses the step of the removed object that deployed it.
+   */
   function findDecidingStep(object: PlannedObject): ApplyStep | undefined {
     const owner = steps.has(object)
       ? undefined

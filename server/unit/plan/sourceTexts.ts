@@ -24,7 +24,10 @@ export function createSourceTexts(texts: ReadonlyMap<string, string>, objects: r
   };
 }
 
-/** Adds or replaces files. Their redaction follows the findings of `objects`. */
+/**
+ * Returns `source` with the files in `texts` added or replaced. The findings of `objects` determine what is redacted in
+ * those files.
+ */
 export function addSourceTexts(
   source: SourceTexts,
   texts: ReadonlyMap<string, string>,

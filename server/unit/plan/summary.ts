@@ -105,7 +105,10 @@ export function countMatching(plans: readonly Plan[], matches: (planned: Planned
   );
 }
 
-/** Lists the entries that repeat those of another declaration of the same deployer object. */
+/**
+ * Lists the planned objects that would be counted twice. If two units declare the same deployer object, such as one
+ * Application, both plans contain the same objects.
+ */
 function listRepeatedObjects(plans: readonly Plan[]): readonly PlannedObject[] {
   const originalIds = new Set(plans.flatMap(({ duplicateOf }) => duplicateOf ?? []));
   if (originalIds.size === 0) return [];

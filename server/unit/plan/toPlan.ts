@@ -34,11 +34,14 @@ function wordForOtherCluster(failure: UnitFinding): UnitFinding {
   );
 }
 
-/** Replaces advice to force, if force would do `damage` anywhere in the same apply. */
+/**
+ * Replaces a finding's advice to force the apply, if forcing would do damage anywhere in the same apply. `damage`
+ * describes what forcing would destroy, and is undefined if forcing is safe.
+ */
 export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined): F {
   const { adviceWithoutForce, forceDamage } = finding;
   if (damage === undefined || adviceWithoutForce === undefined) return finding;
-  // The finding's own damage is in its advice already.
+  // If forcing does damage through this finding itself, its advice already warns about that.
   if (forceDamage !== undefined) return finding;
   const { contested, isFromResolutions } = finding;
   const offers =
@@ -54,10 +57,11 @@ export function wordFinding<F extends Finding>(
   levels: RuleSettings["levels"] = {},
 ): F | undefined {
   const { handover } = object;
-  // The other unit gives the object up in this commit, so the two do not compete for it.
+  // The object moves here from another unit in this commit, so do not report that the two units share it.
   if (handover?.role === "arrives" && finding.code === sharedObject.code) return undefined;
-  // Drop the deletion finding of a renamed or colliding object: its advice to keep the object would keep the collision,
-  // and the collision's finding already names the deletion.
+  // Drop the deletion finding of an object that is renamed or that collides with its successor. That finding advises
+  // keeping the object, which would leave the collision in place. The finding about the collision already mentions the
+  // deletion.
   if ((handover?.role === "renamed" || object.collides) && finding.code === removesObject.code) return undefined;
   const worded = wordByFate(object, finding, levels);
   if (worded === undefined || handover?.role !== "leaves") return worded;
@@ -93,7 +97,8 @@ function wordByFate<F extends Finding>(
     case "in-sync":
       if (!verdictsOfChanges.includes(finding.verdict))
         return finding.severity === "error" ? deferAsWarning(finding) : finding;
-      // Drop a finding that an `ignoredEdit` finding repeats: that one already says what a later sync overwrites.
+      // Drop the finding if an `ignoredEdit` finding gives the same advice. The `ignoredEdit` finding already says what
+      // a later sync overwrites.
       if (findings.some(({ code, advice }) => code === ignoredEdit.code && advice === finding.advice)) return undefined;
       return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
     case "sync-stopped":

@@ -49,7 +49,10 @@ export async function fetchOnce(
   return live.answer(target, key);
 }
 
-/** With `isAtRest`, nothing counts as new or removed, whatever the predicted actions. */
+/**
+ * Collects the references that a unit's objects make and the objects that they provide. With `isAtRest`, the unit is
+ * treated as unchanged: nothing counts as new or removed, whatever actions were predicted.
+ */
 export async function readUnitLinks(
   objects: readonly LinkedObject[],
   live: LiveObjectStore,
@@ -127,7 +130,8 @@ function readObjectLinks(object: LinkedObject, objects: readonly LinkedObject[],
     const names = new Set(offer?.parts?.names ?? former.parts?.names);
     return offer === undefined || former.parts?.names.some((name) => !names.has(name)) === true;
   };
-  // A key that the manifest drops may stay because another manager owns it, so predict the result in that case.
+  // A key that the manifest no longer has may stay in the live object, because another field manager owns it. So if the
+  // manifest drops anything, predict the object after the apply instead of relying on the manifest.
   const dropsAny = liveOffers.some((offer) => isMissingFrom(writtenOffers, offer));
   const result = !dropsAny ? undefined : isChanged ? object.predictResult() : liveObject;
   const arePartsKnown = (!dropsAny || result !== undefined) && planned.action !== "notChecked";

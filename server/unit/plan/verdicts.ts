@@ -55,7 +55,10 @@ export function listVerdictLines(plans: readonly Plan[]): readonly string[] {
   return groupUnitsByVerdict(plans).map(({ label, names }) => `${label}: ${formatList(names)}`);
 }
 
-/** The verdict in a few words, if the counts of the plans would suggest another; otherwise empty. */
+/**
+ * States the deployer's verdict in a few words, such as "sync is blocked", if the plans' object counts would suggest a
+ * different result. Otherwise returns an empty string.
+ */
 export function describeUnexpectedVerdict(plans: readonly Plan[]): string {
   const hasVerdict = (verdict: string): boolean => plans.some(({ decision }) => decision?.verdict === verdict);
   const { outcome } = summarize(plans.filter(({ decision }) => decision?.verdict !== undefined));
@@ -97,9 +100,9 @@ export function prefixUnitName(unitName: string | undefined, text: string): stri
 }
 
 /**
- * States what the apply does to one object, such as "Apply of overlays/prod would change 2 fields". `plans` starts with
- * the object's own plan, followed by those that a reader may take the sentence for, such as the release of a
- * HelmRelease.
+ * States what the apply does to one object, such as "Apply of overlays/prod would change 2 fields". The first of
+ * `plans` is the object's own plan. The others are plans that a reader may think the sentence also covers, such as the
+ * plan of the release that a HelmRelease installs.
  */
 export function describeObjectVerdict(planned: PlannedObject, plans: readonly Plan[], unitName?: string): string {
   const { action, extent } = planned;
@@ -134,8 +137,8 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
 }
 
 /**
- * Says that an apply changes nothing only if that holds for all of `plans`. Otherwise it names the object, and gives
- * their result.
+ * Describes an unchanged object. The text says that the apply changes nothing only if that is true for all of `plans`.
+ * Otherwise it says that this object is unchanged, and adds the result of the most urgent plan.
  */
 function describeUnchangedObject(
   { object, applier }: PlannedObject,

@@ -51,8 +51,8 @@ export interface QueryContext extends QueriesOptions {
   /** The rendered unit that the text at an offset contributes to. */
   findBuildAt(file: OpenFile, offset: number): UnitBuild | undefined;
   /**
-   * The object at an offset. For an input of a rendered unit it is the rendered object, with the offset in the rendered
-   * text.
+   * Finds the object at an offset. If the file is an input of a rendered unit, returns the rendered object and the
+   * corresponding offset in the rendered text.
    */
   findObjectPositionAt(file: OpenFile, offset: number): ObjectPosition | undefined;
 }

@@ -18,7 +18,8 @@ import { planRemovalInOpenFile } from "./unowned.ts";
 export const maxExportLength = 300_000;
 
 /**
- * Puts the fix before the `fixes` of a range, if it resolves one of the range's `findings` and does more than they do.
+ * Prepends the quick fix that turns an export into a manifest to the `fixes` of a range. It is added only if it
+ * resolves one of the `findings` in the range and does more than the existing fixes.
  */
 export async function addExportFix(
   context: QueryContext,

@@ -9,7 +9,8 @@ import { collectUnrenderedTexts, type FixScope } from "./leaveFields.ts";
 import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
 
 /**
- * Lists the units that apply the file, or else the file as a plain manifest, and then the releases that it configures.
+ * Lists the scopes in which a file can be fixed. First come the units that apply the file or, if there are none, the
+ * file itself as a plain manifest. Then come the Helm releases that the file configures.
  */
 export function listScopes(context: QueryContext, file: OpenFile): readonly FixScope[] {
   const units = context.builds.listUnits(file);
@@ -27,8 +28,8 @@ export function getUnitId({ file, build }: FixScope): string {
 type ScopeUser<T> = (whole: FixScope) => Promise<T>;
 
 /**
- * Calls `use` with the file that is applied, and all its live objects. A file's build may hold only the objects that
- * the file affects.
+ * Calls `use` with a scope for the whole unit, after reading all of the unit's live objects. The unit is rendered again
+ * if necessary, because an open file's build may hold only the objects that the file affects.
  */
 export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
   const { context, file, build } = scope;
@@ -45,8 +46,9 @@ export async function withWholeUnit<T>(scope: FixScope, use: ScopeUser<T>): Prom
 }
 
 /**
- * Like `withWholeUnit`, but for a manifest that a kustomization lists unchanged, uses that whole kustomization, since
- * an apply option such as force affects its other files too. A file with a deployer has no such options.
+ * Like `withWholeUnit`, but if a kustomization includes the manifest unchanged, `use` gets that whole kustomization.
+ * The reason is that an apply option such as force affects the kustomization's other files too. This is skipped for a
+ * file that Flux or Argo CD applies, which has no such options.
  */
 export async function withWholeApply<T>(scope: FixScope, use: ScopeUser<T>): Promise<T> {
   const { context, file, build } = scope;

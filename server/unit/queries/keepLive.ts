@@ -72,7 +72,7 @@ export async function planKeepLiveRewrites(
   return [...rewrites, { ...toRewrite(noFile, "", [], []), keptLive: { outcomes, matchedPaths } }];
 }
 
-/** The file of a rewrite that only carries outcomes. */
+/** The file name of a placeholder rewrite, which edits no file and only reports what became of the live values. */
 const noFile = "";
 
 /** Whether the apply has a new error or loses data once the manifest has the live values. */
@@ -82,7 +82,10 @@ function breaksApply(snapshot: Snapshot, fields: readonly LiveField[]): boolean 
   return causesNewError(snapshot, { ...snapshot, object: { ...object, value } });
 }
 
-/** The fields are tried together first, since one may be valid only with another. */
+/**
+ * Selects the fields whose live values can be written to the manifest without breaking the apply. All fields are tried
+ * together first, since one value may be valid only in combination with another.
+ */
 function selectSafeFields(snapshot: Snapshot, fields: readonly LiveField[]): readonly LiveField[] {
   if (fields.length === 0 || !breaksApply(snapshot, fields)) return fields;
   const safeFields: LiveField[] = [];

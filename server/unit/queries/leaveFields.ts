@@ -19,7 +19,10 @@ export interface FixScope {
   readonly build: UnitBuild | undefined;
 }
 
-/** The scope's build, or else the unit of the Flux or Argo CD object that applies its plain manifest. */
+/**
+ * Returns the unit whose files a fix would edit. That is the scope's build or, for a plain manifest, the unit of the
+ * Flux or Argo CD object that applies the manifest.
+ */
 export async function findUnitToEdit(
   { context, file, build }: FixScope,
   { live }: Snapshot,

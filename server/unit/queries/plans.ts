@@ -110,8 +110,8 @@ export function outlineFileUnits(context: QueryContext, file: OpenFile): readonl
 }
 
 /**
- * Leaves out the gaps of half-typed documents, whose objects are planned from their last valid parse, unless that gives
- * an all-clear.
+ * Removes the gaps of half-typed documents from a plan, since their objects are planned from the last valid parse. The
+ * gaps are kept if the plan would otherwise report that nothing changes.
  */
 function keepLastAnswer(plan: Plan, { parts }: OpenFile): Plan {
   if (plan.gaps.length + plan.leftOut.length === 0) return plan;

@@ -57,8 +57,9 @@ export async function planFileRewrites(
 }
 
 /**
- * A field is listed for the file that sets it, and its edits may be in other files. The last rewrite only carries the
- * unit's outcome.
+ * Plans the removal of unowned fields as one rewrite per file. Each field is listed in the rewrite of the file that
+ * sets it, although its edits may be in other files. A final rewrite without a file carries the unit's disputes and
+ * verdict.
  */
 async function planUnownedRewrites(scope: FixScope): Promise<readonly FileRewrite[]> {
   const { fields, files, disputes, verdict } = await planUnitRemoval(scope, {});
@@ -115,8 +116,9 @@ function addOverlayOrValuesRewrites(
 }
 
 /**
- * Turns on the deployer's server-side comparison if a packed or fetched chart stays out of sync. A generator's template
- * is left alone, since its other units were not simulated.
+ * Adds the edits that turn on the deployer's server-side diff if a packed or fetched chart stays out of sync. The
+ * template of a generator, such as an ApplicationSet, is not edited, since the other units that it generates were not
+ * simulated.
  */
 async function addSettlingRewrites(
   { analysis }: QueryContext,

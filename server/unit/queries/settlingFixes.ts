@@ -42,7 +42,10 @@ export async function listSettlingFixes(scope: FixScope, range: Range): Promise<
   return fixes;
 }
 
-/** Only a file that is rendered, or that a deployer applies, has such findings. */
+/**
+ * Lists the findings in the range that are about a field that stays OutOfSync. Only a file that is rendered, or that a
+ * deployer applies, can have such findings.
+ */
 function listUnsettledFindings(
   { context: { analysis, builds }, file, build }: FixScope,
   range: Range,
@@ -62,7 +65,8 @@ function listUnsettledFindings(
 }
 
 /**
- * Whether the finding has a "leave" resolution. That adds an ignore rule itself if needed, so no fix is offered here.
+ * Whether the finding has a resolution that leaves the field to its owner. That resolution adds an ignore rule if one
+ * is needed, so this module offers no fix for the finding.
  */
 function canLeaveToOwner(snapshot: Snapshot, finding: FileFinding): boolean {
   const dispute = findDispute(snapshot, finding);

@@ -12,7 +12,10 @@ import type { FileFinding, ObjectFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 
-/** Lists the findings of a file's own objects, and of the units that it is a source of. `decidedPlans` revise them. */
+/**
+ * Lists the findings of a file's own objects, and of the units that the file is a source of. If `decidedPlans` has a
+ * plan for a unit, the unit's findings are reworded or dropped to match what its deployer does in that plan.
+ */
 export function listShownFindings(
   { analysis, builds, sources: { pruning } }: QueryContext,
   file: OpenFile,

@@ -80,7 +80,8 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
       const generatorKey = { ...planned.object, namespace };
       const { objects: ownedObjects, failure } = await listOwnedObjects(generation, target, value, generatorKey);
       const findListingGap = (): NotCheckedReason | undefined => {
-        // A generator without a live object either owns nothing or is itself reported as not checked.
+        // No gap is needed if the generator, such as an ApplicationSet, has no live object. Either it does not exist
+        // and so owns nothing, or it is already reported as not checked.
         if (failure === undefined || liveSource === undefined || policy.notPrunedReason !== undefined) return undefined;
         const subject = `the ${generation.resource.kind}s of ${policy.unit}`;
         if (liveSource.from === "file")
@@ -118,7 +119,7 @@ export function createGeneratorDeletionQueries(context: QueryContext): Pick<Unit
         const liveAnswer = live.answer(target, key);
         const object = getUpToDateLiveObject(liveAnswer);
         const isCertain = index < certainlyDropped.length;
-        // A generator that was not checked may belong to another cluster.
+        // Predict no deletion if the generator itself was not checked, since it may belong to another cluster.
         const isKnown = object !== undefined && "source" in liveAnswer && planned.action !== "notChecked";
         if (!(isKnown && isCertain) && liveAnswer.state !== "absent") possibleDeletionKeys.push(key);
         if (!isKnown || !(isCertain || doubt)) return [];

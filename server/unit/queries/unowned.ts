@@ -31,7 +31,8 @@ export function getUnownedFields(
   options: RemoveUnownedFieldsOptions,
 ): Promise<UnownedFieldRemoval | undefined> {
   const plan = options.skipsRendering ? planRemovalInOpenFile : planRemovalInUnit;
-  // Editors send requests for the object at the cursor while the user still types.
+  // Do not treat typing as finished if the request has an offset: editors send requests for the object at the cursor
+  // while the user is still typing.
   return context.withFile(uri, undefined, (file) => plan(context, file, options), options.offset === undefined);
 }
 
@@ -90,7 +91,10 @@ async function planRemovalInUnit(
   });
 }
 
-/** Unless the rest of a plain manifest's folder is known to apply, the verdict names the files that it is about. */
+/**
+ * Plans the review of a plain manifest, taking the other manifests in its folder into account. If one of those fails to
+ * apply or was not checked, the verdict names the files that it covers.
+ */
 async function planReviewInFolder(
   scope: FixScope,
   version: number,

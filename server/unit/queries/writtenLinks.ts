@@ -1,4 +1,7 @@
-/** Finds the references and targets that a text writes, without rendering it. A template that is not YAML has none. */
+/**
+ * Finds the references between objects, and their targets, in a file's text without rendering it. A template that is
+ * not valid YAML yields none.
+ */
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Range } from "../../../shared/manifest/model.ts";

@@ -1,7 +1,8 @@
 /**
- * Asks the service whether an open overlay that fails here is for another cluster, so that the editor decides as the
- * command line does. The service must plan the rival overlays for that, so it is asked once, in the background, and
- * only if the failing objects come from files that other units share.
+ * Asks the ownership service whether an open overlay that fails against the current cluster is meant for another
+ * cluster, so that the editor decides as the command line does. To answer, the service must plan the other overlays
+ * too. So it is asked only once, in the background, and only if the failing objects come from files that other units
+ * share.
  */
 
 import { maxFileBytes } from "../../../shared/inputLimits.ts";

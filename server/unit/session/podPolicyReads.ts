@@ -36,12 +36,12 @@ export async function fetchPodPolicies(
     for (const [index, summary] of documentCache.summary(document).objects.entries()) {
       const name = findPodNamespace(sources, file, summary);
       if (name === undefined) continue;
-      // A batch run reads a namespace's policies once. If they are requested already, just wait for them: checking
-      // whether this file needs them would analyze it before they arrive.
+      // A batch run reads a namespace's policies once. If they have already been requested, just wait for them.
+      // Checking whether this file needs the policies would analyze the file before they arrive.
       if (sources.isBatch && requestedIds.has(toNamespaceId(name))) names.add(name);
       if (names.has(name) && !mayDependOnServerVersion(document.text)) continue;
-      // Skip an object whose lookup reached no cluster, since access may be off. Hooks are never looked up, so keep
-      // them.
+      // Skip an object whose lookup reached no cluster, since cluster access may be off. Do not skip hooks, which are
+      // never looked up in the first place.
       const answer = live.stored(file.target, summary.key);
       if (!("source" in answer || ("state" in answer && summary.hook !== undefined))) continue;
       if (analysis.getDocumentAnalysis(file, document).outcomes[index]?.verdict === "unchanged") continue;
@@ -79,7 +79,8 @@ export function sharePodPolicyReads(cluster: Cluster): Cluster {
     ...cluster,
     async get(target, key, signal) {
       if (key.kind !== "Namespace" || key.apiVersion !== "v1") return cluster.get(target, key, signal);
-      // The ID includes the namespace, since `save` stores even a cluster-scoped object under its request's namespace.
+      // A Namespace is cluster-scoped, but the cache key still includes the namespace of the request, because `save`
+      // stores even a cluster-scoped object under that namespace.
       const id = JSON.stringify([target.kubeconfig, target.context, key.namespace ?? target.namespace, key.name]);
       const earlier = await namespacesById.get(id);
       if (earlier?.state === "live") return earlier;

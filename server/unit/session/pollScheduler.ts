@@ -35,7 +35,10 @@ export interface PollScheduler {
   startReads(file: OpenFile): boolean;
   /** Runs the scheduled reads now, or else reads all unread objects, and waits for the responses. */
   flushReads(file: OpenFile): Promise<void>;
-  /** Analyzes the file, and reads the objects of other files if its own do not show who applies them. */
+  /**
+   * Analyzes the file. If its live objects do not show which tool applies them, also reads the live objects of other
+   * files as evidence.
+   */
   consultNeighbours(file: OpenFile): Promise<void>;
   /** Cancels the file's scheduled reads. */
   cancel(file: OpenFile): void;
@@ -49,7 +52,10 @@ const pollIntervalMs = 30_000;
 /** How often to check for due reads. Shorter than `pollIntervalMs`, since first retries are due sooner. */
 const dueCheckIntervalMs = 10_000;
 
-/** Reads start once `waitUntilReady` resolves. `placer` is asked last, when a file's objects have been read. */
+/**
+ * Creates the scheduler. Reads start once `waitUntilReady` resolves. After a file's live objects have been read,
+ * `placer` checks whether its overlay is meant for another cluster.
+ */
 export function createPollScheduler(
   { sources, analysis, builds }: AnalyzedFiles,
   waitUntilReady: () => Promise<void>,
@@ -99,7 +105,8 @@ export function createPollScheduler(
     for (const key of dueKeys) void live.fetch(file.target, key);
     isLargeBatch ??= openFiles.listAll().reduce((count, { parts }) => count + parts.length, 0) > maxBatchDocuments;
     if (isLargeBatch && isFirstParse && file.rendered === undefined) {
-      // The parse would be evicted before all files have their live objects, so analyze now if no read is needed.
+      // In a large batch, this file's parse would be evicted from the cache before all files have their live objects.
+      // So analyze the file now if it needs no read.
       if (dueKeys.length === 0) analysis.getFileAnalysis(file);
       // A parse that is dropped at once costs the garbage collector far less than one that is evicted later.
       documentCache.dropParses(file);
@@ -133,7 +140,8 @@ export function createPollScheduler(
           await pruning.fetchOwnedClaims(file, ageMs);
         },
       );
-      // Which further objects the plan depends on is known only now.
+      // The plan also depends on related objects, such as a StorageClass. These can be determined only after the reads
+      // above have finished.
       const otherUnits = listOtherUnitReads(sources, file, listObjectsOfFile(analysis, file));
       const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);
       file.relatedObjectKeys = [
@@ -197,7 +205,8 @@ export function createPollScheduler(
     : [];
 
   function scheduleLiveReads(file: OpenFile, maxAgeMs: number): void {
-    // A batch run reads only when it waits for the answers. However long it takes, they do not expire.
+    // A batch run schedules no background reads: it reads only when its caller waits for the results. Those results do
+    // not expire, however long the run takes.
     if (isBatch) return;
     const minAgeMs = Math.min(maxAgeMs, scheduledReadsByFile.get(file)?.ageMs ?? maxAgeMs);
     cancel(file);

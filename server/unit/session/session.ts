@@ -41,7 +41,7 @@ interface SessionParts extends AnalyzedFiles, Pick<SessionHost, "filesChanged"> 
 }
 
 export interface UnitSession extends SessionHost, UnitPlanner, ObjectQueries {
-  /** What the editor builds its own queries on. A batch run has no use for them. */
+  /** The context on which the editor builds its own queries. A batch run does not use it. */
   readonly queryContext: QueryContext;
 }
 
@@ -299,7 +299,8 @@ function createWaits(parts: SessionParts): Waits {
       );
       for (const group of groups) {
         const startedCount = group.flatMap((uri) => openFiles.get(uri) ?? []).filter(scheduler.startReads).length;
-        // Reads share a LIST only if they start in the same turn of the event loop, so yield only if none was started.
+        // Reads are combined into one LIST request only if they start in the same turn of the event loop. So yield to
+        // the event loop only if this group started no read.
         if (startedCount === 0 && groups.length > 1) await setImmediate();
       }
       for (const group of groups) await Promise.all(group.map(waitForLiveReads));

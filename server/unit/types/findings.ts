@@ -41,7 +41,10 @@ interface AboutUnit {
 
 interface InPlan extends Finding, SourceLocation {
   readonly related: readonly { readonly message: string; readonly file: string; readonly range: Range }[];
-  /** Set for a deletion that is located at the chart value that causes it. Code frames show only an empty value. */
+  /**
+   * Set if the finding is about a deletion and is located at the chart value that causes the deletion. Code frames show
+   * that value only if it is `empty`, since any other value may be secret.
+   */
   readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
   /** Set if the base of the change has this finding too. */
   readonly isPreexisting?: true;
@@ -50,15 +53,19 @@ interface InPlan extends Finding, SourceLocation {
   /** The quick fixes of a finding of the commit, in menu order. */
   readonly fixes?: readonly PlanFix[];
   /**
-   * For a finding about another manager's field. Present if `PlanOptions.resolutions` is set and its unit was tried.
+   * The possible resolutions of a finding about another manager's field. Present if `PlanOptions.resolutions` is set
+   * and the resolutions of the finding's unit were simulated.
    */
   readonly dispute?: DisputeReport;
-  /** For a loss of data in the editor's plan of a change. */
+  /** The edits that prevent the data loss that this finding reports. Set only in the editor's plan of a change. */
   readonly remedies?: LossRemedies;
 }
 
 interface InOpenFile extends Finding {
-  /** Set if the finding belongs in another file, and is shown here because that may be closed. */
+  /**
+   * The file in which the finding belongs, if that is not this file. The finding is shown here because that file may be
+   * closed.
+   */
   readonly homeFile?: string;
   readonly related: readonly RelatedLocation[];
 }
@@ -93,7 +100,7 @@ export interface FileFix extends Fix {
   readonly version: number;
 }
 
-/** Creates an empty file, unless another one is renamed to it. */
+/** Creates an empty file at `path` or, if `renamedFrom` is set, renames that file to `path`. */
 export interface FileOperation {
   readonly path: string;
   readonly renamedFrom: string | undefined;

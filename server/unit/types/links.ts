@@ -9,9 +9,9 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 
 export interface UnitLinks {
-  /** By the `object` of each planned object. */
+  /** The links of each planned object, keyed by its `PlannedObject.object`. */
   readonly objects: ReadonlyMap<ObjectKey, ObjectLinks>;
-  /** Whether the unit has a finding or may get one, depending on the other units. */
+  /** Whether the unit's references lead to a finding, or may do so depending on the commit's other units. */
   readonly isOpen: boolean;
   /** The kubeconfig context that was read: "" for saved objects, and undefined for a simulated cluster. */
   readonly context: string | undefined;
@@ -19,12 +19,18 @@ export interface UnitLinks {
 
 export interface ObjectLinks {
   readonly references: readonly LinkedReference[];
-  /** What exists once the object is applied. */
+  /**
+   * The objects that exist after this object is applied: the object itself, and any that a controller creates from it.
+   */
   readonly offers: readonly OfferedObject[];
-  /** What exists now, if the apply takes any of it away. `site` is the field that changes, or the successor's name. */
+  /**
+   * The objects that this object provides now and that the apply removes, wholly or in part (such as one key). `site`
+   * is the field that changes, or the name field of the object that replaces this one.
+   */
   readonly formerOffers: readonly (OfferedObject & { readonly site: FieldSite })[];
   /**
-   * For an object that changes, see `listRequestedNames`. A replicated object lists its own name, since copies get it.
+   * The names by which this object may ask for other objects, if it changes; see `listRequestedNames`. A replicated
+   * object lists its own name, since its copies get that name.
    */
   readonly requestedNames: readonly string[];
 }
@@ -34,7 +40,10 @@ export interface LinkedReference extends Reference {
   readonly isNew: boolean;
   readonly site: FieldSite;
   readonly partSite: FieldSite | undefined;
-  /** What the cluster has of a new reference's target. Absent if that was not asked, or cannot be seen. */
+  /**
+   * For a new reference, the target as it exists in the cluster, or "absent" if it does not exist. Undefined if the
+   * target was not looked up or could not be read.
+   */
   readonly live?: OfferedObject | "absent";
 }
 
@@ -42,6 +51,6 @@ export interface LinkedReference extends Reference {
 export interface FieldSite extends SourceLocation, Pick<Snapshot, "levels" | "ignores"> {
   readonly path: FieldPath;
   readonly text: string;
-  /** The field's value, if it is written there by itself. */
+  /** The range of the field's value. Undefined if the file has no text for that field itself. */
   readonly value: Range | undefined;
 }

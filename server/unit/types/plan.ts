@@ -31,7 +31,10 @@ export interface Plan {
    * compared.
    */
   readonly placement?: Placement;
-  /** What the deployer starts. Absent if it simply applies, or if its decision cannot be known. */
+  /**
+   * What the deployer decides to do, such as upgrade, sync or nothing. Absent if the deployer always applies, or if its
+   * decision cannot be known.
+   */
   readonly decision?: UnitDecision;
   /** The unit's objects in apply order, followed by the objects that the apply deletes. */
   readonly objects: readonly PlannedObject[];
@@ -68,13 +71,13 @@ export interface Plan {
    * The changed inputs of whatever was not rendered, such as a chart that was not fetched. Also the changed SOPS files.
    */
   readonly inputChanges?: readonly InputChange[];
-  /** What differs from the base in the unit's objects, and stays as it is in the cluster. */
+  /** The objects that the change edits or removes in the files, but that the apply leaves unchanged in the cluster. */
   readonly unapplied?: readonly UnappliedChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
   readonly rewrites?: readonly FileRewrite[];
   /**
-   * The chosen resolutions together. Present if `PlanOptions.resolutions` is set and the unit has a dispute that was
-   * tried.
+   * The combined steps of the chosen resolutions. Present if `PlanOptions.resolutions` is set and the resolutions of at
+   * least one dispute were simulated.
    */
   readonly recipe?: Recipe | undefined;
   /** True if the plan covers only those objects of the unit that one open file contributes to. */
@@ -91,8 +94,9 @@ export interface Plan {
 }
 
 /**
- * A unit before `toPlan` has worded it: its findings are those of the predictions, whatever becomes of their objects.
- * Running it, alone or in a commit, records that as each object's `fate`.
+ * A unit's plan before `toPlan` has reworded its findings. The findings are still as predicted, whether or not the
+ * deployer goes on to apply their objects. Running the unit, alone or as part of a commit, records what happens to each
+ * object as its `fate`.
  */
 export interface PredictedUnit extends Plan {
   /** What forcing the unit's apply would destroy, even if the finding about that is ignored later. */
@@ -123,7 +127,7 @@ export interface UnappliedChange {
   /** The file that has or had the object. */
   readonly file: string;
   readonly change: "edited" | "removed";
-  /** The note of the plan that says so. Absent if a finding or the object's applier does. */
+  /** The plan's note that reports this unapplied change. Absent if a finding or the object's applier explains it. */
   readonly note?: string;
 }
 
@@ -141,7 +145,7 @@ export interface Gap extends NotCheckedReason, SourceLocation {
    * unit.
    */
   readonly isOutsideOpenFile?: true;
-  /** Set if the base of a change has the gap too, and the change does not reach it. It counts all the same. */
+  /** Set if the base revision has this gap too, and the change does not affect it. It still counts as a gap. */
   readonly isPreexisting?: true;
 }
 

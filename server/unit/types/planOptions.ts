@@ -14,14 +14,14 @@ export interface PlanOptions {
   readonly snapshots?: boolean;
   readonly rewrite?: RewriteKind;
   /**
-   * Relates the objects to each other. With `unaffected`, the change does not touch the unit, whatever its predicted
-   * actions.
+   * Collects the references between objects. `unaffected` means that the change does not touch the unit, so its objects
+   * are treated as unchanged whatever actions were predicted.
    */
   readonly links?: "affected" | "unaffected";
   readonly commit?: CommitView;
   /**
-   * Compares the unit with the cluster whatever its deployer object says, because other units prove the cluster or the
-   * user named it.
+   * Compares the unit with the current cluster even if its Flux or Argo CD object suggests another cluster. Set if
+   * other units prove that this is the right cluster, or if the user named the cluster.
    */
   readonly runsHere?: boolean;
   /** Tries the resolutions of the findings about other managers' fields, and combines the chosen ones. */

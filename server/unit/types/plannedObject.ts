@@ -33,7 +33,10 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
   readonly handover?: Handover;
   /** Set for an object and its predecessor that both claim something exclusive, such as a node port. */
   readonly collides?: true;
-  /** Set for an object that the unit no longer has. `owner`: the object whose deletion takes it along. */
+  /**
+   * Set for an object that the unit no longer contains. If the object is deleted by cascade, `owner` is the object
+   * whose deletion causes that.
+   */
   readonly removal?: {
     readonly owner: ObjectKey | undefined;
     readonly sparedBy: PrunePolicy["sparedBy"];
@@ -45,8 +48,8 @@ export interface PlannedObject extends SourceLocation, Partial<ObjectOutcome> {
     readonly definedKind?: string;
   };
   /**
-   * Set for a hook. Every upgrade or sync runs it, so its action counts as a change only if it fails, loses data or
-   * differs from the base. `runsAgain`: it runs, although it is unchanged.
+   * Set for a hook. Every upgrade or sync runs a hook, so its action counts as a change (`isCounted`) only if the hook
+   * fails, loses data or differs from the base revision. `runsAgain` is set if the hook runs although it is unchanged.
    */
   readonly hook?: { readonly isCounted: boolean; readonly runsAgain?: true };
   /**
@@ -89,7 +92,10 @@ export interface ObjectOutcome {
   readonly uninstalledKeys?: readonly ObjectKey[];
   /** Set if the apply fails because of the live object, and would succeed without it. */
   readonly failsOnlyWhileLive?: true;
-  /** Set if the deployer undoes a change made in the cluster, or fails to, even without an upgrade. */
+  /**
+   * Set if the deployer's drift correction, which runs even without an upgrade, reverts a change that was made in the
+   * cluster, or fails while trying to.
+   */
   readonly hasCorrectedDrift?: true;
   /** Set if no Helm upgrade starts: the names of the controllers whose values an upgrade would overwrite. */
   readonly overwrittenControllers?: string;
@@ -98,7 +104,7 @@ export interface ObjectOutcome {
   readonly extent: ApplyExtent;
   /** Whether the update changes the pod template. */
   readonly restartsPods?: true;
-  /** What may make the result differ from `action`, although that was predicted. Each becomes a gap of the plan. */
+  /** The reasons why the real result may differ from the predicted `action`. Each becomes a gap of the plan. */
   readonly caveats: readonly NotCheckedReason[];
   readonly applier: Applier;
   /** Who applies the object and how, such as "server-side as team-cd" or "by Argo CD, on a manual sync". */
@@ -117,17 +123,20 @@ export interface ObjectOutcome {
   readonly release?: HelmReleaseStatus;
   readonly readableRelease?: ReadableHelmRelease | undefined;
   /**
-   * For an object of a Helm release, set if other field managers wrote to it. `displaced`: they own a field that Helm
-   * sends and that Helm's last apply does not own.
+   * For an object of a Helm release, set if other field managers wrote to the object. It is `displaced` if they own a
+   * field that Helm sends but that Helm's last apply does not own, and otherwise `elsewhere`.
    */
   readonly otherWrites?: "elsewhere" | "displaced" | undefined;
-  /** Set for a hook, and if the object's deployer compares before it applies. */
+  /**
+   * The facts needed to simulate the deployer's diff. Set if the deployer compares with the live object before it
+   * applies, as Argo CD does, and also for a hook or an object without a name.
+   */
   readonly comparison?: ComparisonFacts | undefined;
   /** The other unit that tracks the live object, such as "Application shop". */
   readonly sharedWith?: string;
   /**
-   * For an object that declares a unit: the `spec` that the unit runs with if this apply does not happen, and if it
-   * does.
+   * For an object that declares a unit, such as a HelmRelease: the `spec` that the unit runs with if this apply does
+   * not happen (`before`), and if it does (`after`).
    */
   readonly specs?: { readonly before: Value | undefined; readonly after: Value | undefined };
   /**
@@ -192,8 +201,8 @@ export interface DryRunReport {
 }
 
 /**
- * An object's part in a move between two units of one commit. `renamed`: it declares a unit whose objects another one
- * takes over.
+ * An object's role when objects move between two units in one commit. `renamed` marks an object that declares a unit,
+ * such as an Application, whose objects another unit takes over.
  */
 export type Handover =
   | { readonly role: "arrives" | "renamed" }

@@ -8,7 +8,7 @@ export interface FileChange {
   /** The text that the plan saw. Undefined if the file has to be created. */
   readonly text: string | undefined;
   readonly newText: string;
-  /** The file that has `text` now, and gets this one's name. */
+  /** If the change is a rename, the file's old path. `text` is then the content at that path. */
   readonly renamedFrom?: string;
 }
 
@@ -31,7 +31,10 @@ export interface LossRemedies {
 /** Keeps the data of all objects that one finding loses. */
 export interface KeepRemedy {
   readonly title: string;
-  /** Whether the deployer must apply the steps before the change, which is therefore undone for now. */
+  /**
+   * Whether the deployer must apply `steps` before the change that causes the loss. If so, that change is undone for
+   * now.
+   */
   readonly needsUndo: boolean;
   readonly steps: readonly FixStep[];
 }

@@ -12,7 +12,10 @@ import type { FileEdits } from "./fileEdits.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */
 export interface ResolutionRequest {
-  /** `all`: every resolution of each field. `needed`: only those that the advice states or that are chosen. */
+  /**
+   * Which resolutions to simulate. `all` means every resolution of each field. `needed` means only the resolutions that
+   * the advice mentions or that are chosen.
+   */
   readonly tries: "all" | "needed";
   /** The intent to put into the recipe. With `recommended`, the field stays open if no resolution is recommended. */
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
@@ -30,9 +33,9 @@ export interface DisputeReport {
   readonly subject: string;
   /** Differs between two plans if the field has changed in a way that bears on the choice. It is not for output. */
   readonly fingerprint: string;
-  /** The recommended one first. */
+  /** The resolutions that passed their simulation, with the recommended one first. */
   readonly resolutions: readonly Resolution[];
-  /** Why an intent that has steps is not among them. */
+  /** The reason why an intent is missing from `resolutions`, for each intent that had steps but failed. */
   readonly failures: ReadonlyMap<Intent, string>;
   readonly chosen: Intent | undefined;
 }
@@ -46,7 +49,7 @@ export interface Resolution extends Preview {
   readonly otherConflicts: number;
 }
 
-/** Steps in their order, and the whole difference that they and the apply make. */
+/** The steps of a resolution, in order, and all the changes that the steps and the following apply make. */
 export interface Preview {
   readonly files: readonly FileEdits[];
   /** What the edits do, such as "remove replicas". */

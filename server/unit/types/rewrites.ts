@@ -13,8 +13,8 @@ export interface KeepLiveRewrite {
 }
 
 /**
- * What became of a live value. Only `kept` is written; a `mentioned` field is not known to be one that the user wants
- * kept.
+ * The outcome of `fix --keep-live` for one live value. Only a `kept` value is written to the files. A `mentioned` field
+ * is only reported, since it is not known whether the user wants to keep its value.
  */
 export interface KeepLiveOutcome {
   readonly state: "kept" | "refused" | "mentioned";
@@ -36,7 +36,7 @@ export interface FileRewrite {
   readonly edits: readonly TextEdit[];
   readonly fields: readonly LocatedUnownedField[];
   readonly resolved: readonly Finding[];
-  /** For a `KeepLiveRewrite`. `matchedPaths` are those of its paths that name a field. */
+  /** The result of a `KeepLiveRewrite`. `matchedPaths` are the entries of `keepLivePaths` that matched a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
   /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
   readonly unowned?: Required<Pick<UnitRemoval, "disputes" | "verdict">> & { readonly file: string | undefined };

@@ -25,7 +25,10 @@ export interface BaseOfChange {
   readonly revision: Revision;
   readonly inputs: readonly InputFileText[];
   readonly only: ApplyUnit | undefined;
-  /** Plans against what the base would deploy to an empty cluster, in place of a real one. */
+  /**
+   * If true, the plan is made against a simulated cluster instead of a real one. The simulated cluster holds what the
+   * base revision would deploy to an empty cluster.
+   */
   readonly isSimulated: boolean;
   /** Plans the units that the change does not affect too, to find the problems that they already had. */
   readonly keepsUnaffected: boolean;
@@ -34,7 +37,7 @@ export interface BaseOfChange {
 export interface UnitFilter {
   /** The causes that are out of scope, besides those of `.field-ownership.yaml`. */
   readonly accepted?: readonly string[] | undefined;
-  /** Keeps the units that differ from those of the base. */
+  /** If set, only the units that differ from this base revision are selected. */
   readonly base?: BaseOfChange | undefined;
   /** Selects one of `count` shards of the units. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly count: number } | undefined;
@@ -52,7 +55,10 @@ export interface FileAccountRequest {
 }
 
 export interface PredictionCache {
-  /** `view` is the data that the prediction takes from the rest of the commit. */
+  /**
+   * Returns the unit's cached prediction, or else calls `predict`. `view` is the data from the rest of the commit that
+   * the prediction depends on.
+   */
   getOrPredict<Result extends { readonly plan: PredictedUnit }>(
     unitId: string,
     view: unknown,
@@ -90,7 +96,9 @@ export interface OwnershipService {
   planFormerUnit(unit: ApplyUnit): Promise<Plan | undefined>;
   /** Lists the ids of a unit's objects that differ from the base. Undefined if that is not known. */
   listEditedObjects(unit: ApplyUnit): Promise<ReadonlySet<string> | undefined>;
-  /** Puts out of scope what `.field-ownership.yaml` accepts, and these further causes and kinds. */
+  /**
+   * Marks as out of scope the gaps whose cause or kind is accepted, either in `.field-ownership.yaml` or in `accepted`.
+   */
   applyScope(plan: Plan, accepted?: readonly string[]): Plan;
   dispose(): void;
 }

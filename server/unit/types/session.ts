@@ -50,7 +50,10 @@ export interface SessionOptions {
    */
   readonly applySetMode?: "applied" | "found";
   readonly commit?: PlanOptions["commit"];
-  /** The policies for pods that the unit renders, of which the open files may hold only a part. */
+  /**
+   * The Namespaces, ResourceQuotas and LimitRanges that the whole unit renders. They are passed separately because the
+   * open files may hold only part of the unit.
+   */
   readonly podPolicies?: readonly PodPolicyChange[];
   /** See `PlanOptions.runsHere`. */
   readonly runsHere?: boolean | undefined;
@@ -260,7 +263,7 @@ export interface LocatedLens {
 
 export type LensStep = { readonly title: string } & (
   | { readonly runs: "menu" }
-  /** Without the ID of a unit, it covers the lens's file. */
+  /** Runs "Remove Fields I Don't Own" on the unit with this ID or, without `unit`, on the file that shows the lens. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }
   /** The quick fix with this title at this offset. */
   | { readonly runs: "quickFix"; readonly fixTitle: string; readonly offset: number }

@@ -16,16 +16,16 @@ export interface RemoveUnownedFieldsOptions {
   readonly review?: ReviewRequest | undefined;
   /** Plans only what deleting lines of this file achieves. For requests that editors send as the cursor moves. */
   readonly skipsRendering?: boolean;
-  /** Leaves the fields unticked that need a command, for an editor that cannot copy one. */
+  /** Leaves a field unticked if removing it requires running a command. For editors that cannot copy a command. */
   readonly skipsCommands?: boolean;
-  /** Leaves the fields unticked that a person added in the cluster, for an edit that is made without a review. */
+  /** Leaves a field unticked if a person added it in the cluster. For edits that are made without a review. */
   readonly keepsManualEdits?: boolean;
 }
 
 export interface ReviewRequest {
   /**
-   * What the user has chosen, by the ID of a row: an intent, `removeChoice`, or anything else for nothing. Other rows
-   * take the recommendation.
+   * The user's choice for each row of the review, keyed by row ID. A value is an intent or `removeChoice`, and any
+   * other value means "do nothing". Rows without an entry get the recommended choice.
    */
   readonly choices: ReadonlyMap<string, string>;
   /** The field from which the review was opened. Fields that nobody contests are then left alone. */
@@ -53,9 +53,9 @@ export interface UnitRemoval {
 export interface ReviewedDispute {
   /** The ID of the `ContestedField`. */
   readonly id: string;
-  /** The ID that the field has among the unowned ones, if it is one. */
+  /** The field's ID in the list of unowned fields, in case it is listed there too. */
   readonly fieldId: string;
-  /** What is contested, for a row whose heading names the field. */
+  /** A description of the dispute for its row in the review. The row's heading already names the field. */
   readonly headline: string;
   readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
 }
@@ -70,11 +70,11 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly choices?: readonly UnitChoice[];
   /** The edits that remove the ticked fields, in text order. */
   readonly edits: readonly TextEdit[];
-  /** The edits of other files that belong to them. */
+  /** The edits in other files that must be made together with `edits`. */
   readonly furtherFiles?: readonly FileEdits[];
   /**
-   * The command to run before the next apply, if a ticked field needs one. It includes those that earlier edits still
-   * need.
+   * The command to run before the next apply, if a ticked field needs one. It includes the commands that earlier edits
+   * still need.
    */
   readonly copies?: string;
   /** The open files that the unit is made from. */

@@ -1,6 +1,7 @@
 /**
- * Fixes a field that stays OutOfSync by editing the deployer's own object, so that it diffs server-side or ignores the
- * field. Invariant: an edit is returned only if the unit renders the same objects with it, and the difference is gone.
+ * Fixes a field that stays OutOfSync by editing the deployer's own object, such as the Argo CD Application, so that the
+ * deployer diffs server-side or ignores the field. Invariant: an edit is returned only if it removes the difference and
+ * the unit still renders the same objects.
  */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -27,7 +28,10 @@ export interface ControllerFix {
   readonly textsBefore: CandidateTexts;
 }
 
-/** `earlierTexts` are edits that the result builds on. */
+/**
+ * Lists the edits of the deployer's own object that stop `field` from staying OutOfSync. `earlierTexts` holds the files
+ * as earlier edits left them, and each fix is made on top of those texts.
+ */
 export async function listControllerFixes(
   knownUnit: RenderedUnit,
   snapshot: Snapshot,
@@ -69,7 +73,8 @@ function listProposals(
     return [];
   if (deployer?.listSettlingEdits === undefined) return [];
   const { dryRun, hide } = deployer.listSettlingEdits(controller.value, object, fields);
-  // Hiding the difference is not enough for a rewritten field, which every other sync would still reset.
+  // If another field manager keeps rewriting the field, hiding it from the diff is not enough: a sync that starts for
+  // any other reason would still reset the value. Such a field must be handed over to that manager.
   const handover = hasPendingEdit(snapshot, path)
     ? undefined
     : deployer.handOverField?.(controller.value, { object, keys });
@@ -98,7 +103,10 @@ function listProposals(
   ];
 }
 
-/** The key path of a field that the manifest has, or would have in a map that it has. */
+/**
+ * Returns the key path of a field in the manifest. The field itself may be missing, as long as the manifest has its
+ * parent map.
+ */
 function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefined {
   const parentKeys = toKeyPath(object.value, path.slice(0, -1), kind.type);
   const lastElement = path.at(-1);

@@ -26,7 +26,10 @@ import { writeFixAsOverlayPatch } from "./overlayPatch.ts";
 import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
 import { writeFixAsChartValues } from "./valuesOverride.ts";
 
-/** Limits the findings that get fixes, because all findings from a remote chart share its version line. */
+/**
+ * The maximum number of findings in one range that get fixes. A range can have many findings, because all findings of a
+ * remote chart are shown on the line that sets the chart's version.
+ */
 const maxFindingsPerRange = 20;
 
 /** One of the files that a build is made from. */
@@ -108,7 +111,8 @@ function buildSourceFileFix(
     ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
   );
   if (!writesNull) return { ...fix, edits };
-  // Only offer a null in a patch for a field that another manager sets on every cluster.
+  // Removing the field here means writing `null` in a patch. Offer that only for the preferred fix, which is for a
+  // field that another manager sets on every cluster.
   if (!fix.preferred) return undefined;
   return { ...fix, edits, link: "Write null", title: fitFieldIntoTitle(path, (name) => `Write null for ${name}`) };
 }
@@ -122,8 +126,9 @@ export function isClusterSpecificFix({ id }: FileFix): boolean {
 }
 
 /**
- * Builds the fix as a chart values override or an overlay patch, but never copies a Secret's values. `texts` holds the
- * unit's files, including the overrides made before this one.
+ * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Returns undefined for
+ * a Secret, whose values are never copied. `texts` holds the unit's files, including the overrides that earlier fixes
+ * wrote.
  */
 export function buildOverlayOrValuesEdit(
   fix: RenderedObjectFix,

@@ -21,7 +21,10 @@ export interface YamlLocation {
   readonly keys: KeyPath;
 }
 
-/** Like `locateReleaseValues`, for the entry of a kustomization's `helmCharts` that renders an object. */
+/**
+ * Locates the values to edit for an object that kustomize renders from a `helmCharts` entry. This is the kustomize
+ * counterpart of `locateReleaseValues`.
+ */
 export function locateHelmChartsEntryValues(
   { rendering: { files } }: RenderedUnit,
   { chartEntry }: RenderedObject,
@@ -84,7 +87,8 @@ function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, str
 
 function locateValuesInDeployer({ unit: { declaredAt }, rendering }: RenderedUnit): YamlLocation | undefined {
   const section = parseYamlDocumentAt(rendering.files.get(declaredAt.file) ?? "", declaredAt.range.start);
-  // An ApplicationSet has no deployer, and so no place for values: its template is shared with other Applications.
+  // `findDeployer` finds nothing for an ApplicationSet, so no location is returned. Values must not be added to its
+  // template, because other Applications share that template.
   const keys =
     section && findDeployer({ controller: toControllerObject(section.value) })?.findHelmValuesKeyPath?.(section.value);
   return section && keys && { file: declaredAt.file, offset: section.start, keys };

@@ -32,8 +32,8 @@ interface ChartValueEdit {
 }
 
 /**
- * Writes the fix to the user's chart values. `textsByPath` holds the unit's files, including the overrides made before
- * this one.
+ * Writes the fix to the user's chart values. `textsByPath` holds the unit's files, including the overrides that earlier
+ * fixes wrote.
  */
 export function writeFixAsChartValues(
   fix: RenderedObjectFix,
@@ -104,7 +104,7 @@ function toChartValueEdit(fix: RenderedObjectFix, change: ValueChange): ChartVal
   const valueKeys = [...keys, ...nestedMapKeys];
   const value = valueAtKeyPath(newValue, nestedMapKeys) ?? null;
   if (!isList(value) || !source.chartValue.isChartDefault) return { keys: valueKeys, value, source };
-  // Helm's `toYaml` sorts the keys, so their order is taken from the default as it is written.
+  // Helm's `toYaml` sorted the keys in the rendered list. Restore the key order that the chart's default values use.
   const defaults = parseYamlDocumentAt(fix.build.rendering.files.get(source.file) ?? "", source.value.start)?.value;
   return { keys: valueKeys, value: orderKeysLike(value, [valueAtKeyPath(defaults, valueKeys) ?? null]), source };
 }

@@ -7,8 +7,8 @@ import { describeFileForCommand } from "../../analysis/fileFixes.ts";
 import type { FixScope } from "../leaveFields.ts";
 
 /**
- * Each scope's file is an applied manifest or rendering. The command names exactly these, and reads the saved files, not
- * the editor's texts.
+ * Composes the forced `kubectl apply` command for the scopes. Each scope's file is an applied manifest or a rendering,
+ * and the command applies exactly those. The command reads the files on disk, not the editor's unsaved texts.
  */
 export function composeApplyLine(scopes: readonly FixScope[], options: readonly ApplyOption[]): string | undefined {
   if (options.length === 0 || options.some(({ kind }) => kind !== "force")) return undefined;

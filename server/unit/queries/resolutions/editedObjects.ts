@@ -22,7 +22,10 @@ import type { UnitObject } from "./unitObjects.ts";
 import { getSnapshot } from "./unitObjects.ts";
 
 export interface EditedObjects {
-  /** The objects that the edits reach. `renamed`: a generated name has changed with the content. */
+  /**
+   * The snapshot after the edits, for each object that the edits affect. The value is "renamed" if the object has a
+   * generated name that changed with its content.
+   */
   readonly snapshots: ReadonlyMap<UnitObject, Snapshot | "renamed">;
   /** The objects that only the edited unit has. */
   readonly created: readonly ObjectEffects[];
@@ -39,7 +42,8 @@ export async function readEditedObjects(
   const plainPaths = new Set(
     objectsByScope.flatMap(([{ build, file }]) => (build === undefined ? getPlanFileName(file) : [])),
   );
-  // Any other file is a source of the rendering, or declares the deployer, whose policy applies to plain manifests too.
+  // An edited file that is not one of the plain manifests requires a new rendering. Such a file is either a source of
+  // the rendering, or declares the deployer, whose policy also applies to plain manifests.
   const editsOtherFiles = [...texts.keys()].some((path) => !plainPaths.has(path));
   for (const [scope, scopeObjects] of objectsByScope) {
     const isRendered = editsOtherFiles && (scope.build !== undefined || scope.file.deployers.length > 0);

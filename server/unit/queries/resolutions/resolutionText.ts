@@ -48,8 +48,9 @@ const remarksByNextApply: Readonly<Record<NextApply, string | undefined>> = {
 };
 
 /**
- * Lists what a resolution does to its own field (to its whole object, if it has a command), and what it destroys
- * anywhere. Other effects depend on the other choices, and are shown with those.
+ * Lists the remarks shown for a resolution: its effects on the finding's field, and anything that it destroys in any
+ * object. If the resolution runs a command, its effects on the finding's whole object are listed. The remaining effects
+ * depend on the user's other choices, and are shown together with those choices.
  */
 export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Resolution): readonly string[] {
   const { commands, effects } = resolution;

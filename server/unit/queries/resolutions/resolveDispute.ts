@@ -1,7 +1,7 @@
 /**
- * Tries the resolutions of one dispute.
- * Invariants: a resolution that fails its trial is not listed, and the advice no longer states it. One that destroys
- * another manager's data, or whose edit changes more than its field, is not recommended.
+ * Simulates the possible resolutions of one disputed field. Invariants: a resolution that fails its simulation is
+ * neither listed nor mentioned in the advice. A resolution is not recommended if it destroys another manager's data, or
+ * if its edit changes more than the disputed field.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -34,12 +34,12 @@ interface PassedProposal {
 
 export interface ResolvedDispute {
   readonly target: UnitDispute;
-  /** The finding with the report of its dispute. Its advice and offers follow the trials. */
+  /** The finding, with the report of its dispute. Its advice and offered resolutions reflect the simulations. */
   readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
   readonly choice: TriedChoice | undefined;
 }
 
-/** The resolutions build on the `earlier` steps. */
+/** Simulates the resolutions of one dispute, each on top of the `earlier` steps, and selects the requested one. */
 export async function resolveDispute(
   objects: readonly UnitObject[],
   target: UnitDispute,
@@ -113,7 +113,8 @@ async function tryIntent(
 
 function isSafeToRecommend(result: PassedProposal): boolean {
   if (result.trial.destroysOthersData || result.choice.hasSideEffects) return false;
-  // For a take-over, the evidence shows that the old deployer is gone, but not that the fields it left are unwanted.
+  // Do not recommend a take-over that removes fields for data, permissions or traffic. The evidence shows that the old
+  // deployer is gone, but not that the fields that it left behind are unwanted.
   const consequences =
     result.choice.proposal.intent === "take-over"
       ? result.trial.preview.effects.flatMap((effect) => effect.consequences)

@@ -46,7 +46,7 @@ export interface Trial {
   readonly isAccepted: boolean;
   /** Whether it destroys something that another manager holds. */
   readonly destroysOthersData: boolean;
-  /** Whether a conflict has no choice. Force would decide that one too. */
+  /** Whether some conflict has no chosen resolution. A forced apply would take over that field too. */
   readonly hasOpenConflict: boolean;
   readonly steps: Steps;
 }
@@ -54,7 +54,7 @@ export interface Trial {
 /** What is done before an apply, and its options. */
 export interface Steps {
   readonly files: readonly FileEdits[];
-  /** By the ID of their object. */
+  /** The commands to run before the apply, keyed by the ID of the object that they change. */
   readonly commands: ReadonlyMap<string, readonly AdvisedCommand[]>;
   readonly options: readonly ApplyOption[];
 }
@@ -64,9 +64,11 @@ export const noSteps: Steps = { files: [], commands: new Map(), options: [] };
 export interface TriedChoice extends WrittenChoice, Pick<Outcome, "nextApply" | "laterEdit"> {}
 
 /**
+ * Simulates the apply with the chosen resolutions, on top of the `earlier` steps.
+ *
  * With `coversWholeApply`, the effects include the objects that the apply changes anyway, and a conflict without a
- * choice stays open. Without it, force takes every conflict, as it would if this resolution were carried out alone. The
- * choices build on the `earlier` steps.
+ * chosen resolution stays unresolved. Without it, a forced apply takes over every conflicting field, as it would if
+ * only these choices were carried out.
  */
 export async function tryChoices(
   unitObjects: readonly UnitObject[],
@@ -147,7 +149,8 @@ function tryObject(
   if (snapshot === undefined) return undefined;
   const key = { ...object.planned.object, namespace: readNamespace(snapshot) ?? object.planned.object.namespace };
   const editedSnapshot = edited.snapshots.get(object) ?? snapshot;
-  // A generated object gets another name with its content, so nothing contests the new one.
+  // The edit changes the content of a generated object, and so its name. The apply creates a new object, whose fields
+  // no other manager owns.
   if (editedSnapshot === "renamed") {
     const triedChoices = choices.map(
       (choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit: "arrives" }),
@@ -201,7 +204,10 @@ function tryObject(
   };
 }
 
-/** Whether the apply overwrites this field with or without the choices, and another finding asks the user about it. */
+/**
+ * Whether another finding asks the user about overwriting this field, and none of `choices` resolves that finding. The
+ * apply then overwrites the field with or without the choices.
+ */
 function isDecidedElsewhere(object: UnitObject, choices: readonly Choice[], path: FieldPath): boolean {
   const disputes = listDisputes(object).filter(({ dispute }) => pathsOverlap(dispute.field.path, path));
   const isChosen = ({ finding }: UnitDispute): boolean => choices.some((choice) => choice.finding === finding);

@@ -27,11 +27,16 @@ export interface WrittenChoices {
   readonly choices: readonly WrittenChoice[];
 }
 
-/** Its `proposal` is the one that was written: where a removal is not possible, the search may find an ignore rule. */
+/**
+ * A choice whose edits have been computed. Its `proposal` describes those edits and may differ from the proposal that
+ * was chosen: if a field cannot be removed, an ignore rule may be written instead.
+ */
 export interface WrittenChoice extends Choice {
   /** What its edits do. Undefined if it has none. */
   readonly editText?: string;
-  /** The edit that leaves the field, as an instruction, if rendering has found it. */
+  /**
+   * An instruction that describes the edit that leaves the field to its owner. Set if that edit was found by rendering.
+   */
   readonly instruction?: string;
   /**
    * Set if the edit also changes other units, which are not simulated, or other fields, which may hold an edit of the

@@ -18,12 +18,15 @@ import { listDisputes, type UnitDispute, type UnitObject } from "../resolutions/
 import type { LineRemovalOptions } from "./lineRemovals.ts";
 
 /**
- * Each dispute costs several simulations, and in a rendered unit a rendering. With more, the unowned fields are only
- * removed.
+ * The maximum number of disputes to resolve. Each one costs several simulations and, in a rendered unit, a rendering.
+ * Above this limit no dispute is resolved, and the unowned fields are simply removed.
  */
 export const maxDisputes = 100;
 
-/** A review has every dispute that bears on the apply, since force takes the conflicts of all its objects. */
+/**
+ * Selects the disputes to resolve. A review includes every dispute that affects the apply, even in other objects,
+ * because a forced apply takes over the conflicting fields of all its objects.
+ */
 export function selectDisputes(
   unitObjects: readonly UnitObject[],
   options: LineRemovalOptions,
@@ -43,7 +46,10 @@ function isInScope({ object: { located } }: UnitDispute, { objects }: LineRemova
   return objects?.some(({ summary }) => summary.id === located.summary.id) ?? true;
 }
 
-/** `row` is the dispute's field among the unowned ones, if it is one. */
+/**
+ * Chooses the resolution of a dispute, with or without a review. If the disputed field is also in the list of unowned
+ * fields, `row` is its entry there.
+ */
 export async function chooseResolution(
   unitObjects: readonly UnitObject[],
   target: UnitDispute,
@@ -80,8 +86,8 @@ function readChoice(
 }
 
 /**
- * Chooses an intent without asking. By running the command, the user has chosen to leave other managers' fields to
- * them, and to keep the items that they added to the file's lists.
+ * Chooses how to resolve a dispute without asking the user. Running the command implies two choices: fields of other
+ * managers are left to those managers, and items that those managers added to the file's lists are kept.
  */
 function chooseWithoutReview({ dispute }: UnitDispute, row: LocatedUnownedField | undefined): Intent | undefined {
   if (row?.isSafeToRemove) return "leave";

@@ -39,8 +39,8 @@ export interface LineRemovalOptions extends Omit<RemoveUnownedFieldsOptions, "of
   /** The objects to clean up. Absent: all that the file contributes to. */
   readonly objects?: readonly LocatedObject[] | undefined;
   /**
-   * Also lists the fields that an open template prints. Without this, each field is listed once, where its value is
-   * set.
+   * If set, a field is also listed at the line of an open Helm template that prints it. Otherwise each field is listed
+   * once, where its value is set.
    */
   readonly includesTemplateLines?: true;
   /** The IDs of the fields that only their resolutions may edit. They are listed, but not removed. */
@@ -75,7 +75,7 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
   return mergeLineRemovals(objectRemovals);
 }
 
-/** `edits` of the result make sense only if the removals are of one file. */
+/** Merges several removals into one. The merged `edits` are valid only if all removals are for the same file. */
 export function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval {
   return {
     isExportedLiveObject: removals.some((removal) => removal.isExportedLiveObject),
@@ -91,7 +91,7 @@ export interface LineRemoval
   readonly pending: readonly PendingField[];
 }
 
-/** Identifies a field among the requests of one review, also across edits of its file. */
+/** Returns an ID for a field that stays the same across the requests of one review, even if the file is edited. */
 export function getFieldId({ summary }: LocatedObject, path: FieldPath): string {
   return `${summary.id} ${printPath(path)}`;
 }
@@ -191,8 +191,8 @@ function planObjectFieldRemoval(
     if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
       const ownedField = { path, managers: field.owners };
       const isKeptWriting = keepsWritingField(snapshot, ownedField);
-      // For a controller's field, `field.reason` is about deleting the line. The edit here is another, so name the
-      // owner.
+      // If a controller keeps writing the field, `field.reason` describes the effect of deleting the line. This field
+      // needs a different edit, so name its owner instead.
       const reason = isKeptWriting ? `set by ${formatOwnerNames(snapshot, field.owners)}` : field.reason;
       const pendingRow = {
         ...row,
@@ -220,7 +220,10 @@ function planObjectFieldRemoval(
   return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };
 }
 
-/** Whether deleting a line of this file fails to leave the field to its owner, or also changes other units. */
+/**
+ * Whether the edit for a field must be found by rendering. That is needed if deleting the field's line in this file
+ * would not leave the field to its owner, or would also change other units.
+ */
 function needsRendering(
   { snapshot, build, hasDeployer }: RemovalTarget,
   field: UnownedField,

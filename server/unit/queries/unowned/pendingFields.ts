@@ -1,4 +1,7 @@
-/** Finds, by rendering, the edits for the unowned fields that deleting a line does not leave to their owner. */
+/**
+ * Finds the edits for unowned fields where deleting a line is not enough to leave the field to its owner. The edits are
+ * found by rendering the unit.
+ */
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { removeChoice } from "../../../../shared/protocol/review.ts";
 import { type FieldToLeave, keepsWritingField } from "../../../checks/fixes/public.ts";
@@ -26,8 +29,8 @@ export function isRemovalChosen(review: ReviewRequest | undefined, id: string, i
 }
 
 /**
- * Settles the pending rows one after another, each on the texts that the ticked rows before it produced. `files`
- * includes the earlier edits.
+ * Finds the edit for each pending field in turn. Each edit is made on top of the edits of the ticked fields before it.
+ * The returned `files` include `earlierEdits`.
  */
 export async function leavePendingFields(
   context: QueryContext,

@@ -16,7 +16,10 @@ export function composeRowHeadline(resolved: ResolvedDispute): string {
   return composeShortHeadline({ ...finding, detail: detail ?? finding.detail });
 }
 
-/** Undefined if the finding says more than who set which value. */
+/**
+ * Describes a conflict or an overwrite without the field's full path. Returns undefined if the finding says more than
+ * which manager set which value.
+ */
 function describeWithoutPath({ target: { dispute }, finding }: ResolvedDispute): string | undefined {
   const { snapshot, kind, field } = dispute;
   const { code, verdict, path } = finding;

@@ -25,7 +25,10 @@ const noSiblings: Siblings = { failing: [], hasUnchecked: false };
 
 const maxFiles = 100;
 const maxObjects = 300;
-/** The review is made again for each choice, and a sibling's objects are not watched. */
+/**
+ * How long the live objects of the folder's other manifests are reused. They are cached because the review is
+ * recomputed after each choice, and they expire because they are not watched.
+ */
 const maxLiveAgeMs = 30_000;
 /** The extensions of the files that `kubectl apply -f FOLDER` reads. */
 const appliedExtensions: readonly string[] = [".yaml", ".yml", ".json"];
@@ -102,7 +105,8 @@ async function openSibling({ sources }: QueryContext, file: string, root: string
   const read = await readTextWithin(file, root, maxFileBytes.openUnit);
   if (read.kind !== "text") return undefined;
   const detached = openFiles.createDetached(file, read.text);
-  // A file that is not open must not change who is taken for the applier of those that are.
+  // Open files count as evidence when the tool that applies other open files is inferred. This file is not open, so it
+  // must not count.
   appliers.removeApplierVote(detached);
   return detached;
 }

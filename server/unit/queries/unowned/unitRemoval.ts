@@ -181,7 +181,7 @@ export function listLineRemovals(
   });
 }
 
-/** Adds the edits that only rendering finds to those that delete lines. */
+/** Combines the edits that delete lines with the edits that can be found only by rendering the unit. */
 export async function removeFields(
   { context }: FixScope,
   lineRemovals: readonly LineRemovalInFile[],

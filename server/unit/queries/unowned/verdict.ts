@@ -43,7 +43,10 @@ interface SimulatedApply {
   readonly obstacles: Obstacles;
 }
 
-/** What a verdict covers besides its scope, and what it calls all that. */
+/**
+ * The further files that a review's verdict covers besides its scope. `name` is how the verdict refers to all the files
+ * together.
+ */
 export interface ReviewExtent {
   /** The other plain manifests that the same command applies. */
   readonly siblings: readonly FixScope[];
@@ -53,8 +56,8 @@ export interface ReviewExtent {
 type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
 
 /**
- * `scope.file` is the applied manifest or rendering. `options` describe the apply options of `steps`, and `effects` are
- * the results of their trial.
+ * Returns the verdict on the next apply after `steps` have been carried out. `scope.file` is the applied manifest or
+ * rendering. `options` describe the apply options in `steps`, and `effects` are the results of simulating the steps.
  */
 export async function judgeApply(
   scope: FixScope,

@@ -17,7 +17,7 @@ import type { Steps } from "../resolutions/trial.ts";
 export interface Obstacles {
   /** The fields that still conflict. */
   readonly conflicts: readonly string[];
-  /** The other entries are phrased to end a sentence. */
+  /** Why the apply fails, apart from conflicts. These texts, `losses` and `doubts` are phrased to end a sentence. */
   readonly failures: readonly string[];
   readonly losses: readonly string[];
   readonly doubts: readonly string[];
@@ -46,7 +46,7 @@ export function describeObstacles(subject: string, obstacles: Obstacles): Verdic
     : { outcome: "notChecked", text: `${subject} is not fully checked: ${doubts[0]}` };
 }
 
-/** The only source of "will succeed". */
+/** States the verdict for a plan. No other function may say that an apply "will succeed". */
 export function describePlan(subject: string, plan: Plan, options: readonly OptionText[]): VerdictAfterEdits {
   const summary = summarize([plan]);
   if (summary.outcome === "fail" || plan.decision?.verdict === "blocked") {
