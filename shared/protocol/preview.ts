@@ -57,7 +57,10 @@ export interface PreviewProblem {
   readonly line: number;
   readonly message: string;
   readonly source: FileLocation;
-  /** Set for a contested field, whose resolutions open the review. */
+  /**
+   * Set if the problem is about a field that another manager also sets. Choosing one of the `offers` opens the review
+   * at that field.
+   */
   readonly contested?: ReviewFocus & { readonly offers: readonly Offer[] };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Messages for resolving a contested field, and for the review that "Remove Fields I Don't Own", Preview Apply and a
- * take-over share.
+ * Messages for resolving a contested field, which is a field that another manager also sets, and for the review of the
+ * proposed edits. "Remove Fields I Don't Own", Preview Apply and taking over a field all use the same review.
  */
 
 import type { Intent } from "../intents.ts";
@@ -19,7 +19,7 @@ export interface ReviewScope {
   /** The id of the unit to fix, if the file belongs to several. */
   readonly unit?: string;
   readonly focus?: ReviewFocus;
-  /** Adds the files of a plain manifest's folder whose apply fails. */
+  /** For a plain manifest: whether the review also covers the other files in its folder whose apply fails. */
   readonly includesSiblings?: boolean;
   /** What the user has chosen, by the id of a row. The other rows start with their recommendation. */
   readonly choices?: Readonly<Record<string, string>>;
@@ -40,7 +40,10 @@ export const noChoice = "none";
 
 export const reviewRequest: RequestType<ReviewScope, Review | ReviewProblem> = "fieldOwnership/review";
 
-/** An answer with `choices` is a question: the request is sent again with the chosen `unit`. */
+/**
+ * The reason why no review could be built. If `choices` is set, the user must pick one, and the client sends the
+ * request again with the chosen `unit`.
+ */
 export interface ReviewProblem {
   readonly problem: string;
   readonly choices?: readonly UnitChoice[];
@@ -63,10 +66,12 @@ export interface Review {
   /** Set if an apply of the whole folder fails on files that the review leaves out. A sentence that names them. */
   readonly folderWarning?: string | undefined;
   readonly rows: readonly ReviewRow[];
-  /** What the apply changes in the cluster after the steps, gravest first. */
+  /** What the apply will change in the cluster once the user has carried out `steps`, most serious first. */
   readonly consequences: readonly string[];
   readonly files: readonly EditedFile[];
-  /** The open files that the verdict rests on. An apply reads them from the disk. */
+  /**
+   * The URIs of the open files that the verdict depends on. They must be saved, because an apply reads them from disk.
+   */
   readonly sourceUris: readonly string[];
   /** What is left to the user once the files are saved. */
   readonly steps: readonly ReviewStep[];
@@ -90,7 +95,10 @@ export interface ReviewRow {
   readonly detail: string;
   readonly choices: readonly ReviewChoice[];
   readonly chosen?: string | undefined;
-  /** What the chosen resolution does. Without one: who changed the field, or why there is no choice. */
+  /**
+   * Sentences that say what the chosen resolution does. If none is chosen, they say who changed the field, or why no
+   * resolution is offered.
+   */
   readonly remarks: readonly string[];
   readonly isContested: boolean;
   /** Whether the apply fails until the field has a choice. */
@@ -102,7 +110,7 @@ export interface ReviewRow {
 export interface ReviewChoice {
   readonly id: string;
   readonly label: string;
-  /** The label with its step. */
+  /** A longer form of `label` that says what the choice does, such as "Remove replicas from the file". */
   readonly title: string;
   /** What a resolution does, shown beside its button. */
   readonly effect?: string | undefined;
@@ -118,12 +126,15 @@ export interface EditedFile {
 
 export interface ReviewStep {
   /**
-   * `command`: a whole line for the terminal. `option`: an addition to the user's own apply. `undo`: a line that is
-   * only for a change of mind.
+   * The type of step. `command`: a complete command line to run in a terminal. `option`: an option to add to the user's
+   * own apply command. `undo`: a command line that reverts an earlier step, in case the user changes their mind.
    */
   readonly kind: "command" | "option" | "undo" | "instruction";
   readonly text: string;
-  /** What to copy. A patch has its line only once the review is accepted, since its file is written then. */
+  /**
+   * The text for the user to copy. A patch command gets it only once the review is accepted, because the patch file is
+   * not written until then.
+   */
   readonly line?: string | undefined;
 }
 
@@ -142,7 +153,7 @@ export interface FieldParams extends ReviewFocus {
   readonly uri: string;
 }
 
-/** The command of a resolution in a lens or a hover. Takes `ResolveFieldParams`. */
+/** The command that a code lens or a hover runs to resolve a contested field. Takes `ResolveFieldParams`. */
 export const resolveFieldCommand = "fieldOwnership.resolveField";
 
 export interface ResolveFieldParams extends FieldParams {
@@ -150,12 +161,13 @@ export interface ResolveFieldParams extends FieldParams {
 }
 
 /**
- * Tries a resolution, and answers with its edits. Null if it needs a review, which also says why one is not possible.
+ * Simulates a resolution of a contested field, and returns its edits. Returns null if the user must go through the
+ * review instead. If the resolution is not possible, the review explains why.
  */
 export const resolveFieldRequest: RequestType<ResolveFieldParams, readonly EditedFile[] | null> =
   "fieldOwnership/resolveField";
 
-/** The command that compares mine with theirs. Takes `FieldParams`. */
+/** The command that shows the file's value of a field beside the other manager's value. Takes `FieldParams`. */
 export const compareFieldCommand = "fieldOwnership.compareField";
 
 export const compareFieldRequest: RequestType<FieldParams, FieldComparison | null> = "fieldOwnership/compareField";

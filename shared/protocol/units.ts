@@ -29,7 +29,10 @@ export interface ChangesTree {
 
 export const showChangesCommand = "fieldOwnership.showChanges";
 
-/** The `uri` of a status that is about all changes. It is sent while they fail or lose data. */
+/**
+ * The `uri` in a status notification that covers all of the user's Git changes rather than one file. Such a status is
+ * sent while applying the changes would fail or lose data.
+ */
 export const changesStatusUri = "field-ownership:changes";
 
 /** The field managers of one object, with their fields. */

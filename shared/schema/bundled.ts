@@ -31,7 +31,7 @@ export function findBundledKind(apiVersion: string, kind: string): BundledKind |
   const [index, resource, namespaced, subresources] = entry;
   let type: SchemaType | undefined;
   const bundledKind = {
-    // Most callers only ask whether the kind is built in, or namespaced.
+    // The type is decoded lazily, because most callers only ask whether the kind is built in or namespaced.
     get type() {
       type ??= decodeTypeWithReferences(index);
       return type;

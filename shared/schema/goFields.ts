@@ -37,7 +37,9 @@ const noSerializationRules: GoSerializationRules = { zeroValuesByField: new Map(
 const decodedFieldsByType = new Map<string, GoSerializationRules>();
 
 /**
- * The empty object: the fields that a built-in Go type always serializes, or nothing for a custom kind.
+ * Returns the serialized form of an empty object of this type. For a built-in kind it has the fields that the Go type
+ * always serializes, and for a custom kind it has none.
+ *
  * Counterpart in Go: the empty object of managedfields/internal skipnonapplied.go.
  */
 export function getGoZeroValue({ type }: SchemaType): Value {

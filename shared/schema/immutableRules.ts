@@ -44,6 +44,7 @@ function parseSelfEqualsOldSelfPath(text: string): readonly string[] | undefined
   )
     return undefined;
   const names = leftPath.split(".").slice(1);
-  // Skip escaped CEL property names.
+  // CEL escapes special characters in property names with double underscores, as in `a__dash__b`. Such names are not
+  // decoded, so the rule is skipped.
   return names.some((name) => name.includes("__")) ? undefined : names;
 }

@@ -200,7 +200,7 @@ function compileCharacterTest(source: string): RegExp {
   try {
     return new RegExp(`^${text}$`, "u");
   } catch {
-    // Go allows escaping any punctuation.
+    // Go allows a backslash before any punctuation, which JavaScript rejects with the `u` flag. Retry without the flag.
     return new RegExp(`^${text}$`);
   }
 }

@@ -1,7 +1,10 @@
 /**
- * Resolves type references to atoms, and selects the atom's alternative (scalar, list or map) for a value.
- * Invariant: unknown names and overrides that fit nothing resolve to undefined, never to an exception; answers are
- * memoised on the reference.
+ * Resolves a type reference to its definition, called an atom, and selects the atom's alternative (scalar, list or map)
+ * for a value.
+ *
+ * Invariant: an unknown type name, or a relationship override on a type that is neither a list nor a map, resolves to
+ * undefined and never throws. Results are memoized per reference.
+ *
  * Counterpart in Go: schema `Resolve`, typed `deduceAtom`.
  */
 import type { Value } from "../fieldpath/value.ts";

@@ -1,7 +1,10 @@
 /**
- * Reduces a value to the part needed for pruning the fields that an applier dropped.
- * Invariant: applied fields and their ancestors always survive. Such a container therefore needs only the entries that
- * lead to dropped fields, plus one field that is sure to survive. An entry with no applied fields left is kept whole.
+ * Reduces a value to the part that is needed to prune the fields that an applier has stopped sending.
+ *
+ * Invariant: fields that are still applied, and their ancestors, always survive pruning. A map or list that contains an
+ * applied field therefore needs only the entries that lead to dropped fields, plus one field that is sure to survive.
+ * An entry that contains no applied field is kept whole.
+ *
  * No counterpart in Go: it only makes pruning cheap for the editor.
  */
 import { field, type PathElement } from "../fieldpath/pathElement.ts";

@@ -1,6 +1,9 @@
 /**
- * Adds the ancestor struct fields of each path to a field set.
- * Invariant: only steps to fields that a struct declares are added; list items and keys of free maps are not.
+ * Extends a field set with the ancestors of its paths that are struct fields. For example, `.spec.replicas` adds
+ * `.spec`.
+ *
+ * Invariant: only fields that a struct declares are added. List items and the keys of free-form maps are not.
+ *
  * Counterpart in Go: fieldpath `Set.EnsureNamedFieldsAreMembers`.
  */
 import type { PathElement } from "../fieldpath/pathElement.ts";

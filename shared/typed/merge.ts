@@ -17,7 +17,10 @@ import {
 import { identifyListItems, isUnidentifiableItem } from "./listItem.ts";
 import { mayHoldUnmergeableList } from "./unmergeable.ts";
 
-/** Unmergeable content stays in the result for the comparison to detect. */
+/**
+ * Merges `config` into `live`. A list that cannot be merged raises no error here: it stays in the result, where the
+ * later comparison detects it.
+ */
 export function mergeValidatedValues(live: Value, config: Value, type: SchemaType): Value {
   return new MergingWalker(type).mergeValue(live, config, type.type) ?? null;
 }

@@ -22,7 +22,8 @@ export function reconcileFieldSetWithSchema(
   const walk: ReconcileContext = { schema, problem: undefined };
   const reconciledSet = reconcileSet(walk, set, type);
   if (walk.problem !== undefined) return { set, problem: walk.problem };
-  // The root cannot be a set member, so it cannot be owned atomically. Go substitutes a copy of the same set.
+  // If the root type has become atomic, the set cannot be collapsed, because the root cannot be a member of a set. Go
+  // returns a copy of the unchanged set in this case.
   return { set: reconciledSet === "whole" ? { ...set } : reconciledSet };
 }
 

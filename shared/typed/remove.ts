@@ -28,7 +28,8 @@ function removeOrExtract(value: Value, set: FieldSet, ref: TypeRef, schema: Sche
   function visitChild(child: Value, element: PathElement | undefined, childRef: TypeRef): Value | undefined {
     const isMember = element !== undefined && hasMember(set, element);
     if (mode === "remove" && isMember) return undefined;
-    // Like Go, whose callers extract only leaves, descend into a member key with the parent's set.
+    // When extracting a map key that is a member of the set, Go descends with the parent's set rather than the child's,
+    // and this code does the same. Go's callers extract only leaves, where it makes no difference.
     const childSet = isMember && element.kind === "field" ? set : element && childAt(set, element);
     if (childSet !== undefined) return removeOrExtract(child, childSet, childRef, schema, mode);
     return mode === "remove" || isMember ? child : undefined;

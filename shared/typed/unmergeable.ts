@@ -1,8 +1,11 @@
 /**
  * Detects lists that are neither atomic nor associative. Their items have no identity, so Go cannot compare or merge
- * them unless they are empty. Only hand-written schemas have such lists; for all others these checks are skipped.
+ * them unless they are empty. Only hand-written schemas have such lists, so these checks are skipped for all other
+ * schemas.
+ *
  * Invariant: each schema is scanned for such lists only once.
- * Counterpart in Go: the relationship that typed `merge.go` and `compare.go` do not know.
+ *
+ * Counterpart in Go: typed `merge.go` and `compare.go`, which do not support this list relationship.
  */
 
 import type { Value } from "../fieldpath/value.ts";

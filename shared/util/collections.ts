@@ -34,7 +34,10 @@ export function compareLists<T>(a: readonly T[], b: readonly T[], compareItems: 
   return a.length - b.length;
 }
 
-/** Collects the starts and all that can be reached from them, in the order of their discovery. */
+/**
+ * Returns the items in `starts` and every item that can be reached from them through `listNext`, in the order of their
+ * discovery.
+ */
 export function collectReachable<T>(starts: Iterable<T>, listNext: (item: T) => Iterable<T>): ReadonlySet<T> {
   const reached = new Set(starts);
   // A Set also visits the items that are added during the loop.
@@ -79,9 +82,11 @@ export function createNameDeduplicator(): (name: string) => string {
 const ownResults = Symbol("memoized results");
 
 /**
- * Makes `memoize` store its results for a short-lived object in that object. A minor collection of V8 keeps all values
- * of a WeakMap, so an object that one of its results refers to would otherwise stay until the next major one. A spread
- * copy does not get the results.
+ * Makes `memoize` store the results for `key` on that object itself, instead of in a WeakMap. This is meant for
+ * short-lived objects. V8's minor garbage collection keeps all values of a WeakMap alive, so a key that its own cached
+ * result refers to would survive until the next major collection.
+ *
+ * A copy made with spread syntax does not inherit the results.
  */
 export function withOwnMemoizedResults<Key extends object>(key: Key): Key {
   return Object.defineProperty(key, ownResults, { value: new Map() });

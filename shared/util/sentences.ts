@@ -1,6 +1,6 @@
 /**
- * Splits a message into the sentences that ". " joins. A period inside quotes or parentheses belongs to a quoted value
- * and ends nothing, so after an unclosed one the rest stays in one piece.
+ * Splits a message into sentences at each ". ". A period inside quotes or parentheses is part of a quoted value and
+ * does not end a sentence. After a quote or parenthesis that is never closed, the rest of the text stays in one piece.
  */
 export function splitSentences(text: string): readonly string[] {
   const sentences: string[] = [];
@@ -24,7 +24,10 @@ export function splitSentences(text: string): readonly string[] {
   return sentences;
 }
 
-/** The errors of other programs have "e.g." and "...", and a command may end in the path ".". */
+/**
+ * Whether the period at `periodIndex` does not end a sentence. Error messages of other programs contain "e.g." and
+ * "...", and a command may end in the path ".".
+ */
 function endsInAbbreviation(text: string, periodIndex: number): boolean {
   return /(?:e\.g|i\.e|[. ])$/.test(text.slice(Math.max(0, periodIndex - 3), periodIndex));
 }

@@ -202,7 +202,8 @@ class YamlEvaluator {
     if (resolvedScalar.goType === "int64")
       return Number.isSafeInteger(resolvedScalar.number) ? resolvedScalar.number : resolvedScalar.integer;
     if (!Number.isFinite(resolvedScalar.number)) this.lastNonFiniteNode = node;
-    // JSON prints a large integral float without fraction; it is read again as an int64 where it fits.
+    // kubectl converts YAML to JSON, which prints a large whole-number float without a fraction. The number is then
+    // parsed back as an int64 if it fits.
     const isLargeInteger =
       Number.isInteger(resolvedScalar.number) &&
       !Number.isSafeInteger(resolvedScalar.number) &&

@@ -50,7 +50,10 @@ interface NodeAnchorAndTag {
   readonly tag: string | undefined;
 }
 
-/** Shared by all nodes without an anchor, to which no alias can be added. */
+/**
+ * The empty `uses` list that all nodes without an anchor share. Sharing is safe, because no alias can refer to such a
+ * node.
+ */
 const noUses: AliasNode[] = [];
 
 class Parser {
@@ -244,7 +247,8 @@ class Parser {
     this.scanner.next();
     for (;;) {
       const keyToken = this.scanner.next();
-      // An array that grew by `push` has room for 17 entries, and most maps have two or three.
+      // Copy the finished array to free its spare capacity. An array that grew by `push` has room for 17 entries, and
+      // most maps have two or three.
       if (keyToken.kind === "blockEnd") {
         map.entries = map.entries.slice();
         return map;

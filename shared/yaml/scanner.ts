@@ -460,7 +460,10 @@ function scanTag(cursor: Cursor): string {
 
 const tagCharacter = "(?:[\\w;/?:@&=+$,.!~*'()\\[\\]-]|%[0-9A-Fa-f]{2})";
 
-/** `!<verbatim>`, or `!handle!suffix` (only the handle `!` is defined), or `!suffix`, or `!` alone. */
+/**
+ * Matches a YAML tag in any of its forms: `!<verbatim>`, `!handle!suffix`, `!suffix`, or `!` alone. Of the handles,
+ * only `!!` is defined.
+ */
 const tagPattern: RegExp = new RegExp(
   `!(?:<(${tagCharacter}+)>|([\\w-]*!)(${tagCharacter}+)|(?![\\w-]*!)${tagCharacter}*)`,
   "y",

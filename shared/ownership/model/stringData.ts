@@ -29,7 +29,10 @@ export function mergeStringDataIntoData(object: Value): Value {
   return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
 }
 
-/** Converts `stringData` to `data` only if its values are masked, because tokens need no base64 encoding. */
+/**
+ * Converts a Secret's `stringData` to `data`, but only if every value has been replaced by a mask token. A token can be
+ * moved as it is, whereas a real value would need base64 encoding.
+ */
 export function convertMaskedStringData(object: Value): Value {
   const stringDataMap = valueAt(object, "stringData");
   const isFullyMasked =

@@ -87,8 +87,8 @@ export function getTrackingLabelManager({ manager, with: method }: DecidedApplie
 }
 
 /**
- * The tracking keys that each deployer adds, by manager name. If another manager owns such a key, it came from a
- * manifest.
+ * The label and annotation keys that each deployer adds to track its objects. If a manager other than that deployer
+ * owns such a key, the key was written in a manifest.
  */
 const trackingKeysByManager: readonly {
   readonly isAddedBy: (manager: string) => boolean;
@@ -120,8 +120,8 @@ export function isTrackingLabel(path: FieldPath): boolean {
 }
 
 /**
- * Whether the path is a tracking label that names who deploys the object. Other keys of a deployer are options that
- * anybody may set.
+ * Whether the path is a tracking label or annotation that identifies what deploys the object, such as
+ * `meta.helm.sh/release-name`. A deployer's other keys are options that anybody may set, so they identify nothing.
  */
 export function namesDeployerUnit(path: FieldPath): boolean {
   return unitNamingKeys.includes(getLabelOrAnnotationKey(path) ?? "");
@@ -137,7 +137,8 @@ const unitNamingKeys: readonly string[] = [
 ];
 
 /**
- * Whether a field comes from routine operations, or is addressed to a deployer, so that no file is expected to have it.
+ * Whether a field is bookkeeping that no manifest is expected to contain: an annotation that tools write during routine
+ * operations, a deployer's tracking label, or a marker that tells a deployer not to delete the object.
  */
 export function isBookkeepingField(path: FieldPath): boolean {
   const key = path.at(-1);

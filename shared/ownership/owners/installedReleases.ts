@@ -10,7 +10,10 @@ export interface ReleaseMember {
   readonly key: ObjectKey;
   readonly release: HelmRelease;
   readonly chartLabel: string | undefined;
-  /** Such an object outlives an uninstall, so it does not prove that the release exists. */
+  /**
+   * Whether the object has `helm.sh/resource-policy: keep`. Such an object outlives an uninstall, so it does not prove
+   * that the release still exists.
+   */
   readonly isKept: boolean;
 }
 

@@ -16,7 +16,10 @@ export const fluxManager = "kustomize-controller";
 export const fluxHelmManager = "helm-controller";
 /** The field manager of Argo CD, for both client-side and server-side apply. */
 export const argoManager = "argocd-controller";
-/** The name under which Argo CD replaces an object, and writes a role or binding just before it applies it. */
+/**
+ * Argo CD's second field manager name. Argo CD uses it to replace an object, and for the extra write that it makes to
+ * an RBAC role or binding just before applying that object.
+ */
 export const argoDefaultManager = "argocd-application-controller";
 export const argoSetManager = "argocd-applicationset-controller";
 /** The manager name that the server gives to fields that existed before it tracked managedFields. */
@@ -24,9 +27,10 @@ export const beforeFirstApplyManager = "before-first-apply";
 export const externalSecretManagerPrefix = "externalsecrets.external-secrets.io/";
 
 /**
- * The category of a field manager. `library`: an HTTP library's default name, which says nothing of its program.
- * `release`: applies on demand. `deployer`: reconciles continuously. `nobody`: a backup tool, or the API server's name
- * for others' writes.
+ * The category of a field manager. The less obvious categories are these. `library` is the default name of an HTTP
+ * library, which does not reveal the program that uses it. `release` is a tool that applies on demand, such as Helm.
+ * `deployer` reconciles continuously, like Flux. `nobody` holds fields that others wrote: a backup tool, or the API
+ * server's `before-first-apply`.
  */
 export type ManagerKind = keyof typeof traitsByManagerKind;
 
@@ -53,9 +57,12 @@ export type ForceConflictsOption =
   | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
 
 /**
- * `only-adds-keys`: it changes no existing key without `--overwrite`. `copies-secrets`: what it writes into a Secret
- * exists elsewhere too. `used-to-apply`: older versions applied client-side under this name. `reconciles-own-kinds`: it
- * also writes to the objects that configure it. The others name a platform that has a way to opt out.
+ * A special behaviour of a field manager. `only-adds-keys`: the manager changes no existing key without `--overwrite`.
+ * `copies-secrets`: what the manager writes into a Secret exists elsewhere too. `used-to-apply`: older versions of the
+ * tool applied client-side under this name. `reconciles-own-kinds`: the manager also writes to the custom resources
+ * that configure it.
+ *
+ * Each of the other traits identifies a platform component whose writes the user can opt out of.
  */
 export type ManagerTrait =
   | "only-adds-keys"
@@ -75,8 +82,8 @@ export interface ManagerProfile {
    */
   readonly name: string;
   /**
-   * The public repository of the program, or the product if it has none. `convention`: many programs are named like
-   * this.
+   * Where the name comes from: the program's public repository, or the product's name if there is no repository. The
+   * value `convention` marks a naming pattern that many programs follow.
    */
   readonly source: string;
   readonly operation?: ManagerIdentity["operation"];
@@ -102,7 +109,9 @@ export interface ManagerProfile {
 
 type Row = Omit<ManagerProfile, "source">;
 
-/** The rows of one source. `common` holds what they share. */
+/**
+ * Builds the table rows for the manager names of one `source`. `common` holds the properties that all of them share.
+ */
 function listRows(
   source: string,
   common: Omit<Row, "name">,
@@ -307,8 +316,8 @@ const ambiguousNames: readonly ManagerProfile[] = [
 ];
 
 /**
- * Name patterns that suggest only a category. The operator and controller patterns come early, so they win if a name
- * also matches a later row.
+ * Name patterns that suggest a manager's category but identify no specific tool. The first matching row wins, so the
+ * operator and controller patterns come early to take precedence.
  */
 const usualNames: readonly ManagerProfile[] = [
   ...listRows("convention", { kind: "nobody", restoresBackups: true }, "*backup*", "*restore*"),

@@ -1,6 +1,8 @@
 /**
- * Answers what the table in `managerTable.ts` says of a field manager's name.
- * Invariant: an unlisted name is shown verbatim and may be an applier. No other file tests how a name is spelled.
+ * Looks up field manager names in the table in `managerTable.ts`.
+ *
+ * Invariant: a name that is not in the table is shown verbatim and may be an applier. No other file tests how a name is
+ * spelled.
  */
 
 import type { ManagerIdentity } from "../../apply/model.ts";
@@ -32,8 +34,8 @@ export function findKnownManager(owner: ManagerIdentity): KnownManager | undefin
 }
 
 /**
- * The category that a manager's name suggests, also where the name is only a guess. `roles.ts` decides what follows
- * from it.
+ * Returns the category that a manager's name suggests, even if the name only matches a pattern such as `*operator*`.
+ * `roles.ts` decides how much weight to give the category.
  */
 export function getTypicalKind(owner: ManagerIdentity): ManagerKind {
   return findManagerProfile(owner)?.kind ?? "program";
@@ -76,7 +78,10 @@ export function getRevertBehavior(kind: ManagerKind): KnownManager["revertsChang
   return traitsByManagerKind[kind].reverts;
 }
 
-/** Takes what `.field-ownership.yaml` says about manager names, and nothing else of a path's rules. */
+/**
+ * Extracts the settings about manager names (`aliases`, `us` and `roles`) from the rules that `.field-ownership.yaml`
+ * has for a path.
+ */
 export function toManagerNameSettings(
   rules: Pick<PathRule, keyof ManagerNameSettings> | undefined,
 ): ManagerNameSettings {
@@ -107,7 +112,10 @@ export function getManagerDisplayName(
   return displayName?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
 }
 
-/** Whether a name can be written under `roles`, where an asterisk would make it a pattern for other managers too. */
+/**
+ * Whether a manager's name can be added to the `roles` setting. A name with an asterisk cannot, because it would be
+ * read as a pattern and match other managers too.
+ */
 export function isConfigurableName(manager: string): boolean {
   return !manager.includes("*");
 }
@@ -155,8 +163,8 @@ export function getForceConflictsOption(manager: string): ForceConflictsOption |
 }
 
 /**
- * Whether an entry is the ApplicationSet controller's, which writes a set back through its Go type whenever a webhook
- * asks for a refresh.
+ * Whether a managedFields entry shows that Argo CD's ApplicationSet controller has rewritten the ApplicationSet. The
+ * controller does that whenever a webhook asks for a refresh, and the object then passes through its Go type.
  */
 export function isSetWriteBack({ manager, subresource }: ManagerIdentity): boolean {
   return manager === argoSetManager && subresource === "";
@@ -205,8 +213,8 @@ function listProfiles(manager: string): readonly ManagerProfile[] {
 }
 
 /**
- * A client's default name is its executable's, or the start of its user agent: "k9s.exe", "helm3", "Headlamp 0.39.0
- * (linux".
+ * Strips `.exe` and the version from a manager name. A client's default manager name is the name of its executable or
+ * the start of its user agent, such as "k9s.exe", "helm3" or "Headlamp 0.39.0 (linux".
  */
 function toProgramName(manager: string): string {
   const name = manager.replace(/\.exe$/i, "");

@@ -117,7 +117,8 @@ export function isAppliersSecondaryEntry(
   owner: ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "fields">>,
 ): boolean {
   if (!applier.decided || owner.subresource !== "" || isApplyEntryOf(applier.manager, owner)) return false;
-  // `kubectl rollout undo` writes under the name of kubectl's server-side apply, and is none of the file's applies.
+  // `kubectl rollout undo` uses the same manager name as kubectl's server-side apply, but its Update entry does not
+  // come from applying the file.
   if (owner.manager === kubectlManager && owner.operation === "Update" && applier.with === "server-side")
     return applier.manager === kubectlManager && ownsLastAppliedAnnotation(owner);
   if (owner.manager === applier.manager || isUsersOwnManager(owner.manager, names.us)) return true;

@@ -21,7 +21,10 @@ export interface HelmReleaseMetadataEntry {
   readonly value: string;
 }
 
-/** The label and annotations that Helm sets on an existing object of the unit's release. */
+/**
+ * Lists the label and the two annotations that mark the live object as part of the Helm release that is being applied.
+ * Empty if there is no release or no live object.
+ */
 export function listHelmReleaseMetadata({ policy, live }: Snapshot): readonly HelmReleaseMetadataEntry[] {
   const release = policy?.release;
   const object = getUpToDateLiveObject(live);
@@ -41,8 +44,9 @@ export function listHelmReleaseMetadata({ policy, live }: Snapshot): readonly He
 }
 
 /**
- * The missing or wrong release labels and annotations for which Helm refuses to adopt the live object. Empty if Helm's
- * ownership check passes or does not run, and if only the unread last release can tell.
+ * Lists the missing or wrong release labels and annotations that make Helm refuse to adopt the live object. The list is
+ * empty if Helm's ownership check passes or does not run. It is also empty if the answer depends on the last release
+ * and that release was not read.
  */
 export function findHelmOwnershipMismatches(snapshot: Snapshot): readonly HelmReleaseMetadataEntry[] {
   const mismatches = listMismatchesIfNewToRelease(snapshot);
@@ -52,7 +56,10 @@ export function findHelmOwnershipMismatches(snapshot: Snapshot): readonly HelmRe
 export const unknownMembershipCaveat =
   "it lacks Helm's annotations, which fails the upgrade unless it is in the last release, which was not read";
 
-/** Whether Helm's ownership check fails unless the object is in the last release, which was not read. */
+/**
+ * Whether the result of Helm's ownership check is unknown. The live object lacks the release metadata, so the check
+ * fails unless the object is already in the last release, but that release was not read.
+ */
 export function isReleaseMembershipInDoubt(snapshot: Snapshot): boolean {
   const mismatches = listMismatchesIfNewToRelease(snapshot);
   return mismatches.length > 0 && mayHaveLostMetadata(snapshot, mismatches);
@@ -67,13 +74,14 @@ function listMismatchesIfNewToRelease(snapshot: Snapshot): readonly HelmReleaseM
   // Helm checks only objects that are new to the release, which includes those at a new API version.
   if (isInLastRelease !== undefined)
     return isInLastRelease && stringAt(released, "apiVersion") === object.apiVersion ? [] : mismatches;
-  // Helm sets the annotations on every object of a release.
+  // It is unknown whether the object is in the last release. Helm annotates every object of a release, so correct
+  // annotations suggest that it is, and a wrong label alone is not reported.
   return mismatches.every(({ section }) => section === "labels") ? [] : mismatches;
 }
 
 /**
- * Whether the live object looks like a member of the unread last release from which a later write has removed the
- * annotations.
+ * Whether the live object may belong to the last release even though it lacks Helm's annotations, because a later write
+ * removed them. This applies only if the last release was not read.
  */
 function mayHaveLostMetadata(snapshot: Snapshot, mismatches: readonly HelmReleaseMetadataEntry[]): boolean {
   const { live, object, isInLastRelease, releaseHistory } = snapshot;
@@ -87,7 +95,8 @@ function mayHaveLostMetadata(snapshot: Snapshot, mismatches: readonly HelmReleas
     return false;
   const entries = managedFields.filter(({ subresource }) => subresource === "");
   if (entries.some(({ manager }) => isHelmManager(manager))) return true;
-  // A write that replaces every value also removes the entry of whoever created the object.
+  // Helm has no managedFields entry, but it may still have created the object: a later write that replaces every value
+  // also removes the creator's entry.
   const createdAt = stringAt(liveObject, "metadata", "creationTimestamp") ?? "";
   const isLaterUpdate = (entry: ManagedFieldsEntry): boolean =>
     entry.operation === "Update" && (entry.time ?? "") > createdAt && getManagerRole(snapshot, entry) !== "deployer";

@@ -33,13 +33,13 @@ export interface RoleEvidence {
   readonly text: string;
   /** The manager's category, if the evidence is more specific than the role. */
   readonly kind?: ManagerKind;
-  /** Set if managers of other roles leave the same trace. */
+  /** Set if the evidence is not conclusive, because a manager with another role could own the same fields. */
   readonly isGuess?: true;
 }
 
 /**
- * Finds fields in the entry that only a controller writes. A manifest may have a finalizer or a caBundle too, so those
- * count only if the entry is a partial write.
+ * Looks for evidence that an entry belongs to a controller, in fields that only controllers write. A manifest may also
+ * contain a finalizer or a caBundle, so these two count only if the entry did not write the whole object.
  */
 export function findControllerEvidence(
   entry: ManagedFieldsEntry,
@@ -80,7 +80,7 @@ const holdsTrackingLabel = memoize((fields: FieldSet): boolean =>
   [...iteratePaths(subsetAt(fields, metadataPath) ?? emptySet, metadataPath)].some(namesDeployerUnit),
 );
 
-/** Traces that suggest a role, for a manager of which nothing better is known. */
+/** Guesses a manager's role from weak signs in its entry. This is the fallback when there is no better evidence. */
 export function guessRole(entry: ManagedFieldsEntry, live: LiveObject | undefined): RoleEvidence | undefined {
   const { operation, subresource, fields } = entry;
   if (subresource !== "") return undefined;
@@ -121,7 +121,8 @@ const creationPathsByGroup: ReadonlyMap<string, readonly FieldPath[]> = new Map(
 ]);
 
 /**
- * Whether the entry holds what only the first write of an object sets, or dates from the creation and holds most of it.
+ * Whether the entry's manager created the object. That is so if the entry owns a field that only the first write sets,
+ * or if it has the object's creation time and owns the most fields.
  */
 export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | undefined): boolean {
   const { apiVersion, operation, subresource, time, fields } = entry;
@@ -146,7 +147,7 @@ export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | u
 function holdsMostFields(entry: ManagedFieldsEntry, live: LiveObject | undefined): boolean {
   const count = size(toBodyFields(entry.fields));
   const entries = live?.managedFields ?? [entry];
-  // Other entries may be equally large, since another manager may have applied the same fields later.
+  // A tie with an entry from another time is allowed, since another manager may have applied the same fields later.
   const holdsNoMore = (other: ManagedFieldsEntry): boolean =>
     size(toBodyFields(other.fields)) + Number(other.time === entry.time) <= count;
   return count > 0 && entries.every((other) => other.fields === entry.fields || holdsNoMore(other));
@@ -154,7 +155,10 @@ function holdsMostFields(entry: ManagedFieldsEntry, live: LiveObject | undefined
 
 const metadataPath = fieldPath("metadata");
 
-/** The leaf fields outside `metadata` and `status`. Every writer of a Secret sends its `type`. */
+/**
+ * Returns the leaf fields outside `metadata`, `status` and `type`. The `type` is left out because every writer of a
+ * Secret sends it.
+ */
 export const toBodyFields: (fields: FieldSet) => FieldSet = memoize((fields) =>
   leaves(recursiveDifference(fields, boilerplateFields)),
 );

@@ -1,8 +1,10 @@
 /**
- * Decides the role of each managedFields entry. Findings, hovers, `blame` and the order of fixes follow from it.
- * Invariant: the applier's entries come first, then the user's `roles`. A tool that identifies itself keeps its role,
- * since a person or a manifest can write any field. Any other entry is judged by what it holds, then by its name, and
- * last by a guess.
+ * Decides the role of each managedFields entry. Findings, hovers, `blame` and the order of fixes depend on the role.
+ *
+ * Invariant: the evidence is used in a fixed order. First, the applier's entries get the role `own`. Second, the user's
+ * `roles` setting applies. Third, a tool that is identified by its name gets that tool's role, whichever fields it
+ * owns, since a person or a manifest can write any field. Any other entry is judged by the fields that it owns, then by
+ * what its name suggests, and last by a guess.
  *
  * `managerTable.ts` has every known name with its source, and `managers.ts` looks names up. `roleEvidence.ts` judges
  * the other managers by their fields, and `server/unit/analysis/evidentControllers.ts` shares its findings between
@@ -58,7 +60,10 @@ export interface RoleContext
     Partial<Pick<Snapshot, "applier" | "object" | "policy" | "evidentControllers">> {
   readonly kind?: ManifestKind;
   readonly live?: LiveLookupResult | LiveObject;
-  /** The observed ownership changes, for callers whose `live` is a bare object and so does not carry them. */
+  /**
+   * The changes of ownership that were observed while watching the object. A `LiveLookupResult` includes them, so they
+   * are needed only if `live` is a plain `LiveObject`.
+   */
   readonly ownershipChanges?: readonly OwnershipChange[];
 }
 
@@ -71,8 +76,8 @@ export type ManagerEntry = ManagerIdentity & Partial<Pick<ManagedFieldsEntry, "f
 export interface ManagerClassification extends KnownManager {
   readonly role: ManagerRole;
   /**
-   * What the role rests on, in a few words. Undefined for the applier, a tool that identifies itself, and an unknown
-   * manager.
+   * The reason for the role, in a few words, such as "holds a finalizer". Undefined for the applier, for a tool that is
+   * identified by its name, and for a manager whose role is unknown.
    */
   readonly evidence?: string | undefined;
   /** Set if the evidence only suggests the role. Nothing is then recommended that removes a field. */
@@ -96,8 +101,8 @@ function computeClassification(context: RoleContext, entry: ManagerEntry): Manag
   const judgement: Judgement =
     configuredRole === undefined ? judgeEntry(context, entry) : { role: configuredRole, text: "by your roles" };
   const { role, text: evidence, isGuess } = judgement;
-  // Keep the behaviour that the manager table lists, unless the role contradicts it and the manager is either
-  // configured by the user or an identified tool.
+  // Normally the manager keeps the behaviour that the manager table lists for it. The role's default behaviour is used
+  // instead if the role contradicts the table, and the user configured the role or the manager is an identified tool.
   const keepsHabits = role === rolesByKind[habits.kind] || (configuredRole === undefined && !isIdentified(entry));
   const kind = judgement.kind ?? (keepsHabits ? undefined : defaultKindsByRole[role]);
   return {
@@ -120,7 +125,10 @@ export function isManualEdit(context: RoleContext, managers: readonly ManagerEnt
   return managers.length > 0 && managers.every((owner) => getManagerRole(context, owner) === "hand");
 }
 
-/** Whether all managers set the field automatically on every cluster that they run in. */
+/**
+ * Whether every manager is an autoscaler, a controller or an injector. Such a manager sets the field automatically on
+ * any cluster in which it runs.
+ */
 export function areAllAutomaticWriters(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
   return managers.every((owner) =>
     ["autoscaler", "controller", "injector"].includes(classifyManager(context, owner).kind),
@@ -205,13 +213,15 @@ function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): Conf
   const { manager, subresource } = entry;
   const typicalRole = rolesByKind[getTypicalKind(entry)];
   if (subresource !== "") return subresource === "status" && typicalRole !== "hand" ? "controller" : typicalRole;
-  // Old versions of kubectl applied and created under the name that `kubectl rollout undo` still has.
+  // Old versions of kubectl used one manager name for `apply` and `create`, and `kubectl rollout undo` still uses it.
+  // Such an entry is a deployer's only if it shows an apply or the object's creation.
   if (
     hasManagerTrait(manager, "used-to-apply") &&
     (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), live))
   )
     return "deployer";
-  // Creating an object from a file deploys it. A replace owns only what it changed, like an edit.
+  // Creating an object from a file counts as deploying it. `kubectl replace` does not count, because its entry owns
+  // only the fields that it changed, like that of a manual edit.
   if (writesWholeObjects(manager) && manager !== kubectlReplaceManager) return "deployer";
   return typicalRole === "deployer" && isReconcilingItsOwnKind(entry) ? "controller" : typicalRole;
 }
@@ -246,9 +256,9 @@ function looksLikeEarlierApply(context: RoleContext, manager: string, fields: Fi
 const selectorPath = fieldPath("spec", "selector");
 
 /**
- * Whether another deployer's entry comes from deploying this manifest, in some version. A tool that only adds its own
- * keys to a shared object does not, nor does the deployer of an object that the file only patches. Their fields are no
- * leftovers.
+ * Whether another deployer's entry comes from deploying some version of this manifest. It is false for a tool that only
+ * adds its own keys to a shared object, and for the deployer of an object that this file only patches. The fields of
+ * those two must not be reported as leftovers.
  */
 export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEntry): boolean {
   const { role, isGuess } = classifyManager(context, entry);
@@ -261,13 +271,14 @@ export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEn
   // entry with several of the file's fields.
   if (isGuess) return entry.operation === "Update" && sharedCount >= 3;
   if (isLikeManifest) return true;
-  // The manager wrote a whole object, as `kubectl create` does. A client-side applier does too, so both describe the
-  // same manifest.
+  // The manager wrote a whole object, as `kubectl create` does. If this file is applied client-side, it is a whole
+  // object too, so assume that both are versions of the same manifest.
   if (writesWholeObjects(entry.manager)) return applier?.decided === true && applier.with !== "server-side";
   // An entry with only `replicas` is what remains of a former deployer after its other fields were handed over.
   if (equalSets(toBodyFields(entry.fields), replicasField)) return true;
   const hasRecord = findDeploymentRecord(entry) !== undefined;
-  // An update owns only what it changed, so the entry of a deployer that adopted the object is small.
+  // An Update entry owns only the fields that it changed. A deployer that adopted an existing object therefore has a
+  // small entry, so compare the file with the entry of the object's creator instead.
   if (hasRecord && isVersionOfCreatedObject(context)) return true;
   const deploysWholeObjects = hasRecord || getTypicalKind(entry) === "deployer" || isHelmManager(entry.manager);
   // A file that has nothing but metadata, such as a Namespace, has no fields to compare.
@@ -276,7 +287,9 @@ export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEn
   );
 }
 
-/** Whether the file describes the object as a whole, as its creator did, and does not only patch it. */
+/**
+ * Whether the file is a version of the manifest from which the object was created, rather than a patch of a few fields.
+ */
 function isVersionOfCreatedObject(context: RoleContext): boolean {
   const live = readLiveObject(context);
   const isCreatorOfManifest = (entry: ManagedFieldsEntry): boolean =>

@@ -125,7 +125,8 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
   const isBuiltIn = isBuiltInKind(object);
   const current = asMap(withoutManagedFields(live.object));
   const original = readLastSentManifest(snapshot) ?? new Map<string, Value>();
-  // The stored release lacks the tracking labels that Helm adds to the request.
+  // Helm adds its tracking labels to the request but does not store them in the release, so for Helm they are copied
+  // from the live object.
   const trackingSource = isHelm ? current : original;
   const previousOwnership = {
     manager: applier.decided ? getTrackingLabelManager(applier) : "",
@@ -159,9 +160,11 @@ function isAdoptedByInstall({ policy, released, releaseHistory = "none" }: Snaps
 }
 
 /**
- * The last-applied configuration, if any. kubectl and Argo CD store it in an annotation, Helm in its release. Without
- * the release it is approximated by the current values of the fields that Helm owns, minus possible server defaults, so
- * fields that other managers have since taken are missing.
+ * Returns the manifest that the last client-side apply sent, if any. kubectl and Argo CD store it in the last-applied
+ * annotation, and Helm stores it in the release.
+ *
+ * If Helm's release was not read, the manifest is estimated from the live values of the fields that Helm owns, without
+ * possible server defaults. Fields that other managers have since taken can be missing from that estimate.
  */
 export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
   const { applier, live, kind, object, released, likelyReleased } = snapshot;
@@ -181,8 +184,8 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
     return asMap(getSentObject(snapshot));
   const estimate = (found: ValueMap, recorded: Value): ValueMap =>
     estimateLastSentManifest(manifest, { found, recorded: asMap(recorded), live: asMap(liveValue) });
-  // Without an entry of this manager, another Helm client made the release. A custom resource still needs an estimate,
-  // since its patch is computed from the last manifest.
+  // If the applier has no managedFields entry, a Helm client with another manager name made the release. A custom
+  // resource still needs an estimate, since Helm computes its patch from the last manifest.
   if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
@@ -190,7 +193,8 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
       wasSentEmpty(snapshot, path) ||
       compareLiveValueWithDefault(snapshot, path) === "other",
   );
-  // Helm's entry lacks a field that another manager has taken, although the release still has it.
+  // A field that another manager has taken is gone from Helm's entry but is still in the release. Restore such fields
+  // from `likelyReleased`, if it is available.
   const storedManifest = mergeStringDataIntoData(manifest);
   const takenFields =
     likelyReleased === undefined
@@ -204,8 +208,9 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
 });
 
 /**
- * Removes the manifest's `stringData` keys from the estimated release's `data`, where managedFields records them.
- * Otherwise the patch would seem to delete them, since the chart has no such `data`.
+ * Removes from the estimated release's `data` the keys that the manifest sets in `stringData`. The estimate comes from
+ * managedFields, which records these keys under `data`. The chart does not have them there, so the predicted patch
+ * would otherwise delete them.
  */
 function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueMap {
   const stringData = manifest.get("stringData");
@@ -215,9 +220,11 @@ function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueM
 }
 
 /**
- * For a custom resource, Helm 3 sends only what changed in the chart. A live field that Helm does not own has since
- * been set by another manager. Until the release is read, assume that the release had the value of `manifest` for such
- * a field.
+ * Estimates the manifest of Helm's last release while that release has not been read. The estimate matters for a custom
+ * resource, for which Helm 3 sends only what changed in the chart.
+ *
+ * If Helm does not own a live field, another manager has set that field since the release. The release is assumed to
+ * have had the same value for it as `manifest`.
  */
 function estimateLastSentManifest(
   manifest: ValueMap,
@@ -248,8 +255,9 @@ export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined
   const { applier } = snapshot;
   if (!applier.decided || applier.with === "helm3" || applier.with === "replace") return undefined;
   const sentObject = padMaskedSecretValues(getSentObject(snapshot));
-  // Avoid serializing small objects. A character adds at most nine bytes: six as escaped JSON in the last-applied
-  // annotation, and three more if it is itself in an annotation.
+  // Skip serialization if the object is too small to exceed the limit. Each character adds at most nine bytes to the
+  // annotations: six as escaped JSON in the last-applied annotation, and three more if the character is part of another
+  // annotation.
   const isSurelyWithinLimit = countCharacters(sentObject) * 9 <= maxAnnotationBytes;
   return isSurelyWithinLimit ? undefined : refuseOversizedAnnotations(withLastApplied(sentObject));
 });

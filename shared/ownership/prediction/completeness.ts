@@ -23,9 +23,10 @@ import { classifyManager } from "../owners/roles.ts";
 import { readLastSentManifest } from "./clientSideApply.ts";
 
 /**
- * The fields that the applier sent last time, from its managedFields entry. A client-side entry also holds defaults, so
- * the last-applied configuration is used instead. For a replace, all managers' fields count except those of
- * controllers, which restore theirs.
+ * Finds the fields that the applier sent last time. For a server-side apply they come from the applier's managedFields
+ * entry. For a client-side apply they come from the last-applied configuration, because the entry also includes server
+ * defaults. For a replace, the fields of all managers count, except those of controllers, which write their fields
+ * again afterwards.
  */
 export function findPreviouslySentFields(
   snapshot: Snapshot,
@@ -128,7 +129,10 @@ function createExternalFieldFilter({ rendered, applier, object }: Snapshot): (pa
 }
 
 const noManifests: readonly Value[] = [];
-/** Cached because the other manifests are slow to process and do not change while the user types. */
+/**
+ * Returns the leaf fields of earlier versions of the manifest. Cached, because computing them is slow and those
+ * versions do not change while the user types.
+ */
 const getCachedLeafFields = memoize((manifests: readonly Value[]) =>
   memoize((kind: Snapshot["kind"]) => computeAppliedLeafFields(manifests, kind)),
 );

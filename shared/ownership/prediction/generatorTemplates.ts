@@ -1,6 +1,6 @@
 /**
- * Argo CD's controller writes an empty `template` into each generator of an ApplicationSet, and so comes to own a list
- * that it never set.
+ * Recognizes a harmless overwrite of an ApplicationSet's `spec.generators`. Argo CD's controller writes an empty
+ * `template` into each generator, and so becomes the owner of the whole list without having really changed it.
  */
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
@@ -16,8 +16,8 @@ export function isEmptyGeneratorTemplate(value: Value | undefined): boolean {
 }
 
 /**
- * Whether the live generators are those of this or the last apply, apart from such templates. Overwriting them then
- * loses nothing.
+ * Whether the live generators equal those of the manifest or of the last apply, once the empty templates that Argo CD
+ * adds are ignored. Overwriting the live generators then loses nothing.
  */
 export function overwritesOnlyEmptyTemplates(
   snapshot: Snapshot,

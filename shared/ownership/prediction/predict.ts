@@ -1,7 +1,9 @@
 /**
- * Predicts the API server's response to applying one manifest object, and how certain that is.
- * Invariant: `conflicts` excludes guesses from an unknown schema and paths at or above a placeholder. An excluded
- * conflict turns "accepted" into "undecided", never the reverse.
+ * Predicts the API server's response to applying one manifest object, and how certain that prediction is.
+ *
+ * Invariant: `conflicts` leaves out uncertain conflicts, namely those that depend on an unknown schema and those at or
+ * above a placeholder. If one is left out, an apply that would otherwise be "accepted" becomes "undecided", never the
+ * reverse.
  */
 
 import { withoutLastApplied } from "../../apply/lastApplied.ts";
@@ -47,7 +49,8 @@ export const placeholderOnlyCaveat = "it differs from the live object only in va
 export interface Prediction {
   readonly verdict: "unchanged" | "changes" | "creates" | "conflict" | "refused" | "undecided";
   /**
-   * One per path, in the server's order. After a schema error, these are the conflicts that appear once it is fixed.
+   * The conflicts, one per path, in the server's order. If the manifest has a schema error, these are the conflicts
+   * that will appear once the error is fixed.
    */
   readonly conflicts: readonly FieldConflict[];
   /** The API server's exact error message if it rejects the apply; otherwise undefined. */

@@ -1,7 +1,8 @@
 /**
  * Finds schema violations, which the API server rejects regardless of ownership, and suggests the intended field.
- * Invariant: nothing is reported outside the metadata of a kind without a schema, at or above a placeholder, or for
- * strategic merge directives (`$patch`) and test assertion keys (`(replicas > 1)`).
+ *
+ * Invariant: for a kind without a schema, only the metadata is checked. Nothing is reported at or above a placeholder,
+ * for strategic merge directives (`$patch`), or for test assertion keys (`(replicas > 1)`).
  */
 
 import { findUnparsableValues } from "../../apply/goValues.ts";
@@ -120,8 +121,8 @@ const kindsSentAsWritten: readonly string[] = ["Role", "ClusterRole", "CustomRes
 const maxValidationErrors = 100;
 
 /**
- * Whether a path has a key such as `$patch`, or an expression of a test assertion. Such a file is rarely applied as it
- * is.
+ * Whether a path contains a patch directive such as `$patch`, or a test assertion key such as `(replicas > 1)`. A file
+ * with such keys is rarely applied as it is.
  */
 export function isUnderPatchDirective(path: FieldPath): boolean {
   return path.some((element) => element.kind === "field" && /^[$(]/.test(element.name));

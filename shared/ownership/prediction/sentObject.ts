@@ -2,8 +2,9 @@
  * Builds the request body: the manifest plus the fields that the applier adds. These are the namespace of the context,
  * a deployer's own labels and annotations, and the defaults that Flux's library writes into objects whose type it
  * knows.
- * Invariant: apart from tracking labels, only what the applier owns already is added, with the values that the live
- * object has.
+ *
+ * Invariant: apart from tracking labels, a field is added only if the applier already owns it, and it gets its live
+ * value.
  */
 
 import { normalizeAsGoClientSends } from "../../apply/asStored.ts";
@@ -220,8 +221,9 @@ function addDefaultsOwnedByApplier(
 }
 
 /**
- * Whether the live value is a default of the object as it is sent. A default that is copied from a sibling counts only
- * if the sibling is sent; otherwise `serviceAccountName` and its deprecated alias could never be removed.
+ * Whether the live value is the default that the field gets in `sentObject`. A default that is copied from a sibling
+ * field counts only if that sibling is sent. Otherwise `serviceAccountName` and its deprecated alias, which default to
+ * each other, could never be removed.
  */
 function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: FieldPath): boolean {
   if (compareLiveValueWithDefault(snapshot, path) !== "default") return false;
@@ -231,8 +233,8 @@ function isDefaultOfSentObject(snapshot: Snapshot, sentObject: Value, path: Fiel
 }
 
 /**
- * Merges objects into a list of at most one. They are merged in pairs, because merging them one by one would take
- * quadratic time.
+ * Merges all objects into one, and returns it in a list that is empty if there are no objects. They are merged in
+ * pairs, because merging them one by one would take quadratic time.
  */
 function mergePairwise(objects: readonly Value[], type: SchemaType): readonly Value[] {
   if (objects.length < 2) return objects;

@@ -35,8 +35,8 @@ export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): 
   // If a list item's name depends on an unknown input, that item may turn out to be the missing one.
   const mayAddMissingItem = (field: string): boolean =>
     /^\/\d+\/name$/.test(field.slice(pointer.length)) && isWithin(field, pointer);
-  // Ignore the chart's digest if the live object is simulated from a base revision, since both sides were then rendered
-  // without it.
+  // Ignore the chart's digest if the live object is simulated from a base revision. The manifest and the simulated
+  // object were then both rendered without the digest, so it cannot make them differ.
   return inputs
     .filter(({ name }) => name !== chartDigestInputName || !isSimulated(snapshot.live))
     .find(
@@ -63,7 +63,8 @@ export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): s
 export function listRegeneratedFields(snapshot: Snapshot): readonly FieldPath[] {
   const liveObject = getUpToDateLiveObject(snapshot.live) ?? snapshot.formerHook;
   if (liveObject === undefined) return [];
-  // An ignore rule that only hides the difference does not keep the value.
+  // An ignore rule protects the live value only if the deployer skips the field in the apply. A rule that only hides
+  // the field in diffs does not protect it.
   const isReplaced = (livePath: FieldPath): boolean =>
     valueAtPath(liveObject, livePath, snapshot.kind.type) !== undefined &&
     findIgnoredField(snapshot, livePath)?.isApplied !== false;
@@ -136,8 +137,9 @@ function dependsWhollyOnUnknownInput({ renderFacts }: Snapshot): boolean {
 }
 
 /**
- * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs, or if it is "unchanged"
- * and a field depends on a volatile one. `findRefusedPaths` lists the fields that the server rejects.
+ * Changes the verdict to "undecided" if it rests only on fields that depend on unknown inputs. An "unchanged" verdict
+ * also becomes "undecided" if a field depends on a volatile input, meaning an input that may differ from that of the
+ * last apply. `findRefusedPaths` lists the fields that the server rejects.
  */
 export function softenOutcomeForUnknownInputs(
   snapshot: Snapshot,
@@ -193,8 +195,8 @@ export function softenOutcomeForUnknownInputs(
 }
 
 /**
- * Lists the fields that the apply changes, except placeholders that may resolve to the live value, and kubectl's copy
- * of the manifest.
+ * Lists the fields that the apply changes, except the last-applied annotation and placeholders that may resolve to the
+ * live value.
  */
 function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
   const { live } = snapshot;
@@ -204,8 +206,8 @@ function listChangedPaths(snapshot: Snapshot): readonly FieldPath[] {
 }
 
 /**
- * Whether the live value has the cluster's version without its patch number, and so shows what the deployer passes to
- * Helm.
+ * Whether the live value differs from the rendered one only in that it lacks the patch number of the Kubernetes
+ * version, as in "1.30" for "1.30.2". That shows that the deployer passes the version to Helm without the patch number.
  */
 function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
   const { live, object, kind } = snapshot;
@@ -217,8 +219,8 @@ function differsOnlyByKubePatch(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * Whether the live value is another chart version with Flux's digest suffix, so that the field changes whatever the new
- * digest is.
+ * Whether the live value is a different chart version than the rendered one, followed by the digest that Flux appends.
+ * The field then changes, whatever the new digest turns out to be.
  */
 function hasOtherFluxVersion(snapshot: Snapshot, path: FieldPath): boolean {
   const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live) ?? null, path, snapshot.kind.type);

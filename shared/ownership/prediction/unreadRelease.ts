@@ -22,8 +22,9 @@ function isInUnreadRelease({ applier, live, policy, released }: Snapshot): boole
 }
 
 /**
- * Whether the fields that a client-side upgrade seems to remove may stay. They are estimated from Helm's managedFields
- * entry, which also has what a failed upgrade set, while Helm removes only what the last deployed revision had.
+ * Whether fields that a Helm 3 upgrade is predicted to remove may in fact stay. While the release is unread, removals
+ * are estimated from Helm's managedFields entry. That entry also includes fields that a failed upgrade set, but Helm
+ * removes only the fields of the last deployed revision.
  */
 export function mayKeepEstimatedRemovals(snapshot: Snapshot): boolean {
   const { applier, live, releaseHistory } = snapshot;
@@ -32,9 +33,10 @@ export function mayKeepEstimatedRemovals(snapshot: Snapshot): boolean {
 }
 
 /**
- * The fields of other managers that a client-side upgrade deletes if the last release had them. Whoever changes a value
- * takes it out of Helm's entry. Controllers mostly write fields of their own, so theirs count only while the chart
- * changes the object.
+ * Lists other managers' fields that a Helm 3 upgrade deletes if they were in the last release, which was not read.
+ * managedFields cannot rule that out, because a manager that changes a value takes the field out of Helm's entry.
+ * Controllers mostly write fields that no chart sets, so their fields count only if the chart changes the object
+ * (`isChanged`).
  */
 export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean): readonly FieldPath[] {
   const { applier, live, kind } = snapshot;
@@ -71,8 +73,8 @@ const neverRenderedPaths: readonly FieldPath[] = [
 ];
 
 /**
- * The API version at which Helm last wrote the object, if the cluster no longer serves it. A release that still names
- * it cannot be upgraded.
+ * Returns the API version at which Helm last wrote the object, if the cluster no longer serves that version. Helm
+ * cannot upgrade a release whose stored manifest still uses such a version.
  */
 export function findUnservedVersionOfRelease(snapshot: Snapshot): string | undefined {
   const { live, kind, object } = snapshot;

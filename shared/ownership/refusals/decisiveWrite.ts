@@ -1,7 +1,7 @@
 /**
- * Finds the request that decides an apply's result, where the deployer sends more than one. Flux dry-runs an object
- * before it adopts kubectl's fields, and under `force` it answers a refusal by deleting the object and creating it
- * again.
+ * Finds the request that decides an apply's result, for a deployer that sends more than one request. Flux first sends a
+ * dry run, and only then adopts kubectl's fields. If the dry run is refused and `force` is set, Flux deletes the object
+ * and creates it again.
  */
 
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -14,8 +14,9 @@ import { findExclusiveFieldPairs } from "./excludedFields.ts";
 import { findInvalidFields } from "./validation/invalidFields.ts";
 
 /**
- * Returns the snapshot of a refused dry run, or of the creation that follows a deletion. Otherwise returns the snapshot
- * itself.
+ * Returns the snapshot for the request that decides the apply's result. That is the deployer's dry run if the server
+ * refuses it, or the creation if the deployer deletes and recreates the object. In all other cases, returns `snapshot`
+ * unchanged.
  */
 export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
   const { live, policy } = snapshot;

@@ -1,8 +1,10 @@
 /**
- * Finds mutually exclusive fields of built-in kinds that an apply brings together: one that the manifest sets, and
- * one that it leaves out and that stays because another manager or nobody owns it. No schema declares these pairs;
- * the API server refuses the merged object. Invariant: only pairs that were tried on a real server are known. A pair
- * within the manifest itself is an invalid field.
+ * Finds pairs of mutually exclusive fields of built-in kinds that an apply brings together. The manifest sets one field
+ * of the pair. The other stays in the live object, because another manager or nobody owns it. No schema declares these
+ * pairs, but the API server refuses the merged object. If the manifest itself sets both fields, that is reported as an
+ * invalid field instead.
+ *
+ * Invariant: only pairs that were tried on a real server are known.
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";

@@ -1,5 +1,6 @@
 /**
- * What only one object may hold at a time: a node port, the host and path of an Ingress, the workload of an autoscaler.
+ * Finds the values that only one object may use at a time: a Service's node port, an Ingress's host and path, and the
+ * workload that an autoscaler scales.
  */
 import { stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { listReferences, selectFields } from "./references.ts";
@@ -10,11 +11,13 @@ export interface ExclusiveKey {
   /** The class of an Ingress, or the namespace of an autoscaler. */
   readonly scope: string | undefined;
   readonly pointer: string;
-  /** The webhook that refuses a second holder; undefined if the API server does. */
+  /**
+   * The admission webhook that refuses a second object with this key. Undefined if the API server itself refuses it.
+   */
   readonly webhook?: "ingress-nginx" | "KEDA";
 }
 
-/** For each kind that can be refused, the API versions and kinds of the objects that may hold its keys. */
+/** Maps each kind that has exclusive keys to the kinds of object that may already use the same key. */
 export const rivalsByKind: ReadonlyMap<
   string,
   readonly { readonly apiVersion: string; readonly kind: string; readonly plural: string }[]
@@ -39,8 +42,8 @@ export function listExclusiveKeys(object: Value, namespace: string | undefined):
         .filter(({ value }) => typeof value !== "string" && Number(value) > 0)
         .map(({ value, pointer }) => ({ description: `node port ${value}`, scope: undefined, pointer }));
     case "Ingress": {
-      // The webhook refuses two canaries, and two Ingresses that both lack the annotation. Counterpart in Go:
-      // `checkOverlap`.
+      // The ingress-nginx webhook refuses two Ingresses with the same host and path if both are canaries, or if neither
+      // has the canary annotation. Counterpart in Go: `checkOverlap`.
       const canary = readAnnotation("nginx.ingress.kubernetes.io/canary");
       if (canary !== undefined && canary !== "true") return [];
       const scope = readAnnotation("kubernetes.io/ingress.class") ?? stringAt(object, "spec", "ingressClassName");

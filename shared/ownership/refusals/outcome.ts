@@ -63,8 +63,9 @@ function getOutcomeOfDecisiveWrite(snapshot: Snapshot): FinalApplyOutcome {
 }
 
 /**
- * The managedFields entries that the deployer tries to adopt in an object that it has just deleted. That request fails,
- * so only its next retry creates the object. Counterpart in Go: `ApplyAll` of Flux's pkg/ssa.
+ * Lists the managedFields entries that the deployer still tries to adopt after it has deleted the object in order to
+ * recreate it. The adoption request fails, so the object is not created until the deployer's next retry. Counterpart in
+ * Go: `ApplyAll` of Flux's pkg/ssa.
  */
 export function listEntriesAdoptedAfterDeletion(snapshot: Snapshot): readonly ManagedFieldsEntry[] {
   const { live } = snapshot.deletedFirst?.refusedSnapshot ?? snapshot;
@@ -81,8 +82,8 @@ const getOutcomeGivenUnknownInputs: (snapshot: Snapshot) => FinalApplyOutcome = 
 );
 
 /**
- * Returns a caveat if only the chart's `crds/` accepts a new or changed object. The cluster keeps its own CRD, which
- * may be older.
+ * Returns a caveat if a new or changed object was validated only against the CRD in the chart's `crds/` folder. The
+ * cluster keeps the CRD that it already has, which may be older.
  */
 export function findOutdatedCrdCaveat(snapshot: Snapshot): string | undefined {
   const { keepsLiveCrd, kind, live, object } = snapshot;
@@ -95,8 +96,8 @@ export function findOutdatedCrdCaveat(snapshot: Snapshot): string | undefined {
 }
 
 /**
- * Returns a caveat if the cluster's CRD refuses the object, but the deployer may first apply the workspace's, which
- * accepts it.
+ * Returns a caveat if the cluster's CRD rejects the object but the CRD in the workspace accepts it. The deployer may
+ * apply the workspace's CRD first.
  */
 export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {
   const { kind, policy, keepsLiveCrd } = snapshot;
@@ -249,8 +250,8 @@ export function lacksRequiredNamespace({ object, kind, policy, rendered, live, a
     return false;
   if (!applier.decided) return false;
   if (rendered !== undefined) return rendered === "as deployed";
-  // If the deployer has applied a manifest that is checked as written, something that is not visible here supplies the
-  // namespace.
+  // The manifest is a plain file, not rendered output. If the deployer has applied it before, the namespace must come
+  // from something that is not visible here, so it is not reported as missing.
   if (live.state !== "live") return live.state === "absent";
   return !live.live.managedFields.some(({ manager }) => manager === applier.manager);
 }

@@ -28,29 +28,38 @@ export interface Reference extends Target {
   readonly isBuildInput: boolean;
 }
 
-/** An object that exists because of a manifest: its own, or one that a controller makes from it. */
+/**
+ * An object that a manifest provides for others to refer to: the manifest's own object, or one that a controller
+ * creates from it, such as the Secret of a Certificate.
+ */
 export interface OfferedObject extends Target {
-  /** The keys, or the numbers and names of the ports. Undefined if any may exist. */
+  /**
+   * The object's data keys, or the numbers and names of its ports. Undefined if they are unknown, so that any key or
+   * port may exist.
+   */
   readonly parts?: { readonly names: readonly string[]; readonly pointer: string } | undefined;
-  /** Set if the object stays when nothing offers it any more. */
+  /** Set if the object stays in the cluster after the manifest that provides it is deleted. */
   readonly isKept?: boolean;
   /** The `creationPolicy` of an ExternalSecret that does not create the Secret. It may add keys to one that exists. */
   readonly nonCreatingPolicy?: string;
 }
 
 interface Row {
-  /** The maps that hold a reference. `*` stands for each item of a list. */
+  /** The path to the maps that hold a reference. `*` stands for each item of a list. */
   readonly at: string;
-  /** The target's kind. With `isTyped` it is a default, and the map may name a kind and a namespace. */
+  /**
+   * The kind of the referenced object. If `isTyped` is set, this is only a default, and the reference may have its own
+   * `kind` and `namespace` fields.
+   */
   readonly kind?: string;
   readonly isTyped?: true;
   readonly name?: string;
-  /** The first of these fields that is set names the part. */
+  /** The fields of the reference that can name a key or port of the target. The first one that is set counts. */
   readonly parts?: readonly string[];
   readonly defaultPart?: string;
   readonly isOptional?: true;
   readonly isBuildInput?: true;
-  /** A field that takes precedence over this row's. */
+  /** The row is skipped if this other field is set, as `serviceAccount` is if `serviceAccountName` is set. */
   readonly unless?: string;
 }
 
@@ -151,7 +160,8 @@ export interface ManifestLinks {
 }
 
 /**
- * Extracts a manifest's links. `requestedNames` needs a scan of the whole spec, so it is filled only if `mayChange`.
+ * Extracts what a manifest refers to and what it provides. Computing `requestedNames` scans the whole spec, so that
+ * list stays empty unless `mayChange` is true.
  */
 export function readManifestLinks(manifest: Value, mayChange: boolean): ManifestLinks {
   return {
@@ -183,8 +193,8 @@ export function selectFields(root: Value, path: string, rootPointer = ""): reado
 }
 
 /**
- * `segments` is the root's pointer and the steps that led to `value`. They are joined only for a match, since most
- * paths have none.
+ * Adds to `fields` the values that match the path `steps`. `segments` holds the root's JSON pointer, followed by the
+ * steps taken so far. The segments are joined into a pointer only for a match, since most paths match nothing.
  */
 function collectFields(
   value: Value,
@@ -330,7 +340,10 @@ function hasMetadataKey(metadata: Value | undefined, pattern: RegExp): boolean {
   );
 }
 
-/** The keys of the Secret that a controller makes from the object, if it lists them all. */
+/**
+ * Returns the keys of the Secret that a controller creates from a SealedSecret or an ExternalSecret. Undefined if the
+ * manifest does not list all of the keys.
+ */
 function readMadeKeys(object: Value): OfferedObject["parts"] {
   const has = (path: string): boolean => selectFields(object, path).length > 0;
   if (stringAt(object, "kind") === "SealedSecret") {
@@ -354,7 +367,9 @@ function readKeys(object: Value, paths: readonly string[]): OfferedObject["parts
 /** Kinds whose controllers make nothing that another object refers to. */
 const passiveKindPattern = /(?:Monitor|Rule|Route|Middleware|Policy|Autoscaler|ScaledObject|Repository|Definition)$/;
 
-/** Whether an unknown operator may make objects from this one, and name them after it. */
+/**
+ * Whether this is a custom resource whose operator is unknown, and may create other objects that are named after it.
+ */
 export function isOperated({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): boolean {
   return (
     /\.\w{1,63}(?<!\.k8s\.io)\//.test(apiVersion) && !passiveKindPattern.test(kind) && !secretNameFieldsByKind.has(kind)
@@ -373,9 +388,9 @@ const requestPathsByKind: ReadonlyMap<string, readonly string[]> = new Map([
 const maxNamedClaims = 100;
 
 /**
- * Lists the words with which an object may ask for another that the table does not know: in the spec that an operator
- * reads, in the arguments or the script of a Job, as a claim template, or in an annotation such as OpenShift's for a
- * serving certificate.
+ * Lists the words in an object that may be names of objects that it causes to be created, in ways that the reference
+ * table does not cover. The words come from a custom resource's spec, a Job's arguments or script, a StatefulSet's
+ * claim templates, and annotations such as OpenShift's request for a serving certificate.
  */
 export function listRequestedNames(object: Value): readonly string[] {
   const key = { apiVersion: stringAt(object, "apiVersion") ?? "", kind: stringAt(object, "kind") ?? "" };

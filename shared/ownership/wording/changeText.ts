@@ -38,8 +38,8 @@ export function describeValueChange(context: DefaultsContext, change: FieldValue
 }
 
 /**
- * Returns the phrase `drops httpPort from the items "read" and "write"`, or none if the items lack only the server's
- * defaults.
+ * Describes the fields that the file's list items lack, in a phrase such as `drops httpPort from the items "read" and
+ * "write"`. Returns no phrase if the items lack only the server's defaults.
  */
 export function describeDroppedItemFields(
   context: DefaultsContext,
@@ -47,7 +47,8 @@ export function describeDroppedItemFields(
   changes: CollectionChanges,
 ): readonly string[] {
   const { lacks, addedNames, changeDescriptions, reducedItems } = changes;
-  // Without a schema the defaults are unknown, and other changes explain the difference better than a guess.
+  // Without a schema, the missing fields may just be server defaults. So do not mention them if there are other changes
+  // that explain the difference.
   if (context.kind.schemaSource === "deduced" && lacks.length + addedNames.length + changeDescriptions.length > 0)
     return [];
   const items = reducedItems
@@ -64,8 +65,9 @@ export function describeDroppedItemFields(
 }
 
 /**
- * The names of the fields that only the live value has, at any depth, if it differs from the file's in nothing else: it
- * has the same items in the same order, with all their values. Otherwise undefined.
+ * Lists the names of the fields, at any depth, that the live value has and the file's value lacks. Returns undefined
+ * unless these are the only differences, so the live value must have the same items in the same order, with all of the
+ * file's values.
  */
 export function listLiveOnlyFields({
   live,
@@ -174,7 +176,8 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
     ([key, value]) => live.has(key) && !equalValues(value, live.get(key) ?? null),
   );
   const nonSubsetEntries = differingEntries.filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null));
-  // If there are other changes, assume that a value with fewer fields only lacks the server's defaults.
+  // A map value that only has fewer fields than its live counterpart is assumed to lack just the server's defaults. It
+  // is reported only if nothing else differs.
   const reportedEntries =
     nonSubsetEntries.length === 0 && live.size === sentMap.size ? differingEntries : nonSubsetEntries;
   return {

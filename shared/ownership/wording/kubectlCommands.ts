@@ -53,8 +53,8 @@ export function findCommonKubectlTarget(objects: readonly Pick<Snapshot, "live">
 }
 
 /**
- * The cluster that a command must name. Empty for a saved object and for the base of a change, whose cluster is not
- * known.
+ * Returns the kubeconfig and context that a kubectl command must name. The result is empty if the cluster is unknown,
+ * because the live object was read from a file or simulated from the base revision.
  */
 export function getCommandContext(source: LiveSource | undefined): {
   readonly kubeconfig?: string | undefined;
@@ -76,7 +76,10 @@ export function composeKubectlCommand(
   return composeCommandLine(words);
 }
 
-/** A finding's command; undefined if no safe line could be built. */
+/**
+ * Builds the command that a finding recommends. Returns undefined if `line` is undefined, which means that no safe
+ * command line could be built.
+ */
 export function toAdvisedCommand(
   source: LiveSource,
   purpose: string,
@@ -112,7 +115,10 @@ export function composeCommandLine(words: readonly string[]): string | undefined
   return unsafeCharacterPattern.test(line) ? undefined : line;
 }
 
-/** The parts of a command that sends a JSON patch. Undefined if the object's name is not safe on a command line. */
+/**
+ * Builds the parts of a `kubectl patch` command that sends a JSON patch. Returns undefined if the object's name is not
+ * safe on a command line.
+ */
 export function toPatchCommand(
   target: KubectlObjectTarget,
   operations: readonly Value[],
@@ -195,8 +201,9 @@ export function formatResourceArgument({ live }: Pick<KubectlObjectTarget, "live
 const unsafeCharacterPattern = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|\\'/u;
 
 /**
- * A JSON patch addresses a list item by its index, so these operations test the merge keys of the items on `path`,
- * whose key path is `keys`.
+ * Creates JSON patch `test` operations for the merge keys of the list items along `path`. A JSON patch addresses an
+ * item by its index, so the tests make it fail if another item is now at that index. `keys` is the same path, written
+ * as map keys and list indexes.
  */
 export function createMergeKeyTests(root: Value, path: FieldPath, keys: KeyPath): readonly Value[] {
   const tests: Value[] = [];

@@ -16,8 +16,8 @@ import { getManagerDisplayName } from "../owners/managers.ts";
 import { isEntryOfApplier } from "../owners/owners.ts";
 
 /**
- * An object's display name, "Deployment shop/web", for messages that name the context. An assumed namespace is shown
- * with its source.
+ * Returns an object's display name, such as "Deployment shop/web", for messages that mention the kubeconfig context
+ * separately. If the namespace is only assumed, the name also says where the namespace came from.
  */
 export function getObjectNameWithoutContext({
   object,
@@ -64,8 +64,9 @@ export function formatOwnerNames(
 }
 
 /**
- * The verdict for an error that only server-side apply raises: `failsServerSide` instead of `fails` if the applier is
- * unknown or is inferred to be kubectl, whose user chooses the apply method per command.
+ * Returns the verdict for an error that only server-side apply raises. It is `failsServerSide` rather than `fails` if
+ * the apply may be client-side after all. That is so if the applier is unknown, or is inferred to be kubectl, whose
+ * user chooses the method each time.
  */
 export function getServerSideFailureVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
   const mayBeClientSide = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
@@ -205,5 +206,7 @@ export function describeWriteMethod({
   return subresource === "scale" ? "by scaling" : `${subresource} ${operation.toLowerCase()}`;
 }
 
-/** The note on an error that the change under review does not cause. */
+/**
+ * The note that is added to an error if the base revision has it too, so that the change under review did not cause it.
+ */
 export const oldErrorNote = "The base has this error too";

@@ -73,8 +73,9 @@ const plainFileApplier: DecidedApplier = {
 };
 
 /**
- * The field manager name to use if none is configured; kubectl has one per apply method. Client-side patches ignore
- * ownership, so a default name is enough for them. A server-side apply needs the real name.
+ * Returns the field manager name to use if none is configured. kubectl has a different name for each apply method. A
+ * client-side apply ignores ownership, so it can be predicted with a default name. Predicting a server-side apply needs
+ * the real name.
  */
 function getDefaultFieldManager(
   method: ApplyMethod | undefined,

@@ -48,8 +48,8 @@ export interface ApplierInferenceInput {
   /** Neither the file nor the user named the namespace, so the live object may belong to another application. */
   readonly isNamespaceAssumed?: boolean;
   /**
-   * The repository names a chart's release or a controller as the object's deployer, so a `kubectl apply` was only a
-   * hotfix.
+   * Whether the repository shows that a Helm release or a GitOps controller deploys the object. A later `kubectl apply`
+   * then counts as a hotfix, not as a switch to kubectl.
    */
   readonly hasDeclaredDeployer?: boolean;
   readonly names?: ManagerNameSettings;
@@ -192,11 +192,14 @@ export interface ApplierEvidence {
   readonly backupToolManager: string | undefined;
   /** The add-on manager or operator that set most of the manifest's fields, if any. */
   readonly platformManager: string | undefined;
-  /** An Update entry owns the last-applied annotation. After a migration to server-side apply none does. */
+  /**
+   * Whether an Update entry owns the last-applied annotation. That is no longer so once the object has been migrated to
+   * server-side apply.
+   */
   readonly hasClientSideEntry: boolean;
   /**
-   * The last managedFields entry that owns a deployer's tracking labels, if it shows which deployer applies this file
-   * now.
+   * The last managedFields entry that owns a deployer's tracking labels. Undefined if that entry does not show who
+   * applies this file now, because its fields do not match the file or a client-side apply is newer.
    */
   readonly trackingLabelEntry: EntryOverlap | undefined;
   /** Milliseconds since the epoch; NaN if the object does not say. */

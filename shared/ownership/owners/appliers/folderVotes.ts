@@ -1,7 +1,10 @@
 /** The majority applier of a folder: the fallback for objects whose managedFields name none. */
 import type { Applier, ApplyMethod } from "../../model/snapshot.ts";
 
-/** The share of nearby objects that must have the same applier for it to be assumed for the others too. */
+/**
+ * If at least this fraction of nearby objects have the same applier, that applier is assumed for the remaining objects
+ * too.
+ */
 export const clearMajorityShare = 0.8;
 
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */

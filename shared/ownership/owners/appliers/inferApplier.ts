@@ -48,9 +48,12 @@ export function inferApplier(
 }
 
 /**
- * A client-side apply owns only the values that it changed, so the tool before it keeps nearly all fields. The newer
- * last-applied annotation shows the change of tools. If that apply also set a value that the file lacks, it may as well
- * have been a hotfix.
+ * Detects a switch from `earlierApplier` to client-side apply, and returns the applier to use. A client-side apply owns
+ * only the values that it changed, so the previous tool still owns nearly all fields. The switch shows in a
+ * last-applied annotation that is newer than the previous tool's entry.
+ *
+ * If the client-side apply also set a value that differs from the file, it may have been only a hotfix. The applier is
+ * then undecided.
  */
 function preferLaterClientSideApply(earlierApplier: Applier, evidence: ApplierEvidence): Applier {
   const { candidates, lastAppliedOverlap } = evidence;
@@ -87,8 +90,9 @@ function matchesLastApplied(overlap: ManifestOverlap): boolean {
 }
 
 /**
- * Whether an unknown manager may have taken the file's fields by force, and so erased the real applier's entry. The
- * same evidence appears if the user has edited all of these fields in the file.
+ * Whether an unknown manager may have taken all of the file's fields by force, which would have erased the real
+ * applier's managedFields entry. This is only a possibility: the object looks the same if that manager is the applier
+ * and the user has since edited all of those fields in the file.
  */
 function mayHaveTakenFields(candidate: ApplierCandidate, evidence: ApplierEvidence): boolean {
   const { entry, sharedFields, trackingFields } = candidate;
@@ -213,8 +217,8 @@ function listPastAppliers(evidence: ApplierEvidence): readonly DecidedApplier[] 
 }
 
 /**
- * Whether an Apply entry could come from this file: it has most of the file's owned fields, or few fields outside the
- * file.
+ * Whether an Apply entry could come from applying this file. Of the file's fields that any possible applier owns, the
+ * entry must own most. Half is enough if the entry owns few fields that the file lacks.
  */
 function entryMatchesManifest(candidate: ApplierCandidate): boolean {
   const { fractionOfAppliedFields, fractionOfEntry } = candidate;
@@ -304,9 +308,11 @@ function inferFromFolderMajority(folderMajority: MajorityApplier): Applier {
 }
 
 /**
- * The applier for a first apply: the folder's most common tool, or else kubectl. A new object has no other owners to
- * conflict with. `createdBy`: the command that created the object, which users typically follow with a plain
- * `kubectl apply`.
+ * Returns the applier to assume for an object that has never been applied: the most common tool in the folder, or else
+ * kubectl. A wrong guess is harmless for a new object, which has no other owners to conflict with.
+ *
+ * `createdBy` is the command that created the object, if it exists already. Users typically follow such a command with
+ * a plain `kubectl apply`.
  */
 export function inferApplierForFirstApply(folderMajority: MajorityApplier | undefined, createdBy?: string): Applier {
   if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
@@ -321,7 +327,7 @@ export function inferApplierForFirstApply(folderMajority: MajorityApplier | unde
 
 const defaultEvidence = "because the object is new, and nothing says otherwise";
 
-/** Whether neither the object nor its neighbours show who applies it. */
+/** Whether the applier is only the default, because neither the live object nor nearby objects show who applies it. */
 export function isDefaultApplier({ evidence }: Applier): boolean {
   return evidence === defaultEvidence;
 }
@@ -334,7 +340,10 @@ function createUndecidedApplier(
   return { decided: false, ask: shouldAskUser, candidates: facts?.managerFieldCounts ?? [], evidence };
 }
 
-/** One snapshot for each possible applier. Empty where the applier is known, or could be anybody. */
+/**
+ * Returns a copy of the snapshot for each candidate of an undecided applier. The list is empty if the applier is
+ * decided, or if there are no candidates.
+ */
 export const listSnapshotsPerApplier: (snapshot: Snapshot) => readonly Snapshot[] = memoize((snapshot) =>
   snapshot.applier.decided
     ? []

@@ -1,4 +1,7 @@
-/** Takes the applier of an object that has no evidence left from the nearest objects of its repository. */
+/**
+ * Infers an object's applier from the nearest objects in the same repository, when the object's own managedFields no
+ * longer show who applies it.
+ */
 
 import { groupBy } from "../../../util/collections.ts";
 import { formatCount } from "../../../util/text.ts";
@@ -20,8 +23,9 @@ export function mayVote(applier: Applier): applier is DecidedApplier {
 }
 
 /**
- * Chooses the applier that a clear majority of the neighbours have. An object that shows past appliers accepts only one
- * of those. If the neighbours disagree, their appliers become the possible ones.
+ * Chooses the applier that a clear majority of the neighbouring objects have. If the object's managedFields show past
+ * appliers, the majority counts only if it is one of them. If the object shows none and there is no clear majority, the
+ * neighbours' appliers become the candidates.
  */
 export function inferFromNeighbours(ownApplier: Applier, neighbours: readonly Applier[]): Applier {
   const voters = neighbours.filter(mayVote);

@@ -1,8 +1,10 @@
 /**
  * Finds the edits of a manifest that never reach the cluster, because an ignore rule makes the deployer send the live
  * value instead.
- * Such a field usually differs without any edit, and the last-applied annotation may hold an older live value. So an
- * edit needs evidence.
+ *
+ * A difference alone does not prove an edit. An ignored field usually differs from the file anyway, and the
+ * last-applied annotation may hold an older live value rather than the file's. So an edit is reported only with further
+ * evidence.
  */
 import { equalValues, isSatisfiedByLive } from "../../../fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
@@ -61,8 +63,8 @@ export function listDiscardedEdits(snapshot: Snapshot): readonly DiscardedEdit[]
 }
 
 /**
- * The leaves at which the deployer sends the live value, except in the lists that `findListsWithLostEdits` reports as a
- * whole.
+ * Lists the ignored fields for which the deployer sends the live value instead of the manifest's. Fields inside a list
+ * that `findListsWithLostEdits` reports as a whole are left out.
  */
 function listKeptFields(snapshot: Snapshot, live: LiveObject): readonly FieldPath[] {
   const keptPaths = snapshot.policy?.ignore?.liveValuePatchType === "none" ? [] : listIgnoredPaths(snapshot);
@@ -100,8 +102,9 @@ function weighEvidence(
   if (sent === undefined) return "none";
   const history = listEarlierValues(snapshot, path);
   if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
-  // Sole ownership suggests that the deployer applied the live value, but it may have adopted the field from kubectl.
-  // So the file counts as unedited if its recent commits all have the same value.
+  // If only the deployer owns the field, it probably applied the live value, and the file was edited since. But the
+  // deployer may also have adopted the field from kubectl. So the file counts as unedited if all of its recent commits
+  // have the current value.
   if (isOnlyAppliers)
     return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
   const changes = compareCollections(live, sent);
@@ -128,7 +131,10 @@ function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject):
   return keepsManifest && createdAt !== undefined && ownEntries.every(({ time }) => time === createdAt);
 }
 
-/** Whether the cluster and the file both changed the last applied list, and not just in the same items. */
+/**
+ * Whether the live list and the file's list both differ from the last applied list, `base`. False if both sides changed
+ * or removed exactly the same items of `base`.
+ */
 function changeDifferentItems(base: Value | undefined, live: Value | undefined, sent: Value): boolean {
   if (!isList(base) || !isList(live) || !isList(sent) || equalValues(base, live) || base.length > maxFields)
     return false;

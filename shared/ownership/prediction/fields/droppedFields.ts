@@ -63,8 +63,8 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
   for (const path of paths) {
     const absentAfterApplyPath = findShortestAbsentPath(objectAfterApply, path, snapshot);
     const absentInManifestPath = findShortestAbsentPath(object.value, path, snapshot) ?? path;
-    // Report the deeper of the two absent paths: a list that loses all its old items may still be in the manifest, with
-    // different items.
+    // Report the deeper of two paths: the one that is absent after the apply, and the one that is absent from the
+    // manifest. A list that loses all its old items may still be in the manifest, with different items.
     const reportedPath =
       absentAfterApplyPath === undefined || absentAfterApplyPath.length < absentInManifestPath.length
         ? absentInManifestPath
@@ -231,15 +231,16 @@ export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
 }
 
 /**
- * Whether the live value survives if the file omits the field. Simulates an apply without any of the fields that other
- * managers set, after the deployer's usual adoption of entries.
+ * Whether the field keeps its live value if it is removed from the file. To find out, this simulates an apply of the
+ * manifest without any of the fields that other managers set. As in a real apply, the deployer first adopts the
+ * managedFields entries that it normally adopts.
  */
 export function keepsLiveValueIfOmitted(
   snapshot: Snapshot,
   { path, live }: Pick<FieldConflict, "path" | "live">,
 ): boolean {
   const { applier, kind, object } = snapshot;
-  // Helm 3 finds the field in its last release, so omitting it removes it.
+  // Helm 3 deletes a field that is in its last release but not in the new manifest.
   if (applier.decided && applier.with === "helm3") return false;
   if (live === undefined || kind.schemaSource === "deduced" || isRequiredField(object, path)) return false;
   const remainingValue = valueAtPath(predictWithoutContestedFields(snapshot), path, kind.type);

@@ -1,6 +1,7 @@
 /**
- * An ignore rule for a field manager covers the whole of each atomic list that the manager has changed. This separates
- * the manager's changes of such a list from the user's, by the version of the list that is closest to the live one.
+ * Separates a field manager's changes to an atomic list from the user's edits of that list. This is needed because an
+ * ignore rule that names a manager covers the whole of each atomic list that the manager has changed. The two are told
+ * apart by comparing with the version of the file's list that is closest to the live list.
  */
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
@@ -23,13 +24,16 @@ export interface ListIgnoredForManager {
   /** The index of the file's first item that differs from the closest version, or from the live list. */
   readonly editedIndex: number;
   /**
-   * jq paths that select only what the managers have changed. Empty if their changes cannot be separated from the
-   * user's, or no jq path selects them.
+   * jq paths for a narrower ignore rule, which covers only what the managers have changed in the list. Empty if their
+   * changes cannot be separated from the user's, or if no jq path selects them.
    */
   readonly narrowerPaths: readonly string[];
 }
 
-/** Undefined unless the field is a list that a rule for a manager covers. */
+/**
+ * Works out who changed a list that is covered by an ignore rule for a field manager. Returns undefined if the field is
+ * not such a list.
+ */
 export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): ListIgnoredForManager | undefined {
   const { live, object, kind, policy, applier, committed } = snapshot;
   const ignoredNames = policy?.ignore?.rules.flatMap((rule) => rule.managers) ?? [];
@@ -95,7 +99,10 @@ interface Change {
   readonly jqPath: string | undefined;
 }
 
-/** Counts the changes, except fields that only the live list has: those may be defaults, or left to their owner. */
+/**
+ * Counts the changes that may be edits. A field that only the live list has is not counted: it may be a server default,
+ * or the file may omit it on purpose because another manager sets it.
+ */
 function countEdits(changes: readonly Change[]): number {
   return changes.filter(({ kind }) => kind !== "addedField").length;
 }

@@ -39,8 +39,8 @@ export function findInjectedPlaceholders(snapshot: Snapshot): readonly InjectedF
 }
 
 /**
- * Whether omitting the field creates the same object once injection has run. `owners`: the live field's managers, which
- * can reveal an injector that the manifest does not request.
+ * Whether the field can be omitted because the cluster fills it in, so that the resulting object is the same. `owners`
+ * are the managers of the live field. They can reveal an injector even if the manifest does not request injection.
  */
 export function isFilledByClusterIfOmitted(
   snapshot: Snapshot,

@@ -1,9 +1,10 @@
 /**
- * Finds what the live object has, and the same file would not create on an empty cluster. Each such field belongs to
- * the role of its managers. Those of a controller or an unknown manager are no leftovers, nor are defaults, and values
- * that no manager owns, such as those of admission.
- * Invariant: a leftover's fate comes from the predicted object and from all of its managers, so a field that stays is
- * never called deleted.
+ * Finds leftovers: fields that the live object has, but that applying the same file to an empty cluster would not
+ * create. Each leftover is classified by the role of its managers. Fields of a controller or of an unknown manager are
+ * not leftovers. Neither are server defaults, nor values that no manager owns, such as those that admission adds.
+ *
+ * Invariant: whether a leftover is deleted is decided from the predicted object and from all of the field's managers,
+ * so a field that stays is never reported as deleted.
  */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
@@ -28,19 +29,25 @@ import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
 import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
 
-/** A live field, map or list item that the manifest lacks, and that a deployer or an edit by hand holds. */
+/**
+ * A live field, map or list item that the manifest lacks, and that is owned by a deployer or was set by a manual edit.
+ */
 export interface Leftover {
   readonly path: FieldPath;
   readonly live: Value;
-  /** `own`: an earlier apply of this deployer, under another name or operation, or in a Helm upgrade that failed. */
+  /**
+   * Who left the field behind. `own` means this file's deployer, in an earlier apply under another manager name or
+   * operation, or in a Helm upgrade that failed.
+   */
   readonly role: "own" | "deployer" | "hand";
   readonly owner: ManagedFieldsEntry;
   /** The other deployers' entries that keep the field too. */
   readonly otherHolders: readonly ManagedFieldsEntry[];
   /**
-   * `adopted`: the deployer takes the entry over, and its apply deletes the field. `migrated`: the tool does so by a
-   * further request, which no dry run shows. `dropped`: a client-side apply deletes it, because its last-applied
-   * annotation has it. `findLeftovers` leaves those to `findDroppedFields`.
+   * What the next apply does to the field. `adopted`: the deployer takes over the owner's managedFields entry, so its
+   * apply deletes the field. `migrated`: the same, but in an extra request that no dry run shows. `dropped`: a
+   * client-side apply deletes the field because it is in the last-applied annotation. Dropped fields are reported by
+   * `findDroppedFields`, not by `findLeftovers`.
    */
   readonly fate: "stays" | "adopted" | "migrated" | "dropped";
 }
@@ -107,7 +114,8 @@ function classifyHolder(
 ): Leftover["role"] | undefined {
   // A write to a subresource leaves no leftover: if the manifest omits replicas, scaling is intended.
   if (entry.subresource !== "") return undefined;
-  // Helm 3 removes only what its last deployed revision had, and its entry may hold more.
+  // The applier's current entry can hold leftovers only with Helm 3. Helm 3 removes only the fields that its last
+  // deployed revision had, and its entry may own more, as after a failed upgrade.
   if (isCurrentEntry(applier, entry))
     return applier.with === "helm3" && snapshot.released !== undefined ? "own" : undefined;
   const role = getManagerRole(snapshot, entry);
@@ -153,7 +161,7 @@ function findLeftoverAt(
   const objectAfter = predictObjectAfterApply(snapshot);
   const isInResult =
     objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
-  // `removes-field` reports what an apply deletes without taking over an entry.
+  // A field that the apply deletes without adopting another entry is reported by the rule `removes-field` instead.
   if (fate !== "adopted" && !isInResult) return undefined;
   // If another entry that is not adopted also owns the field, the field stays, and is reported as that entry's leftover
   // instead.
@@ -174,7 +182,8 @@ function findLeftoverAt(
 function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: FieldPath): boolean {
   const existingPath = findExistingPathPrefix(manifest, leaf, snapshot.kind.type);
   if (existingPath.length === leaf.length) return false;
-  // Below a placeholder, or a value of another type, what is sent is not known.
+  // If the nearest existing ancestor is a scalar, such as a placeholder, it is unknown what will be sent below it. The
+  // leaf then does not count as missing.
   const parent = valueAtPath(manifest, existingPath, snapshot.kind.type);
   return parent === null || isCollection(parent);
 }
@@ -204,7 +213,8 @@ function wasChosenByOwner(
   )
     return false;
   const alias = findDeprecatedAlias(snapshot, leaf);
-  // The server restores a field from its deprecated alias, so an apply deletes it only if it adopts both.
+  // The server fills in `serviceAccountName` and its deprecated alias from each other, so an apply deletes the field
+  // only if the adopted entry owns both.
   if (alias !== undefined)
     return (
       isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
@@ -235,7 +245,10 @@ export function findDeprecatedAlias(snapshot: Snapshot, path: FieldPath): FieldP
   return isOnlyDeprecatedSent ? undefined : deprecatedPath;
 }
 
-/** The outermost list item or structure around a leaf that the manifest omits, and that is the owner's as a whole. */
+/**
+ * Finds the path at which to report a leftover leaf: its outermost enclosing list item or map that the manifest omits
+ * and that belongs to `owner` as a whole. Returns the leaf itself if there is none.
+ */
 function findOmittedAncestor(
   { snapshot, live, manifest, coOwners }: LeftoverSearch,
   leaf: FieldPath,

@@ -17,7 +17,10 @@ import { predict } from "../predict.ts";
 export interface MissingIgnoredField {
   readonly path: FieldPath;
   readonly live: Value;
-  /** The enclosing atomic list or map, if any. Values that other managers write into it do not belong in a manifest. */
+  /**
+   * The atomic list or map that contains the field, if any. In that case the user is not advised to add the field to
+   * the manifest, because values that other managers write into an atomic value do not belong there.
+   */
   readonly atomicAncestor: FieldPath | undefined;
 }
 

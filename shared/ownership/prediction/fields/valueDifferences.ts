@@ -6,7 +6,10 @@ import type { SchemaType } from "../../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../typed/atPath.ts";
 import { describeMergeStrategy } from "../../owners/owners.ts";
 
-/** A side that lacks the field is undefined. */
+/**
+ * A field that differs between two versions of a value. `before` or `after` is undefined if that version lacks the
+ * field.
+ */
 export interface DifferingField {
   readonly path: FieldPath;
   readonly before: Value | undefined;

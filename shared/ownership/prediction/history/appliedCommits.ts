@@ -1,6 +1,8 @@
 /**
  * Finds the commits whose version of an object the deployer may have applied last.
- * Invariant: a version that is newer than the last write is never the only one, unless it is the object's first.
+ *
+ * Invariant: a version that was committed after the deployer's last write is never the only candidate, unless it is the
+ * first version of the object.
  */
 
 import type { Value } from "../../../fieldpath/value.ts";
@@ -10,13 +12,16 @@ import { isEntryOfApplier } from "../../owners/owners.ts";
 import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
 
 export interface AppliedCommits {
-  /** The versions that may be the base. A field on which they all agree has that value in the base. */
+  /**
+   * The versions of the manifest that may have been applied last. If they all agree on a field, its last applied value
+   * is known.
+   */
   readonly candidates: readonly Value[];
   /** Names the candidate commits for a message. Undefined if the last applied version may be none of them. */
   readonly evidence: string | undefined;
   /**
-   * Lists every version of the object. Undefined unless the Git history is complete and the object is known to be this
-   * deployer's.
+   * Lists every version of the object in Git. Returns undefined unless the history is complete and this deployer is
+   * known to have applied the object.
    */
   readonly listAllVersions: () => readonly Value[] | undefined;
   readonly request: HistoryRequest;
@@ -116,10 +121,11 @@ function findByTime(search: Search): Candidates {
   const proven = fitting.findLast(({ commit }) => commit === oldest || commit.committedAt <= write.latest);
   if (proven !== undefined)
     return { candidates: candidates.filter(fits), evidence: nameCommit(proven.commit.id), listAllVersions };
-  // The apply came from uncommitted changes. A later commit may hold further edits, so all versions stay candidates,
-  // and a field is proven only if the commits before and after the apply agree on it.
+  // The apply came from uncommitted changes. The commit after the apply may hold further edits, so all versions stay
+  // candidates. A field's applied value is then proven only if the commits before and after the apply agree on it.
   if (candidates.some(fits)) return { candidates, evidence: nameCommit(oldest.id), listAllVersions };
-  // Another deployer's write of an older value may be an edit rather than a rollback.
+  // Search older commits only if this deployer made the write. If another deployer wrote a value that an older commit
+  // also has, that may be an edit rather than a rollback.
   const older = write.by === "own" ? findOlderCommits(search, history.commits.indexOf(oldest) + 1) : undefined;
   return { ...(older ?? { candidates, evidence: undefined }), listAllVersions };
 }
@@ -138,7 +144,10 @@ function selectSinceCreation(history: CommitHistory, commits: readonly HistoryCo
   return absentIndex < 0 ? commits : commits.slice(0, absentIndex);
 }
 
-/** The commits that existed at the write, and the next one if it may record changes that were applied first. */
+/**
+ * Selects the commits that the last write may have applied: those that existed at the time of the write. The first
+ * commit after the write is included if the user may have applied its changes before committing them.
+ */
 function selectPlausibleCommits(
   snapshot: Snapshot,
   commits: readonly HistoryCommit[],
@@ -158,8 +167,9 @@ function getCreationTime({ authoredAt, committedAt }: HistoryCommit): number {
 const maxCommitDelayMs = 24 * 60 * 60 * 1000;
 
 /**
- * Whether `next`, a commit made soon after a write, may hold what the write sent. That is so if `next` is closer in
- * time to the write than `previous` is, or is no later than another manager's write.
+ * Whether `next`, the first commit after a write, may contain the changes that the write applied. It must have been
+ * made soon after the write. It must also be closer in time to the write than the `previous` commit is, or no later
+ * than some other manager's write.
  */
 function mayRecordWrite(snapshot: Snapshot, next: HistoryCommit, previous: HistoryCommit, write: LastWrite): boolean {
   const createdAt = getCreationTime(next);
@@ -174,15 +184,16 @@ function mayRecordWrite(snapshot: Snapshot, next: HistoryCommit, previous: Histo
 }
 
 /**
- * Whether an object's first commit, which may be later than the write, is the first version that this deployer can have
- * applied.
+ * Whether `commit` adds the object to the repository, and this deployer cannot have applied any earlier version of it.
+ * The commit may be later than the write, since users often apply before they commit.
  */
 function isFirstAppliedVersion(search: Search, commit: HistoryCommit, write: LastWrite): boolean {
   const { snapshot, history, unreadOrigins } = search;
   if (write.by === "former" || !isFirstCommit(history, commit)) return false;
   // A repository that was imported or squashed long after the write may start with edits that were never applied.
   if (getCreationTime(commit) - write.latest > maxCommitDelayMs) return false;
-  // If this deployer has no entry, another applier may have created the object before the file was first committed.
+  // If this deployer has no managedFields entry, another applier may have created the object before the file was first
+  // committed.
   const hasOtherApplier =
     snapshot.live.state === "live" && snapshot.live.live.managedFields.some(({ operation }) => operation === "Apply");
   if (write.by === "vanished" && hasOtherApplier && commit.committedAt > write.earliest) return false;
@@ -197,7 +208,10 @@ function isFirstCommit(history: CommitHistory, commit: HistoryCommit): boolean {
   return older === undefined ? history.isComplete : history.findVersion(older.id)?.manifest === null;
 }
 
-/** The older versions that fit the write, as after a rollback or an apply from an outdated checkout. */
+/**
+ * Searches the older commits for versions that match the last write. Such a match occurs after a rollback, or after an
+ * apply from an outdated checkout.
+ */
 function findOlderCommits(search: Search, startIndex: number): Candidates | undefined {
   const commits = selectSinceCreation(search.history, search.history.commits.slice(startIndex));
   const versions = commits.map(({ id }) => ({ id, manifest: readManifest(search, id) }));

@@ -26,11 +26,15 @@ export interface Authorship {
   readonly changedBy: ChangedBy;
   /** Where the base was found, for messages: "Helm's release", "commit 1a2b3c4". */
   readonly evidence: string | undefined;
-  /** True if the file is known to differ from its base or its last commit here, even where changedBy is unknown. */
+  /**
+   * Whether the field in the file is known to differ from its last applied value or from the last commit. This can be
+   * true even if `changedBy` is "unknown".
+   */
   readonly hasOwnEdit: boolean;
   /**
-   * For lists and maps: the three-way merge, in which the file wins where both changed one value. Without a base it is
-   * the union, less what the user has removed since an earlier text of the file.
+   * For a list or map, the three-way merge of the file's value and the live value. The file wins where both changed the
+   * same value. If the last applied value is unknown, this is the union of the two, without the items that the user has
+   * removed since an earlier version of the file.
    */
   readonly merged: Value | undefined;
 }
@@ -44,7 +48,8 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.value };
   const fieldBase = findFieldBase(snapshot, path);
   const written = readStoredValue(snapshot, snapshot.object.value, path);
-  // No version of the file shows a value that the deployer adds or fills in.
+  // A value that the deployer adds or fills in appears in no version of the file, so the file's history cannot show who
+  // changed it.
   const isFromDeployer = (written === null && (change.sent ?? null) !== null) || isFilledInLater(snapshot, path);
   if (fieldBase.kind === "unproven" || isFromDeployer) return { ...known, changedBy: "unknown", evidence: undefined };
 
@@ -52,8 +57,8 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   // A key of `stringData` is stored in `data`.
   const live =
     change.live ?? (snapshot.live.state === "live" ? readStoredValue(snapshot, snapshot.live.live.object, path) : null);
-  // What a client-side patch leaves of a map also has keys that the file lacks, so only the file shows whether the user
-  // changed it.
+  // Compare the base with the value in the file, not with `change.sent`. After a client-side patch, a map also keeps
+  // keys that the file lacks, which would look like an edit by the user.
   if (isSameValue(snapshot, path, base, written))
     return { ...known, changedBy: "them", evidence, merged: merge && live };
   if (isSameValue(snapshot, path, base, live) || (base === null && isUntouchedDefault(snapshot, path)))

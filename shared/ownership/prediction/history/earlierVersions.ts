@@ -35,7 +35,10 @@ export function listRecentManifests(history: CommitHistory | undefined): readonl
   return manifests?.filter((manifest) => manifest !== null) ?? [];
 }
 
-/** Whether `listRecentManifests` has several versions and no gap, so that it would show a recent edit. */
+/**
+ * Whether the recent commits would reveal a recent edit: they have all been read, and there are at least two versions
+ * of the object to compare.
+ */
 export function showsRecentEdits(history: CommitHistory | undefined): boolean {
   const isRead = ({ id }: HistoryCommit): boolean => history?.findVersion(id)?.manifest !== undefined;
   return listRecentManifests(history).length > 1 && history?.commits.slice(0, recentCommitCount).every(isRead) === true;

@@ -91,8 +91,9 @@ function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | und
 }
 
 /**
- * Takes the live value as the base if the applier co-owns it: an Apply entry keeps a field only while the field has the
- * applied value. Sole ownership proves less: a webhook may have changed what it sent.
+ * Uses the live value as the last applied value if the applier shares ownership of it with another manager. An Apply
+ * entry keeps a field only while the field has the applied value. Sole ownership is weaker evidence, because a mutating
+ * webhook may have changed the value that the applier sent.
  */
 function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
   const { live } = snapshot;
@@ -175,7 +176,10 @@ function getAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedC
 
 const getAppliedCommitsByHistory = memoize((_: Snapshot) => new Map<CommitHistory, AppliedCommits>());
 
-/** What must be read from Git for this object, besides the list of commits and the last of them. */
+/**
+ * Returns what must be read from Git to find this object's last applied version. The list of commits and the latest
+ * commit are read in any case.
+ */
 export function findHistoryRequest(snapshot: Snapshot): HistoryRequest {
   const history = snapshot.committed?.();
   if (readRecordedManifest(snapshot) !== undefined) return { versions: [], origins: [] };

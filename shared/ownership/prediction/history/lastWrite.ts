@@ -28,8 +28,8 @@ import { findUnknownInputAffecting } from "../unknownInputs.ts";
 
 export interface LastWrite {
   /**
-   * `vanished`: this deployer has no entry, as happens when others take its last field. It may also never have applied
-   * the object.
+   * Whose write this is: that of this deployer (`own`) or of a `former` one. `vanished` means that this deployer has no
+   * managedFields entry. Either other managers have taken all of its fields, or it has never applied the object.
    */
   readonly by: "own" | "former" | "vanished";
   readonly entry: ManagedFieldsEntry | undefined;
@@ -41,7 +41,10 @@ export interface LastWrite {
   readonly latest: number;
 }
 
-/** The last apply that changed the object. One that changes nothing leaves the entry's time as it is. */
+/**
+ * Finds the last apply that changed the object. An apply that changes nothing cannot be seen, because it does not
+ * update the time of the managedFields entry.
+ */
 export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memoize((snapshot) => {
   const { live, applier } = snapshot;
   if (live.state !== "live" || !applier.decided || isSimulated(live)) return undefined;
@@ -50,8 +53,8 @@ export const findLastWrite: (snapshot: Snapshot) => LastWrite | undefined = memo
     findAppliersManagedFieldsEntry(snapshot) ?? entries.find((candidate) => isEntryOfApplier(snapshot, candidate));
   const entry = ownEntry ?? entries.find((candidate) => hasDeployedManifest(snapshot, candidate));
   if (entry === undefined) return findVanishedWrite(snapshot, live.live);
-  // An apply that changed no value has no timestamp. It sent the same values as the former deployer, so use the time of
-  // that deployer's entry.
+  // An entry has no timestamp if its apply changed no value. That apply sent the same values as the former deployer, so
+  // use the time of the former deployer's entry.
   const timedEntry =
     entry.time === undefined ? entries.find((candidate) => hasDeployedManifest(snapshot, candidate)) : entry;
   const time = timedEntry && readEntryTime(timedEntry);
@@ -74,7 +77,8 @@ function findVanishedWrite({ object, kind }: Snapshot, live: LiveObject): LastWr
   if (createdAt === undefined) return undefined;
   const manifest = mergeStringDataIntoData(object.value);
   const paths = [...iteratePaths(computeAppliedLeafFields([manifest], kind))];
-  // A deployer that had applied the file would still own each value that nobody has changed.
+  // If this deployer had applied the file, it would still own each field whose live value equals the file's. It has no
+  // entry, so any such field shows that it never applied the file.
   const isUnchanged = (path: FieldPath): boolean =>
     equalValues(valueAtPath(manifest, path, kind.type) ?? null, valueAtPath(live.object, path, kind.type) ?? null);
   // An entry that owns a top-level map itself, and not only its keys, shows that another manager created the object.
@@ -87,7 +91,10 @@ function findVanishedWrite({ object, kind }: Snapshot, live: LiveObject): LastWr
   return { by: "vanished", entry: undefined, earliest: createdAt, latest: Math.max(createdAt, ...writeTimes) };
 }
 
-/** Whether the last write can have sent this version: each field that it still owns has the value that it sent. */
+/**
+ * Whether the last apply may have sent this version of the manifest. Each field that the apply's managedFields entry
+ * still owns must have the same value in `manifest` as in the live object.
+ */
 export function fitsLastWrite(snapshot: Snapshot, manifest: Value): boolean {
   return (
     !isMap(manifest) ||
@@ -107,7 +114,8 @@ function contradictsOwnedFields(snapshot: Snapshot, manifest: Value): boolean {
     const value = valueAtPath(storedManifest, path, kind.type);
     const type = typeAtPath(kind.type, path);
     if (liveValue === undefined || type === undefined || value === null) return false;
-    // Once others have taken all that is in a map or list, the entry owns only its existence.
+    // Skip a granular map or list whose contents other managers have all taken. The entry then owns only the container,
+    // which says nothing about the values in it.
     if (hasChildren(liveValue) && describeMergeStrategy(type, liveValue)?.startsWith("atomic") !== true) return false;
     // An Update entry also owns what the server and its webhooks have added.
     const differs =

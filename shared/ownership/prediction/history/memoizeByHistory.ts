@@ -1,4 +1,7 @@
-/** Caches answers about one field, which a finding's detail, its advice and each of its offers all ask for. */
+/**
+ * Caches computations about one field's history. A finding's detail, its advice and each of its fixes all need the same
+ * results.
+ */
 
 import { memoize } from "../../../util/collections.ts";
 import type { CommitHistory } from "../../model/history.ts";

@@ -18,8 +18,11 @@ import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairI
 export { listEarlierValues, readRecordedManifest };
 
 /**
- * Whether the field differs from its last applied value or from the last commit. Without a commit, it is compared with
- * the text as opened, which may hold an edit that was discarded since. An edited export of the live object counts too.
+ * Whether the user has edited the field, meaning that it differs from its last applied value or from the last commit.
+ * If there is no commit, the field is compared with the text that the file had when it was opened. That text may hold
+ * an edit that the user has since discarded.
+ *
+ * In a file that was exported from the current live object (same resourceVersion), every field counts as edited.
  */
 export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = memoizeByHistory((snapshot, path) => {
   const { object, live, earlier, committed } = snapshot;
@@ -67,8 +70,8 @@ function computeMergeBase(
   const applied = findFieldBase(snapshot, path);
   if (applied.kind === "proven")
     return isTooLargeToMerge(applied.value) ? { base: null, proof: "none" } : { base: applied.value, proof: "applied" };
-  // A plain union would bring back what the user has just removed, so take the earlier text that is closest to the live
-  // value.
+  // The last applied value is unknown. Merging without a base would restore the items that the user has just removed,
+  // so use the earlier version of the file that is closest to the live value as the base.
   const liveItems = toItems(live);
   const [closest] = listEarlierValues(snapshot, path)
     .map((base) => {
@@ -77,8 +80,8 @@ function computeMergeBase(
       // An earlier version that equals the current file is no evidence, since the user's edit may be older than that
       // version.
       const fits = !equalValues(base, sent ?? null) && pairItems(items, liveItems).size === items.length;
-      // Prefer a version that shows what the user removed. One that was saved after a merge is closer to the live
-      // value, but hides the removal.
+      // Prefer a version that still has the items that the user removed. A version that was saved after a merge is
+      // closer to the live value, but no longer shows the removal.
       const showsRemoval = fits && pairItems(items, toItems(sent)).size < items.length;
       return { base, fits, showsRemoval, score: 2 * liveCount - (items.length - liveCount) };
     })
@@ -122,8 +125,8 @@ export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange)
 }
 
 /**
- * Whether the file's list or map has every change of the other managers, as after a merge, so that an apply makes only
- * the user's own.
+ * Whether the file's list or map already includes every change that other managers made, as it does after a merge.
+ * Applying the file then makes only the user's own changes.
  */
 export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
   const { path, live = null, sent = null } = change;
@@ -140,10 +143,16 @@ export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange):
   return proof !== "none" && items.length === reverseItems.length && items.every(isInReverse);
 }
 
-/** Like `CollectionChanges`, but `lacks` leaves out what the user removed. */
+/**
+ * `CollectionChanges` in which the items that the file lacks are split by cause. `removedNames` are those that the user
+ * removed, and `lacks` has the others.
+ */
 export interface AttributedChanges extends CollectionChanges {
   readonly removedNames: readonly string[];
-  /** Whether a base proves that other managers added `lacks`. Owning an atomic list does not say who added an item. */
+  /**
+   * Whether an earlier version of the list proves that other managers added the items in `lacks`. managedFields cannot
+   * prove it, because owning an atomic list does not show who added an item.
+   */
   readonly isProven: boolean;
 }
 
@@ -158,7 +167,8 @@ function computeAttributedChanges(snapshot: Snapshot, change: FieldValueChange):
     return changes && { ...changes, removedNames: [], isProven: false };
   const { base, proof } = findMergeBase(snapshot, change);
   const removed = new Set(compareCollections(base, change.sent)?.lacks);
-  // Names are not unique: the user may remove one rule for pods while another manager adds one.
+  // An item name can count as both removed and added, because names are not unique. For example, the user may remove
+  // one RBAC rule for pods while another manager adds a different one.
   const added = new Set(compareCollections(mergeWithLiveValue(snapshot, change), change.sent)?.lacks);
   return {
     ...changes,

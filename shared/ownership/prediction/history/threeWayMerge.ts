@@ -12,8 +12,9 @@ import type { DefaultsContext } from "../../model/defaults.ts";
 import { getItemIdentity } from "../../wording/changeText.ts";
 
 /**
- * How much a base proves. `applied`: it is what the deployer last applied. `likely`: an earlier text of the file that
- * fits the live value. `none`: it shows only what the file once had.
+ * How reliable the base of a three-way merge is. `applied`: the base is what the deployer last applied. `likely`: the
+ * base is an earlier version of the file that matches the live value. `none`: the base shows only what the file once
+ * had.
  */
 export type BaseProof = "applied" | "likely" | "none";
 
@@ -63,8 +64,8 @@ function mergeValues(merge: Merge, { path, base, file, live }: MergeInputs): Val
 }
 
 /**
- * Whether to keep a key or item that the live value lacks. In a base that is not proven, it may never have been
- * applied.
+ * Whether the merge keeps a key or item that the file has and the live value lacks. It is always kept unless the base
+ * is known to have been applied, since it may never have reached the cluster.
  */
 function keepsMissingValue(merge: Merge, base: Value | undefined, file: Value): boolean {
   if (merge.proof !== "applied" || base === undefined) return true;
@@ -162,8 +163,8 @@ function alignItems(base: ValueList, file: ValueList, live: ValueList, proof: Ba
     const liveIndex = liveByBase.get(baseIndex);
     if (liveIndex !== undefined) pairsThroughBase.set(fileIndex, liveIndex);
   }
-  // Items that both sides added are one item only if they agree or have one name: two rules for the same resource are
-  // two rules.
+  // Pair an item that the file added with one that the cluster added only if their values agree or they have the same
+  // name. For example, two different RBAC rules for the same resource must stay separate.
   const liveByFile = pairItems(
     file,
     live,
@@ -193,7 +194,8 @@ function haveSameOrder(items: readonly ItemIndexes[], side: Side, otherSide: Sid
 }
 
 /**
- * Follows the order of `leader`, and puts each item that it lacks before the first one that comes later in `follower`.
+ * Sorts the merged items in the order of the `leader` list. An item that `leader` lacks is inserted before the first
+ * item that comes after it in the `follower` list.
  */
 function orderItems(items: readonly ItemIndexes[], leader: Side, follower: Side): readonly ItemIndexes[] {
   const ordered = items.filter((item) => item[leader] >= 0).toSorted((a, b) => a[leader] - b[leader]);
@@ -205,8 +207,8 @@ function orderItems(items: readonly ItemIndexes[], leader: Side, follower: Side)
 }
 
 /**
- * Whether an item that both sides lack may have been edited rather than removed. Changing an item's identifying field
- * looks like a removal plus an addition.
+ * Whether a base item that is missing from both the file and the live list may have been edited rather than removed.
+ * Changing an item's identifying field looks like a removal plus an addition.
  */
 function mayHaveReplacedOneItem(items: readonly ItemIndexes[], base: ValueList): boolean {
   const lostItems = items.filter((item) => item.file < 0 && item.live < 0);

@@ -18,7 +18,9 @@ import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../model/s
 import { predict } from "../../prediction/predict.ts";
 import { getDecisiveSnapshot } from "../decisiveWrite.ts";
 
-/** Judges a pod template by the policies in `after`. */
+/**
+ * Lists the ways in which a pod template violates `policies.after`, the policies in force once the change is applied.
+ */
 export type PodJudge = (
   template: PodField,
   policies: PodPolicies,
@@ -52,9 +54,11 @@ function countPods(workload: Value): number {
 }
 
 /**
- * Lists the violations of the pods that an apply starts. Exemptions and mutating webhooks cannot be seen, but a
- * workload that already runs in spite of a policy suggests that one applies: the violations that the live workload has
- * too are then left out, and new ones are marked as doubtful.
+ * Lists the policy violations of the pods that an apply starts.
+ *
+ * Exemptions and mutating webhooks cannot be seen from here. But if the live workload already runs although it violates
+ * a policy, one of them is probably in effect. Violations that the live workload also has are then left out, and new
+ * violations of that policy are marked as doubtful.
  */
 export function findPodViolations(
   snapshot: Snapshot,
@@ -102,8 +106,8 @@ function failsToCreatePods(workload: Value): boolean {
 }
 
 /**
- * The RFC 3339 time of the object's last write, excluding status writes. Running pods show an exemption from a policy
- * only if they started after it.
+ * Returns the RFC 3339 time of the object's last write, excluding status writes. Running pods suggest an exemption from
+ * a policy only if they started after the policy's last write.
  */
 function findLastWrite(object: Value): string {
   const times: string[] = [];

@@ -59,7 +59,10 @@ export function readAmount(value: Value | undefined): number | undefined {
   return value == null ? undefined : toThousandths(String(value));
 }
 
-/** The API server completes a LimitRange: its maximum is the default limit, which is the default request. */
+/**
+ * Returns the default limit or request that a LimitRange gives a resource. The API server fills in what the LimitRange
+ * omits: `default` falls back to `max`, and `defaultRequest` to `default` and then to `min`.
+ */
 function findDefault(limit: Value, side: Side, resource: string): Value | undefined {
   const keys = side === "limits" ? ["default", "max"] : ["defaultRequest", "default", "max", "min"];
   return keys.map((key) => valueAt(limit, key, resource)).find((value) => value != null);
@@ -83,7 +86,8 @@ function toContainer(container: PodField, limits: readonly Limit[], knowsLimitRa
 }
 
 /**
- * A pod needs the sum of its containers and sidecars, or what it needs while an init container runs if that is more.
+ * Combines the containers' resources into those of the whole pod. A pod needs the sum of its containers and sidecars,
+ * or its peak usage while an init container runs, whichever is greater.
  */
 function toPod(spec: PodField, containers: readonly Consumer[]): Consumer {
   const initContainers = listAt(spec.value, "initContainers");

@@ -24,8 +24,8 @@ interface Standard {
 }
 
 /**
- * Where a field is, its selector, whether a value is allowed, and the value to advise if removing the field is not
- * enough.
+ * One Pod Security check, as a tuple: whether the field is on the pod or on its containers, the field's path, a
+ * predicate for allowed values, and the value to recommend if removing the field is not enough.
  */
 type FieldCheck = readonly [
   "pod" | "container" | "both",
@@ -56,7 +56,10 @@ const isUnset = (value: Value): boolean => !value;
 const isConfined = (value: Value): boolean => value === "RuntimeDefault" || value === "Localhost";
 const hasUserNamespace = ({ minor, spec }: Standard): boolean => minor >= 35 && valueAt(spec, "hostUsers") === false;
 const mustBeNonRoot = (standard: Standard): boolean => standard.isRestricted && !hasUserNamespace(standard);
-/** Whether a restricted check that Windows pods are exempt from applies. */
+/**
+ * Whether a Linux-only check of the restricted level, introduced in minor version `since`, applies to the pod. From
+ * 1.25, Windows pods are exempt from such checks.
+ */
 const restrictsLinux = ({ isRestricted, minor, spec }: Standard, since: number): boolean =>
   isRestricted && minor >= since && !(minor >= 25 && valueAt(spec, "os", "name") === "windows");
 
@@ -72,7 +75,8 @@ const fieldChecks: readonly FieldCheck[] = [
   [
     "container",
     "securityContext.capabilities.add",
-    // From 1.22, the restricted check replaces the baseline one, also for the Windows pods that it exempts.
+    // From 1.22, the restricted level's capabilities check replaces the baseline level's. Windows pods that are exempt
+    // from the restricted check therefore get neither check.
     (name, standard) =>
       standard.isRestricted && standard.minor >= 22
         ? name === "NET_BIND_SERVICE" || !restrictsLinux(standard, 22)
@@ -123,8 +127,8 @@ const fieldChecks: readonly FieldCheck[] = [
 const oldestServerMinor = 23;
 
 /**
- * Whether a manifest's text names any of the fields for which `dependsOnServerVersion` can hold. This test needs no
- * parsing.
+ * A quick test that needs no parsing: whether a manifest's text mentions any field that can make
+ * `dependsOnServerVersion` true.
  */
 export function mayDependOnServerVersion(text: string): boolean {
   return /\b(?:hostUsers|sysctls|seLinuxOptions|host|windows)\b/.test(text);

@@ -18,17 +18,19 @@ export interface ClaimGrowth {
 }
 
 /**
- * Returns the class of a live claim that the manifest enlarges. Undefined if it does not, or if the class is not known.
+ * Returns the StorageClass name of a live PersistentVolumeClaim that the manifest enlarges. Undefined if the manifest
+ * does not enlarge the claim, or if the class is not known.
  */
 export function findClassOfGrowingClaim(manifest: Value | undefined, claim: Value | undefined): string | undefined {
   const size = String(valueAt(manifest, ...sizeKeys));
   const liveSize = String(valueAt(claim, ...sizeKeys));
   const phase = stringAt(claim, "status", "phase");
-  // Validation refuses any other size for a claim that is not bound.
+  // Skip a claim that is not bound: validation refuses any change of its size, whatever its StorageClass.
   if (stringAt(claim, "kind") !== "PersistentVolumeClaim" || (phase ?? "Bound") !== "Bound") return undefined;
   if ((compareQuantities(size, liveSize) ?? 0) <= 0) return undefined;
   const name = stringAt(claim, "metadata", "annotations", "volume.beta.kubernetes.io/storage-class");
-  // A claim without a status was never stored, so it may yet get the default class.
+  // A claim without a status was never stored in a cluster. If it names no class, it may still get the default one, so
+  // its class is unknown.
   return name ?? stringAt(claim, "spec", "storageClassName") ?? (phase === undefined ? undefined : "");
 }
 

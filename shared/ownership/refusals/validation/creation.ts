@@ -4,8 +4,8 @@ import type { Applier, Snapshot } from "../../model/snapshot.ts";
 import { findInvalidFields } from "./invalidFields.ts";
 
 /**
- * Validates the manifest as a new object, by simulating a replace, which takes nothing from the live object. Returns a
- * key per problem.
+ * Validates the manifest as if it created a new object, and returns one identifying string per problem. It does so by
+ * simulating a replace, because a replace keeps nothing of the live object.
  */
 export const listCreationProblems: (snapshot: Snapshot) => readonly string[] = memoize((snapshot) => {
   const applier: Applier = {

@@ -45,8 +45,8 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
   (snapshot) => {
     if (snapshot.live.state !== "live") return [];
     const { object, policy } = snapshot;
-    // If the deployer preserves ignored fields with a JSON patch, its dry run of the unpatched manifest still fails on
-    // them, so they are checked too.
+    // Ignored fields are normally not checked. But a deployer that preserves them with a JSON patch first dry-runs the
+    // unpatched manifest, and that dry run fails if an ignored field is immutable and differs.
     const validatedManifest =
       policy?.ignore?.liveValuePatchType === "json-patch" ? object.value : withIgnoredFieldsFromLive(snapshot);
     const comparison = {
@@ -75,8 +75,8 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
 );
 
 /**
- * Whether the server stores the same value without the field: Go writes its zero value, or a Pod keeps its pod-level
- * resources.
+ * Whether the stored value stays the same if the field is omitted. That is so if the live value is the zero value that
+ * Go writes anyway, and for a Pod's `spec.resources`, which the server keeps.
  */
 function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Value): boolean {
   const lastElement = path.at(-1);
@@ -86,7 +86,10 @@ function survivesRemoval({ object, kind }: Snapshot, path: FieldPath, live: Valu
   return getGoSerializationRules(parentType.type).zeroValuesByField.get(lastElement.name) === live;
 }
 
-/** Immutable values that the manifest empties, or leaves out of an atomic field or a replace. */
+/**
+ * Finds immutable fields whose live value the apply erases. That happens if the manifest sets an empty value, omits
+ * part of an atomic field, or omits a field and is sent as a replace.
+ */
 function findClearedImmutableFields(
   snapshot: Snapshot,
   comparison: WrittenAndLiveObject,
@@ -215,8 +218,8 @@ function findBuiltInImmutableChanges({ object, live, kind }: WrittenAndLiveObjec
 }
 
 /**
- * What forbids removing a field: a CRD's rule, or the table's entry for it, for an ancestor, or for a list that must
- * keep its items.
+ * Finds the constraint that forbids removing a field. That is a CRD's rule, or an entry of the built-in immutability
+ * table for the field, for an ancestor, or for a list that must keep its items.
  */
 function findImmutability(comparison: WrittenAndLiveObject, path: FieldPath): ImmutabilityConstraint | undefined {
   const entry = listBuiltInImmutableFields(comparison.object, comparison.live).find(({ steps }) => {

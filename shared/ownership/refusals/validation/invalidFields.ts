@@ -73,8 +73,8 @@ export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] 
 });
 
 /**
- * Whether the parts in which an edited manifest differs from the snapshot's pass validation as written, without the
- * server's defaults.
+ * Whether an edit of the snapshot's manifest passes validation. Only the parts that the edit changed are checked, and
+ * they are checked as written, without the server's defaults.
  */
 export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean {
   const { value, type } = selectTypedPart(snapshot, editedManifest);
@@ -82,7 +82,10 @@ export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean 
   return [...walkInvalidFields(root, !isBuiltInKind(snapshot.object))].length === 0;
 }
 
-/** The fields for which the server refuses to replace `liveObject` with `objectAfter`, which has its defaults. */
+/**
+ * Lists the invalid fields for which the server refuses to update `liveObject` to `objectAfter`. `objectAfter` must
+ * already include the server's defaults.
+ */
 export function findInvalidFieldsInUpdate(
   snapshot: Snapshot,
   liveObject: Value,
@@ -156,7 +159,8 @@ export function formatValidationError(
     return undefined;
   const errorMessages = [...new Set(invalidFields.map(({ name, serverError }) => `${name}: ${serverError}`))];
   if (kind.type.type.ruled === true) {
-    // CEL rules may add errors, unless the server skips them because of structural errors.
+    // The CRD's CEL rules may add errors that cannot be predicted. The exact message is therefore known only if
+    // structural errors make the server skip those rules.
     if (invalidFields.every(({ serverError }) => serverError.startsWith("Invalid value"))) return undefined;
     errorMessages.push(skippedCelRulesMessage);
   }
@@ -191,7 +195,8 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
   if (!isMap(value)) return;
   if (!isCustomKind) yield* validateBuiltInStruct(node, value);
   for (const [field, serverError] of isCustomKind ? listFieldsRequiredByCrd(type) : listRequiredFields(type)) {
-    // A field that the live object also lacks is only conditionally required. Built-in kinds treat 0 as unset.
+    // If the live object lacks the field too, the field is evidently not required in this case, so it is not reported.
+    // In a built-in kind, a value of 0 counts as missing.
     const lacksField = (map: ValueMap): boolean =>
       isCustomKind ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0;
     if (lacksField(value) && !(isMap(live) && lacksField(live)))

@@ -1,8 +1,11 @@
 /**
- * Finds the managedFields entries whose API version makes every server-side apply of a custom resource fail. The server
- * converts the live and the merged object to each entry's version, served or not. Without a webhook that only renames
- * the version, so the object must fit the old schema as it is. Counterpart in Go: `Updater.Apply` of
- * structured-merge-diff.
+ * Finds the managedFields entries whose API version makes every server-side apply of a custom resource fail.
+ *
+ * The server converts the live object and the merged object to each entry's version, even if that version is not
+ * served. If the CRD has no conversion webhook, the conversion changes only `apiVersion`. The otherwise unchanged
+ * object must then fit the old version's schema.
+ *
+ * Counterpart in Go: `Updater.Apply` of structured-merge-diff.
  */
 import { withoutManagedFields } from "../../../apply/liveObject.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
@@ -47,7 +50,10 @@ const readTypesByVersion = memoize(
   (crd: ValueMap) => new Map(readCrdKinds(crd).map(({ apiVersion, type }) => [apiVersion, type])),
 );
 
-/** The fields that only the entry's version rejects. Those that the applied version rejects too are schema errors. */
+/**
+ * Lists the fields that are invalid in the schema of the managedFields entry's API version, but valid in that of the
+ * applied version. Fields that are invalid in both are ordinary schema errors.
+ */
 function listPathsUnfitOnlyFor(entryType: SchemaType, appliedType: SchemaType, value: Value): readonly FieldPath[] {
   const listUnfitPaths = (type: SchemaType): readonly FieldPath[] =>
     listValidationErrors(value, type).flatMap(({ kind, path }) =>

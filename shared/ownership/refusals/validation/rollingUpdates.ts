@@ -4,7 +4,7 @@ import { printJson } from "../../../fieldpath/json.ts";
 import { type Value, type ValueMap, valueAt } from "../../../fieldpath/value.ts";
 import { createNotAllowedError, type FieldUnderValidation, findChildField, type InvalidField } from "./model.ts";
 
-/** A Deployment needs at least one of the two to be above zero. */
+/** A Deployment needs at least one of `maxSurge` and `maxUnavailable` to be above zero. */
 export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
   if (update === undefined) return;
@@ -19,7 +19,7 @@ export function* validateDeploymentStrategy(node: FieldUnderValidation, strategy
   });
 }
 
-/** A DaemonSet needs exactly one of the two to be above zero. */
+/** A DaemonSet needs exactly one of `maxSurge` and `maxUnavailable` to be above zero. */
 export function* validateDaemonSetStrategy(node: FieldUnderValidation, strategy: ValueMap): Iterable<InvalidField> {
   const update = findRollingUpdate(node, strategy);
   if (update === undefined) return;
