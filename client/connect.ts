@@ -7,10 +7,16 @@ import { openByNameCommand } from "./liveObjects.ts";
 import { confirm, notify, promptToOpenSettings, promptToTrust } from "./plainText.ts";
 import { completeWalkthroughStep } from "./walkthrough.ts";
 
-/** The command that waits for trust. A later one replaces it, so that the user is asked once. */
+/**
+ * The connect command that is waiting for the user to trust the workspace. A later invocation replaces the waiting
+ * command, so that the user is asked to connect only once.
+ */
 let waitingCommand: vscode.Disposable | undefined;
 
-/** `link`: a hover link belongs to the editor under the mouse, which may not be the active one. */
+/**
+ * Runs the "Connect to Cluster" command. `link` is the position of the hover link that was clicked, if any. Its file
+ * takes precedence, because the editor under the mouse may not be the active editor.
+ */
 export async function connect(host: FeatureHost, link: DocumentPositionParams | undefined): Promise<void> {
   const uri = link?.uri ?? (await findSubjectUri());
   const run = async (): Promise<void> => {
@@ -72,7 +78,7 @@ async function findSubjectUri(): Promise<string> {
     .flatMap(({ tabs }) => tabs)
     .flatMap(({ input }) => (input instanceof vscode.TabInputText ? input.uri : []))
     .findLast(({ scheme, path }) => scheme === "file" && /\.ya?ml$/.test(path));
-  // A tab in the background may not be loaded, and the server knows only loaded files.
+  // The server knows only the documents that VS Code has loaded. A background tab may not be loaded yet, so load it.
   const document =
     visibleDocuments.find(isSyncedWithServer) ??
     (tabUri && (await vscode.workspace.openTextDocument(tabUri).then(undefined, () => undefined)));

@@ -28,8 +28,8 @@ interface StoredConnection extends ClusterConnection {
 }
 
 /**
- * The global state key of approved connections. Less specific approvals under the key "connections" are ignored, so the
- * user is asked again.
+ * The key under which approved connections are stored in VS Code's global state. The old key "connections" holds less
+ * specific approvals. Those are ignored, so the user is asked again.
  */
 const connectionsKey = "agreedConnections";
 
@@ -47,7 +47,7 @@ export function openConnectionStore(
   const getContextOverrides = (): Readonly<Record<string, string>> => workspaceState.get(contextOverridesKey, {});
   const hostname = os.hostname();
   const thisMachine = vscode.env.remoteName === undefined ? localMachine : hostname;
-  // Up to 0.3.0, a local window stored its hostname too.
+  // Accept the hostname in a local window too, because versions up to 0.3.0 stored it instead of `localMachine`.
   const isOfThisMachine = ({ machine }: StoredConnection): boolean => machine === thisMachine || machine === hostname;
   const listStoredConnections = (): readonly StoredConnection[] =>
     globalState.get<readonly StoredConnection[]>(connectionsKey, []);

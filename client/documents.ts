@@ -39,7 +39,8 @@ export async function mayBeHelmValues(document: vscode.TextDocument): Promise<bo
 }
 
 /**
- * Whether one of these files, or of the first YAML files in these folders, is a manifest, a kustomization or a chart.
+ * Whether these files or folders contain a manifest, a kustomization or a chart. Only the first `maxFilesSampled` URIs
+ * are checked, and only that many YAML files in each folder.
  */
 export async function holdsManifest(uris: readonly vscode.Uri[]): Promise<boolean> {
   for (const uri of uris.slice(0, maxFilesSampled)) {

@@ -31,8 +31,8 @@ export function registerFetchConsent(workspaceState: vscode.Memento): FetchConse
     workspaceState.update(askedHostsKey, [...new Set([...listAskedHosts(), ...hosts])]);
 
   /**
-   * Prompts for the pending hosts, unless this workspace has already asked about all of them. The status menu keeps
-   * offering them.
+   * Asks the user to allow the pending hosts, unless the user was already asked about all of them in this workspace.
+   * The user can still allow those hosts from the status menu.
    */
   async function promptForNewHosts(): Promise<void> {
     const hosts = listPendingHosts();

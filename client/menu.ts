@@ -42,7 +42,10 @@ interface OpenMenu extends StatusMenu {
   readonly location: DocumentPositionParams;
 }
 
-/** Shows the menu of the manifest at this location, or else only what needs no manifest. */
+/**
+ * Shows the status menu for the manifest at `location`. If there is no manifest, shows a menu with only the commands
+ * that work without one.
+ */
 export async function showMenu(host: FeatureHost, location: DocumentPositionParams | undefined): Promise<void> {
   const content =
     location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
@@ -58,7 +61,10 @@ export async function showMenu(host: FeatureHost, location: DocumentPositionPara
 const connectNote = "shows what will be read and run before connecting";
 const trustRow = createCommandRow("Trust this workspace…", manageTrustCommand, "required before any cluster is read");
 
-/** Preselects the row that the status item asks about. */
+/**
+ * Shows the status menu for a manifest. If the status bar item asks the user for a choice, such as the Helm release,
+ * the row for that choice is preselected.
+ */
 async function showFileMenu(menu: OpenMenu): Promise<void> {
   const { host, location } = menu;
   const releaseSetup = await createHelmReleasePicker(host, location, menu.ruleFile, menu.opensAt === "release");

@@ -74,7 +74,7 @@ export function registerMigrationPreviews(host: FeatureHost, diffView: DiffView)
     const preview = await requestMigration(`Reading the live objects of ${selectionLabel}`, false);
     if (preview === undefined) return;
     if ("problem" in preview) {
-      // The connect command needs an open file.
+      // The next step that is offered may be the connect command, which needs an open file. So open the first manifest.
       if (preview.next !== undefined) await vscode.workspace.openTextDocument(firstUri);
       return void offerNextStep(preview, { uri: firstUri.toString(), position: { line: 0, character: 0 } });
     }

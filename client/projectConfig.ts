@@ -45,7 +45,10 @@ export async function saveInProjectConfig(
   await document.save();
 }
 
-/** `existingPath` is that of the project config that applies, if there is one. */
+/**
+ * Returns the URI of the project config to edit. That is `existingPath` if a config already applies, and otherwise
+ * `.field-ownership.yaml` in the workspace folder.
+ */
 export function locateProjectConfig(folder: vscode.WorkspaceFolder, existingPath: string | undefined): vscode.Uri {
   return existingPath === undefined
     ? vscode.Uri.joinPath(folder.uri, ".field-ownership.yaml")

@@ -128,7 +128,8 @@ export async function createHelmReleasePicker(
   return {
     chooseRelease,
     async offerOnlyRelease() {
-      // If the config already names a release, an additional values file is probably meant for another cluster.
+      // Do not offer the cluster's only release for an additional values file if the project config already names a
+      // release. Such a file is probably meant for another cluster.
       if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:")))
         return undefined;
       const [firstRelease, secondRelease] = (await listReleases()).chartReleases;

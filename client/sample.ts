@@ -10,8 +10,8 @@ const initialSampleFile = "shop/storefront.yaml";
 const initialCursorField = "replicas";
 
 export function registerSample({ extensionUri, globalStorageUri }: vscode.ExtensionContext): vscode.Disposable {
-  // In a local window, the storage has the scheme vscode-userdata. That would open as a virtual workspace, which
-  // disables this extension.
+  // Convert the storage URI to a `file:` URI. In a local window its scheme is `vscode-userdata`, so the folder would
+  // open as a virtual workspace, where this extension is disabled.
   const sampleFolder = vscode.Uri.file(vscode.Uri.joinPath(globalStorageUri, "sample").fsPath);
   const isSampleOpen = vscode.workspace.workspaceFolders?.[0]?.uri.fsPath === sampleFolder.fsPath;
   if (isSampleOpen) completeWalkthroughStep("sample");

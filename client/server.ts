@@ -47,8 +47,8 @@ export interface LanguageServerProxy extends vscode.Disposable, Pick<FeatureHost
 const settingsSection = "fieldOwnership";
 
 /**
- * Starts the language server, and stops it when disposed. It tracks the live objects of previewed files as it does for
- * visible ones.
+ * Starts the language server, and returns a proxy that stops the server when disposed. The server tracks the live
+ * objects of the files from `listPreviewedFiles`, as it does for visible files.
  */
 export function startServer(
   context: vscode.ExtensionContext,

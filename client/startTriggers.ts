@@ -15,7 +15,8 @@ const gitDelayMs = 1_000;
 
 export function registerStartTriggers(host: FeatureHost, starter: Starter): void {
   registerDocumentTriggers(host, starter);
-  // Git is neither run nor watched during activation, and not at all if an open file starts the server.
+  // Register the Git triggers after activation, so that activation neither runs nor watches Git. Skip them if an open
+  // file is already starting the server.
   const timer = setTimeout(() => starter.isStarting() || registerGitTriggers(host, starter), 0);
   host.register({ dispose: () => clearTimeout(timer) });
 }
@@ -68,7 +69,8 @@ function registerGitTriggers(host: FeatureHost, { isStarting, start }: Starter):
   }
 
   const files = vscode.workspace.createFileSystemWatcher("**/{*.yaml,*.yml,*.tpl,*.env,Kustomization,.git/HEAD}");
-  // For a folder that is deleted or renamed, VS Code reports none of its files.
+  // When a folder is deleted or renamed, VS Code reports only the folder and none of its files. So watch all deletions
+  // too.
   const deletions = vscode.workspace.createFileSystemWatcher("**/*", true, true);
   const subscriptions = vscode.Disposable.from(
     files,

@@ -1,6 +1,7 @@
 /**
- * Shows the server's status for the active document in the status bar, or hides the item if there is none. While the
- * review has the focus, that is the reviewed file. A click opens its menu.
+ * Shows the server's status for the active document in the status bar, or hides the item if the document has no status.
+ * While the review panel has the focus, the item shows the status of the reviewed file. Clicking the item opens the
+ * status menu.
  */
 
 import * as vscode from "vscode";
@@ -34,8 +35,8 @@ export function registerStatusBarItem(
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
     // Show the Explorer's migration command only once there is something to migrate.
     if (status?.canMove) void vscode.commands.executeCommand("setContext", "fieldOwnership.canMoveSome", true);
-    // Show a failure or data loss in the user's Git changes for any active file, unless that file has its own or is
-    // still being checked.
+    // If the user's Git changes cause a failure or data loss, show that status whichever file is active. The active
+    // file's status takes precedence if it is a failure or data loss too, or if the file is still being checked.
     const changesStatus = ["dataLoss", "fails", "checking"].includes(status?.icon ?? "")
       ? undefined
       : statusByUri.get(changesStatusUri);
@@ -62,7 +63,10 @@ export function registerStatusBarItem(
   );
 }
 
-/** The review has no cursor, by which the menu would find its file. */
+/**
+ * Returns the command that opens the status menu. The menu normally finds its file from the cursor. The review panel
+ * has no cursor, so the reviewed file is passed as an argument.
+ */
 function toMenuCommand(reviewedUri: string | undefined): vscode.Command | string {
   if (reviewedUri === undefined) return showStatusMenuCommand;
   const location: DocumentPositionParams = { uri: reviewedUri, position: { line: 0, character: 0 } };

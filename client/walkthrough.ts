@@ -1,6 +1,6 @@
 /**
- * Marks a walkthrough step as done. Steps complete on a context key and not on a command, which may fail or be
- * cancelled.
+ * Marks a walkthrough step as done by setting a context key. Running the step's command does not complete the step,
+ * because the command may fail or be cancelled.
  */
 import * as vscode from "vscode";
 

@@ -1,6 +1,8 @@
 /**
  * Finds out whether the user's Git changes touch a deployment file, at a fraction of the cost of starting the language
- * server. Invariant: a file that may be a manifest, and that a limit keeps from being read, counts as one.
+ * server.
+ *
+ * Invariant: if a limit prevents reading a file that may be a manifest, the file counts as a manifest.
  */
 
 import { createReadStream } from "node:fs";
@@ -48,7 +50,8 @@ export async function changesDeploymentFiles(repository: VersionedFolder, chosen
   );
   if (names.length === 0) return false;
 
-  // Templates, patches and the inputs of generators look like any other file, but lie below a chart or a kustomization.
+  // Templates, patches and the inputs of generators cannot be recognized by their content. So any changed file counts
+  // if it lies below the folder of a chart or a kustomization.
   const markerNames = [
     ...names,
     ...(await listNames("ls-files", "-z", "--", "*Chart.yaml", "*[Kk]ustomization*")),
@@ -87,7 +90,8 @@ async function mayHaveHadManifest(
 ): Promise<boolean> {
   for (let start = 0; start < names.length; start += formerFilesPerRead) {
     const paths = names.slice(start, start + formerFilesPerRead).map((name) => `:(literal)${name}`);
-    // The empty pattern prints each line as "NAME\0LINE". The options override what the user's configuration may add.
+    // The empty pattern matches every line, so `git grep` prints the whole files, each line as "NAME\0LINE". The
+    // `--no-…` options turn off colours and line or column numbers, which the user's Git configuration may enable.
     const output = await git([
       "grep",
       "-z",

@@ -80,7 +80,10 @@ function toErrorRows(error: ExplainedError): readonly ErrorRow[] {
   });
 }
 
-/** Says what is wrong with the field in a row's label. A row without a field has the whole summary as its label. */
+/**
+ * Describes what is wrong with an error's field, for the detail line of its quick pick row. Returns nothing for an
+ * error with neither a manager nor a field, because that row's label already shows the whole summary.
+ */
 function describeCause({ path, manager, summary }: ExplainedError): readonly string[] {
   if (manager !== undefined) return [`Owned by ${manager}`];
   return path === undefined ? [] : [`It${summary.slice(summary.indexOf(path) + path.length)}`];

@@ -43,8 +43,8 @@ async function editWorkspace(files: readonly EditedFile[]): Promise<boolean> {
 }
 
 /**
- * Saves the files of one fix if any of them is not on screen, since an apply reads the disk. They are saved together,
- * because half of a fix may be worse than none.
+ * Saves the files that a fix edited if any of them is not on screen, since an apply reads the files from disk. All the
+ * files are saved together, because half of a fix may be worse than none.
  */
 export async function saveIfHidden(uris: readonly string[]): Promise<void> {
   if (uris.map(findDocument).some((document) => document !== undefined && findEditor(document) === undefined))

@@ -16,7 +16,7 @@ const scheme = "field-ownership-fixed";
 export interface EditsDiff {
   /** Opens the diff in the active editor group, or updates it if it shows the same files. */
   show(title: string, files: readonly EditedFile[]): Promise<void>;
-  /** Whether the open diff has these files, so that `show` would not take the focus. */
+  /** Whether the open diff already shows these files. If so, `show` updates it without taking the focus. */
   shows(title: string, files: readonly EditedFile[]): boolean;
   isOpen(): boolean;
   close(): Promise<void>;

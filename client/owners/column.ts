@@ -15,8 +15,9 @@ export interface OwnerColumn {
 }
 
 /**
- * Labels each run of lines with the same managers once: at its first line, or at the top of the viewport if it starts
- * above that. Most lines belong to this file alone, so only the first visible one of them is labelled.
+ * Chooses the lines that get a label in the owner column. Consecutive lines with the same managers share one label, on
+ * the first of these lines, or at the top of the viewport if they start above it. Most lines are owned only by this
+ * file's applier, so of all such lines only the first visible line is labelled.
  */
 export function buildOwnerColumn(owners: readonly LineOwners[], firstVisibleLine: number): OwnerColumn {
   const allLabels = new Map(owners.map((lineOwners) => [lineOwners.line, formatManagerNames(lineOwners)]));

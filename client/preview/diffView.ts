@@ -119,7 +119,10 @@ export function findEditorTabs({ id, title }: DiffTab): readonly vscode.Tab[] {
     );
 }
 
-/** `location` is the object's position; `operation` appears in the title. */
+/**
+ * Opens a diff of an object before and after an operation, or tells the user why there is no diff. `location` is the
+ * object's position in its manifest. `operation` is named in the diff's title.
+ */
 export async function showBeforeAndAfter(
   view: DiffView,
   location: DocumentPositionParams,

@@ -150,7 +150,9 @@ function renderFolded(key: string, summary: string, html: string): string {
   return `<details data-key="${escapeHtml(key)}"><summary>${escapeHtml(summary)}</summary>${html}</details>`;
 }
 
-/** `key` finds the button again in the next markup, to keep the focus on it. */
+/**
+ * Renders a button. `key` identifies the button across renders, so that it keeps the focus when the markup is replaced.
+ */
 function renderButton(style: string, key: string, action: ReviewAction, text: string, attributes = ""): string {
   const data = `data-key="${escapeHtml(key)}" data-action="${escapeHtml(JSON.stringify(action))}"`;
   return `<button class="${style}" ${data} ${attributes}>${escapeHtml(text)}</button>`;

@@ -1,4 +1,4 @@
-/** The state of an open review, and what its one button does in each. */
+/** The state of an open review panel, and what the panel's main button does in each phase. */
 
 import type { Review, ReviewStep } from "../../shared/protocol/review.ts";
 import { capitalize } from "../../shared/util/text.ts";
@@ -6,11 +6,14 @@ import { capitalize } from "../../shared/util/text.ts";
 export interface ReviewState {
   readonly review: Review;
   /**
-   * `checking`: a choice is being simulated. `outdated`: the review could not be made again. `done`: only its steps are
-   * left.
+   * `checking`: a choice is being simulated. `outdated`: the server could not recompute the review. `done`: the review
+   * was accepted, and shows only the steps that the user must still run.
    */
   readonly phase: "open" | "checking" | "outdated" | "writing" | "done";
-  /** The files that the button saves: the edited ones, and the unsaved ones that the verdict rests on. */
+  /**
+   * The files that the main button saves: the files that the review edits, and any files with unsaved changes that the
+   * verdict depends on.
+   */
   readonly fileNames: readonly string[];
   readonly notice?: string;
 }
@@ -53,8 +56,8 @@ function hasCommand(steps: readonly ReviewStep[]): boolean {
 }
 
 /**
- * Lists the steps that the button copies. An option cannot be chained with commands, so it is copied only if there is
- * no command.
+ * Lists the steps that the main button copies to the clipboard. An apply option such as `--force-conflicts` cannot be
+ * chained with shell commands, so options are copied only if no step is a command.
  */
 export function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewStep[] {
   const copiedKind = hasCommand(steps) ? "command" : "option";

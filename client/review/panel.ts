@@ -20,7 +20,7 @@ interface PanelListeners {
   onClose(): void;
 }
 
-/** package.json binds a key in this view. */
+/** The web view's type. A keybinding in package.json refers to it. */
 const viewType = "fieldOwnership.review";
 
 /** The web view's script. When it replaces the markup, it restores the focus and the expanded groups. */

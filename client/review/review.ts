@@ -1,6 +1,8 @@
 /**
- * Runs the review: opens it beside the file, follows the choices, the text and the cluster, and carries it out.
- * Invariant: nothing is written unless a fresh answer equals the one on screen.
+ * Runs the review panel. Opens it beside the file, refreshes it when the user's choices, the text or the cluster
+ * change, and writes the edits when the user accepts.
+ *
+ * Invariant: nothing is written unless the server, asked again, returns the same review that is on screen.
  */
 
 import path from "node:path";
@@ -52,7 +54,8 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
       return unit === undefined ? undefined : start({ ...scope, unit });
     }
     current?.panel.close();
-    // The server follows only open files, and a preview tab would close when a diff opens.
+    // Open the file in a pinned tab. The server tracks only open files, and a preview tab would close when a diff
+    // opens.
     const { viewColumn: column = vscode.ViewColumn.One } = await vscode.window.showTextDocument(
       await openDocument(scope.uri),
       {

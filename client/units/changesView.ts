@@ -51,7 +51,8 @@ export function registerChangesView(host: FeatureHost, model: TreeModel, getMana
   async function showChanges(): Promise<void> {
     if (tree === null) {
       if ((await requireRepositories()).length === 0) return;
-      // The server may have yet to start, and has no tree until its first plan.
+      // Show a placeholder, since the server may not have started yet, and has no tree until it finishes its first
+      // plan.
       if (tree === null) view.message = "Checking…";
       await vscode.commands.executeCommand("setContext", "fieldOwnership.hasChanges", true);
     }

@@ -30,7 +30,7 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
   const changeEmitter = host.register(new vscode.EventEmitter<undefined>());
   let changes: ChangesTree | null = null;
   let checkSummary: string | undefined;
-  /** The rows of the units. Undefined until they are first fetched. */
+  /** The tree nodes of the apply units. Undefined until they are first fetched from the server. */
   let unitNodes: readonly OwnershipTreeNode[] | undefined;
   let managerNodesByObject = new Map<string, readonly OwnershipTreeNode[]>();
   /** The objects whose managers VS Code has asked for since the last reload. */
@@ -45,15 +45,16 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
     target ? host.request(fieldManagerTreeRequest, target) : [];
 
   function reload(): void {
-    // Managers that are folded now are not kept current, so they are fetched when they are next unfolded.
+    // Drop the cached manager nodes of collapsed objects, which are not kept up to date. They are fetched again when
+    // the user next expands the object.
     managerNodesByObject = new Map([...managerNodesByObject].filter(([id]) => expandedObjectsById.has(id)));
     expandedObjectsById.clear();
     changeEmitter.fire(undefined);
   }
 
   async function listUnitNodes(): Promise<readonly OwnershipTreeNode[]> {
-    // An empty tree fetches its own nodes, so that it does not depend on a reload that arrives while VS Code is still
-    // loading it.
+    // If there are no nodes yet, fetch them here instead of waiting for a reload. The reload could arrive while VS Code
+    // is still loading the tree.
     if (!unitNodes?.length && host.isServerStarted()) {
       const firstUnits = await fetchUnitNodes();
       if (!unitNodes?.length) unitNodes = firstUnits;
@@ -61,7 +62,10 @@ export function createTreeModel(host: FeatureHost, listOpenFiles: () => OpenFile
     return unitNodes ?? [];
   }
 
-  /** VS Code remembers by its id whether a node is folded, so a group that must unfold gets a new one. */
+  /**
+   * Creates the tree node that groups the apply units. VS Code remembers by a node's ID whether it is collapsed, so the
+   * group gets a new ID whenever it must be expanded.
+   */
   function createUnitGroup(): OwnershipTreeNode {
     if (checkSummary !== undefined)
       return {

@@ -1,5 +1,6 @@
 /**
- * The units of the open files and of Check Workspace: their rows in the Changes view, and their findings in Problems.
+ * Shows the apply units that belong to the open files or that the "Check Workspace" command found. The units appear as
+ * rows in the Changes view, and their findings in the Problems panel.
  */
 import * as vscode from "vscode";
 import { previewApplyCommand } from "../../shared/protocol/preview.ts";
@@ -100,7 +101,7 @@ export function registerUnits(host: FeatureHost, previews: ApplyPreviews, liveOb
 
   const { registerCommand } = vscode.commands;
   host.register(
-    // The units once had a view of their own, whose command may be bound to a key.
+    // Keep the focus command of the former units view, because users may have bound a key to it.
     registerCommand("fieldOwnership.units.focus", showUnits),
     registerCommand("fieldOwnership.checkWorkspace", runWorkspaceCheck),
     registerCommand("fieldOwnership.clearWorkspaceCheck", clearWorkspaceCheck),

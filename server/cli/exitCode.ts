@@ -34,8 +34,8 @@ export function chooseExitCode(
   const dryRunReports = objects.flatMap((object) => object.verified ?? []);
   if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined)))
     return exitCodes.findings;
-  // With `--live` or `--base`, no cluster is asked. Otherwise a refusal and a missing kubeconfig count as failed reads
-  // too.
+  // With `--live` or `--base`, no cluster is contacted, so no read of it can fail. In other runs, a denied request and
+  // a missing kubeconfig also count as failed reads.
   const hasUnansweredRead =
     (options.live ?? options.base) === undefined && objects.some(({ live }) => isLiveReadUnanswered(live));
   return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable)

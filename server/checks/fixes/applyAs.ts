@@ -25,8 +25,8 @@ export const declareFieldManager: FixProvider = {
 };
 
 /**
- * Adds an `apply-partial` comment at the top of the document. It settles a `removes-field` finding that depends on
- * whether the file is the complete object.
+ * Adds an `apply-partial` comment at the top of the document, which declares whether the file is the complete object or
+ * only a part of it. Offered for a `removes-field` finding that depends on that answer.
  */
 export const declarePartialOrComplete: FixProvider = {
   id: "record-partial",

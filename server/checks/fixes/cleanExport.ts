@@ -7,16 +7,17 @@ import { isExportedFromCluster } from "./unowned/candidates.ts";
 import { findUnownedFields } from "./unowned/unownedFields.ts";
 
 /**
- * The hover link text for a manifest that was exported from a cluster. A click on it runs the first fix with this link,
- * which is the fix for the whole file.
+ * The text of the hover link that cleans up a manifest exported from a cluster. Clicking the link runs the first fix
+ * that has this link text, which is the fix for the whole file.
  */
 export const exportFixLink = "Clean up the export";
 
 /**
- * Removes all server-set fields that an export from a cluster left in one object. Once `resourceVersion` is gone, an
- * apply would silently reset the fields that a controller keeps writing, such as autoscaled replicas. So the fix
- * removes those too, and is preferred only if it can remove them all. It does not run on save if a new object would
- * then lack one of them.
+ * Removes all server-set fields that an export from a cluster left in one object.
+ *
+ * Once `resourceVersion` is gone, an apply would silently reset the fields that a controller keeps writing, such as
+ * autoscaled replicas. So the fix also removes these controller fields, and is preferred only if it can remove all of
+ * them. The fix does not run on save if an object newly created from the file would then lack one of these fields.
  */
 export const removeServerSetFields: FixProvider = {
   id: "clean-export",

@@ -1,6 +1,6 @@
 /**
- * Finds why a user might regret a fix that ends its finding. A fix with a drawback says so in its title and is listed
- * after the others.
+ * Finds the drawback of a fix: a reason why the user might regret it although it resolves its finding. A fix with a
+ * drawback names the drawback in its title and is listed after the other fixes.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -34,9 +34,9 @@ export function addDrawbackToTitle(
 }
 
 /**
- * Whether a fix may be first in the menu, where users accept it without reading. A fix that pins a controller's value
- * may not, since it only postpones the conflict. One that undoes the user's edit may only if the field is immutable, or
- * if the server would refuse the apply even with force.
+ * Whether a fix may be first in the menu, where users accept it without reading. A fix that copies a controller's value
+ * into the file must not be first, since it only postpones the conflict. A fix that undoes the user's edit may be first
+ * only if the field is immutable, or if the server would refuse the apply even with force.
  */
 export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: OfferedFix): boolean {
   if (drawback === "discardsEdit")
@@ -45,8 +45,8 @@ export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: Off
 }
 
 /**
- * Finds a fix's drawback: that it undoes the user's edit, or else the one that its provider set. `after` is the
- * snapshot after the fix.
+ * Returns `discardsEdit` if the fix undoes the user's edit, and otherwise the drawback that the fix's provider
+ * declared, if any. `after` is the snapshot after the fix.
  */
 export function findDrawback(target: FindingToFix, offer: OfferedFix, after: Snapshot): FixDrawback | undefined {
   return discardsOwnChange(target, after) ? "discardsEdit" : offer.drawback;
@@ -67,8 +67,8 @@ function discardsOwnChange({ snapshot, code, path }: FindingToFix, after: Snapsh
 }
 
 /**
- * The findings, other than disputes, that report a difference between the file's value and the live value. Only their
- * fixes can undo an edit unexpectedly: for a finding such as `wrong-type`, changing the value is what the user asked
- * for.
+ * The codes of the findings, other than disputes, that report a difference between the file's value and the live value.
+ * Only the fixes for these findings can undo the user's edit unexpectedly. For any other finding, such as `wrong-type`,
+ * changing the value is what the user asked for.
  */
 const codesOfDifferingValues = ["immutable-field", "image-rollback"];

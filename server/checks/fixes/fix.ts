@@ -16,7 +16,10 @@ export interface FindingToFix {
   readonly snapshot: Snapshot;
   /** Lists the objects in the same apply that have conflicts, since a force flag affects all of them. */
   readonly listConflictingSnapshots?: () => readonly Snapshot[];
-  /** The saved file, if a command can refer to it. Commands apply the saved content. */
+  /**
+   * Returns the file as it is saved on disk, which is what a copied kubectl command would apply. Returns undefined if a
+   * command cannot refer to the file.
+   */
   readonly file?: () => SavedFile | undefined;
   /** Replaces `simulateEdits`, so that the caller can cache its results. */
   readonly simulate?: (snapshot: Snapshot, edits: readonly TextEdit[]) => Snapshot | undefined;
@@ -87,12 +90,16 @@ interface FixMechanics {
   /** Preferred on explicit request, but never applied automatically on save. */
   readonly isSkippedOnSave?: boolean;
   /**
-   * The fix only declares how or whether the object is applied, so new findings after it do not count as caused by it.
+   * Set if the fix only declares how or whether the object is applied. Findings that appear after such a fix do not
+   * count as caused by it.
    */
   readonly isDeclarationOnly?: true;
   /** The fields to remove. The fix is not offered if the text cannot be edited that way. */
   readonly fieldRemovals?: readonly FieldRemoval[];
-  /** The values to write. The fix is not offered if that takes no edit, or if the text cannot be edited that way. */
+  /**
+   * The values to write. The fix is not offered if writing them leaves the text unchanged, or if the text cannot be
+   * edited that way.
+   */
   readonly writes?: readonly FieldValueWrite[];
   /** All findings that the fix resolves, if there are more than the requested one. */
   readonly resolves?: OfferedFix["resolves"];
@@ -112,8 +119,8 @@ export interface FixProvider {
   /** The codes of the findings that its fixes can resolve. */
   readonly findingCodes: readonly string[];
   /**
-   * The intent of the resolution that does the same as this fix. If a finding's dispute has a proposal for that intent,
-   * the fix is not offered.
+   * Names the dispute resolution that does the same as this fix, by its intent (such as `take-over`). The fix is not
+   * offered if the finding's dispute has a proposal for that intent.
    */
   readonly replacedBy?: Intent;
   propose(target: FindingToFix): FixProposal | readonly FixProposal[];

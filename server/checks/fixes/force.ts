@@ -33,11 +33,15 @@ export const forceFirstApply: FixProvider = {
 };
 
 /**
- * Forces the conflict with the deployer's own mechanism and manager name; under a different name the next normal apply
- * would fail. The kubectl command repeats the apply with force and takes every conflicting field in the file, so it is
- * offered only if the saved file contains everything this manager applies to its objects. Never offered against an
- * autoscaler, which would revert the field, nor while any conflict of the apply is an injected value. For a saved live
- * object the context is unknown, so only the flag is offered.
+ * Proposes forcing the apply with the deployer's own force option and field manager name. Under a different manager
+ * name, the next normal apply would fail.
+ *
+ * For kubectl, the copied command repeats the apply with force and takes over every conflicting field in the file. So
+ * the command is offered only if the saved file contains everything that this manager applies to the file's objects. If
+ * the live object comes from a saved file, the kubeconfig context is unknown, so only the flag is offered.
+ *
+ * Force is never offered against an autoscaler, which would revert the field, or while any conflict of the apply is
+ * over an injected value.
  */
 function proposeForce(
   { snapshot, file, listConflictingSnapshots }: FindingToFix,
@@ -69,8 +73,8 @@ function proposeForce(
     ];
   }
   const savedFile = isForceSafe ? file?.() : undefined;
-  // If no full command can be built, offer the bare flag for the user's own `kubectl apply`. Otherwise every fix for a
-  // field that the user edited would undo that edit.
+  // If no full command can be built, offer the bare flag, which the user can add to their own `kubectl apply`. Without
+  // this fallback, all remaining fixes for a field that the user edited would undo that edit.
   const needsFlag = isForceSafe && !resetsReplicas && hasOwnChange(snapshot, conflict);
   const forcedApply = (savedFile && composeForcedApply(savedFile)) ?? (needsFlag ? forceFlag : undefined);
   if (forcedApply === undefined) return [];
@@ -183,8 +187,9 @@ const forceTitlesByTool = {
 } as const;
 
 /**
- * Whether kubectl's server-side apply, under any manager name, would migrate client-side entries and then drop their
- * fields. An object without managedFields first gets an entry that also owns the last-applied annotation.
+ * Whether `kubectl apply --server-side`, under any manager name, would migrate the client-side managedFields entries
+ * and then drop their fields. This includes an object that has the last-applied annotation but no managedFields: the
+ * server first gives it an entry that owns the annotation.
  */
 function triggersClientSideMigration({ object, managedFields }: LiveObject): boolean {
   if (stringAt(object, "metadata", "annotations", lastAppliedAnnotation) === undefined) return false;

@@ -56,8 +56,9 @@ export function mayKeepWritingField(snapshot: Snapshot, field: FieldToLeave): bo
 }
 
 /**
- * Whether the field can be left to another manager only by the deployer's ignore rule. That is so for a list or map
- * with the user's own items, which removing the field from the manifest would lose.
+ * Whether the deployer's ignore rule (such as Argo CD's `ignoreDifferences`) is the only way to leave the field to
+ * another manager. That is the case for a list or map that holds the user's own items, because removing the field from
+ * the manifest would lose those items.
  */
 export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolean {
   if (
@@ -69,9 +70,9 @@ export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolea
 }
 
 /**
- * Whether leaving a scalar to its controllers would drop an edit of the user's that a forced apply could make
- * permanent. Many operators only fill in or normalize their custom resource, and then accept a forced value.
- * Autoscalers and injectors overwrite it again.
+ * Whether removing a scalar from the file, to leave it to its controllers, would drop a user's edit that a forced apply
+ * could make permanent. Many operators only fill in or normalize their custom resource, and accept a forced value.
+ * Autoscalers and injectors overwrite a forced value, so the result is false for them.
  */
 export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): boolean {
   const { path, managers, sent } = conflict;
@@ -132,8 +133,9 @@ export interface ResetPrevention {
 }
 
 /**
- * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. A deployer gets none,
- * because it may apply the old manifest again between the command and the commit.
+ * Finds the command that stops plain `kubectl apply` from deleting a field that it sent before. Returns undefined if a
+ * deployer such as Argo CD applies the file, because the deployer may apply the old manifest again after the user runs
+ * the command and before the user commits the edit.
  */
 export function findResetPrevention(snapshot: Snapshot, ...paths: readonly FieldPath[]): ResetPrevention | undefined {
   const { applier, live, kind, policy } = snapshot;

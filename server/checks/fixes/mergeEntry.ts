@@ -9,9 +9,9 @@ import type { FindingToFix, FixProposal, FixProvider } from "./fix.ts";
 import { fitTextIntoTitle } from "./titles.ts";
 
 /**
- * Offers the command that retires a former deployer, or the applier's own old entry, by merging it into the applier's.
- * No value changes, but the next apply removes the fields that the manifest lacks. The editor shows them before it
- * copies the command.
+ * Offers the command that merges an old managedFields entry into the applier's current entry. The old entry belongs to
+ * a former deployer or to the applier itself. The command changes no value, but the next apply removes the merged
+ * fields that the manifest lacks. The editor shows these fields before it copies the command.
  */
 export const mergeManagedFieldsEntry: FixProvider = {
   id: "hand-over",
@@ -25,8 +25,8 @@ export const mergeManagedFieldsEntry: FixProvider = {
 };
 
 /**
- * Turns a retirement into a fix. Undefined if it has no command, or if its command removes values instead of merging
- * entries.
+ * Turns a retirement (a plan to get rid of old managedFields entries) into a fix. Returns undefined if the retirement
+ * has no command, or if its command removes values instead of merging entries.
  */
 function proposeRetirement(snapshot: Snapshot, retirement: Retirement): FixProposal | undefined {
   const command = adviseRetirement(snapshot, retirement)?.command;

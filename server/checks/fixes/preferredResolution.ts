@@ -38,16 +38,16 @@ function proposeLiveSpelling(dispute: Dispute): IdentifiedProposal | undefined {
 }
 
 /**
- * Proposes removing the field from the file, but only if it is injected on every cluster, or is an autoscaled replica
- * count. The replica count is not removed on save.
+ * Proposes removing the field from the file, but only if every cluster injects the field, or if it is an autoscaled
+ * replica count. The fix for a replica count does not run automatically on save.
  */
 function proposeRemoval(
   { snapshot, field }: Dispute,
   { liveChange, resetsOnce }: Proposal,
 ): IdentifiedProposal | undefined {
   const { path, managers } = field;
-  // If the proposal needs a command first, the edit alone would make the next apply reset the field. The same can
-  // happen to a flipping field that the file's applier owns at the moment.
+  // If the proposal needs a command to run first, the edit alone would make the next apply reset the field. The same
+  // can happen to a field whose owner keeps changing, if the file's applier owns it at the moment.
   if (liveChange !== undefined) return undefined;
   if (findContestedField(snapshot, path) === undefined && findFlippingField(snapshot, path) !== undefined)
     return undefined;

@@ -23,7 +23,8 @@ export const removeDuplicate: FixProvider = {
     const earlierRemoval = [{ path, nth: ordinal - 1 }];
     const removes = [{ path, nth: ordinal }];
     if (code === "yaml-duplicate-key") {
-      // If the parent map is itself duplicated, the edit would remove the key from the other copy.
+      // Offer no fix if the parent map is itself duplicated, because the edit would remove the key from the wrong copy
+      // of that map.
       const parentLocations = findFieldLocations(snapshot.object, path.slice(0, -1), snapshot.kind.type);
       if (currentLocation.effective || parentLocations.length > 1) return [];
       return {

@@ -4,8 +4,8 @@ import { findConflict } from "../../../shared/ownership/prediction/predict.ts";
 import type { FixProvider } from "./fix.ts";
 
 /**
- * Offers `--skip-crds`, for a chart whose CRDs were installed with kubectl. This is a quick fix rather than a
- * resolution, because resolutions act on fields, and none leaves a whole object out of the apply.
+ * Offers Helm's `--skip-crds` flag for a chart whose CRDs were installed with kubectl. This is a quick fix rather than
+ * a dispute resolution, because resolutions act on single fields and cannot leave a whole object out of the apply.
  */
 export const skipChartCrds: FixProvider = {
   id: "skip-crds",

@@ -26,8 +26,9 @@ export function computeTextEdits(oldText: string, editedText: string): readonly 
 }
 
 /**
- * Narrows a replacement to the text that differs. If the new text only lacks parts of the old, as when keys leave a
- * one-line flow map, returns one deletion per part, so that no edit repeats the text between them.
+ * Narrows a replacement to the text that differs. If the new text is the old text with some parts deleted, as when keys
+ * are removed from `{a: 1, b: 2, c: 3}`, returns one deletion per part. That way no edit repeats the unchanged text
+ * between the parts.
  */
 function narrowReplacement(oldText: string, newText: string): readonly TextEdit[] {
   const edit = computeSpanningEdit(oldText, newText);

@@ -12,8 +12,9 @@ import { truncate } from "../../../shared/util/text.ts";
 export const maxTitleLength = 60;
 
 /**
- * Builds a title with the longest suffix of the field name that fits: "livenessProbe.initialDelaySeconds". If the full
- * name fits, `remarks` follow in parentheses; leading remarks are dropped until the rest fit.
+ * Builds a title that names a field. If the name is too long, its longest suffix that fits is used, such as
+ * "livenessProbe.initialDelaySeconds". If the full name fits, `remarks` follow in parentheses. Remarks are dropped from
+ * the start of that list until the rest fit.
  */
 export function fitFieldIntoTitle(
   path: FieldPath,

@@ -8,8 +8,9 @@ import { formatCount } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
 
 /**
- * Describes the field that flipped most often, in at most one line. A field that the file lacks is reported in the
- * hover of its nearest ancestor in the file, and in the hover of the whole object, for which `hoveredPath` is empty.
+ * Returns at most one hover line, about the field that changed its owner most often. A field that the file lacks is
+ * reported in the hover of its nearest ancestor in the file, and in the hover of the whole object. `hoveredPath` is
+ * empty for the whole object.
  */
 export function describeFlips(snapshot: Snapshot, hoveredPath: FieldPath): readonly string[] {
   const { object, kind, live } = snapshot;

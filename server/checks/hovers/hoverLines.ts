@@ -94,8 +94,8 @@ function listUncheckedAspects(snapshot: Snapshot): string[] {
 }
 
 /**
- * Describes the apply's effect on a field and its owners. With a finding, gives owner details and the effect of
- * omitting the field.
+ * Builds the hover lines for a field: what the apply does to it, and who owns it. If the field has a finding, the lines
+ * instead give details of the owners and the effect of removing the field from the file.
  */
 export function describeField(
   snapshot: Snapshot,

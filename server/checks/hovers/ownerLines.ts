@@ -87,7 +87,8 @@ function groupOwners(subject: OwnerDescriptionContext, path: FieldPath): OwnerGr
     typeAtPath(kind.type, ownedPath),
     valueAtPath(live.object, ownedPath, kind.type),
   );
-  // Without a schema every list looks atomic, so also require a managedFields entry that owns the list itself.
+  // Without a schema every list looks atomic. So call a value atomic only if a managedFields entry also owns it as a
+  // whole.
   const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
   return {
     applierEntries: owners.filter((entry) => isEntryOfApplier(subject, entry)),
@@ -183,8 +184,8 @@ export function describeMissingManagedFields({ problems }: LiveObject): string {
 }
 
 /**
- * Lists managers that own a granular list as a whole. The list was atomic or empty when they wrote it, and their
- * entries cover no items.
+ * Lists the managers that own a list itself but none of its items, although the list is merged item by item. This
+ * happens if the list was atomic or empty when the manager wrote it.
  */
 function listWholeListOwners(
   { live, kind: { type, schemaSource } }: OwnerDescriptionContext,

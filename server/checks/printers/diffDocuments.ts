@@ -22,7 +22,10 @@ export interface DiffDocuments {
   readonly commentLines: readonly number[];
 }
 
-/** VS Code folds a longer run of unchanged lines at the top of a diff, which would hide the verdict. */
+/**
+ * The maximum number of summary lines above the caption, which is the first line that differs between the two sides. VS
+ * Code would fold a longer run of unchanged lines at the top of a diff, and so hide the verdict.
+ */
 const maxLinesAboveCaption = 5;
 
 /**

@@ -167,8 +167,8 @@ const ownerCommentLegend = "Each comment names the manager of its line and of ev
 const unownedComment = "not recorded";
 
 /**
- * Explains the comment on values without a manager. Such a value may be a leftover, but `check` does not report it,
- * because it looks the same as a value that an admission webhook adds to every object.
+ * The legend that explains the comment on values without a manager. Such a value may be a leftover. `check` still does
+ * not report it, because it looks the same as a value that an admission webhook adds to every object.
  */
 const unownedLegend: readonly string[] = [
   `"${unownedComment}" is a value without a manager: admission or the server added it, or its manager's entry was lost`,

@@ -1,8 +1,9 @@
 /**
- * Prints a finding's advice from its dispute's proposals: the recommended one alone, or else each choice with what it
- * overwrites.
- * Invariant: the advice says "your change" only if the user changed the field, and says that a manager "writes it
- * again" only with evidence.
+ * Builds a finding's advice from the proposed resolutions of its dispute. If a proposal is recommended, the advice
+ * names only that proposal. Otherwise it names each choice and what that choice overwrites.
+ *
+ * Invariants: the advice says "your change" only if the user changed the field. It says that a manager "writes it
+ * again" only if there is evidence for that.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -50,7 +51,10 @@ export interface AdviceContext {
    * The instruction to use in place of "copy it into the file", where the value is set in a patch or in chart values.
    */
   readonly writing?: string | undefined;
-  /** Describes the edit that leaves the field to its owner, if rendering the overlay or chart has found one. */
+  /**
+   * Describes the edit of the overlay or chart that leaves the field to its owner. Set only if a trial render found
+   * such an edit.
+   */
   readonly leaving?: string | undefined;
   /** The intents that cannot be carried out, each with the reason, phrased to end a sentence. */
   readonly failures?: ReadonlyMap<Intent, string> | undefined;
@@ -61,8 +65,8 @@ export interface AdviceContext {
 export interface AdvisedIntents {
   readonly recommended: Intent | undefined;
   /**
-   * The recommended intent alone, or else the choices that the advice names. The `resolve` command also lists the other
-   * intents.
+   * The intents that the advice names: only the recommended intent if there is one, and otherwise the user's choices.
+   * The `resolve` command also lists the intents that are left out here.
    */
   readonly intents: readonly Intent[];
 }
@@ -113,8 +117,8 @@ interface Speech extends AdviceContext {
   readonly dispute: Dispute;
   readonly isRecommended: boolean;
   /**
-   * False to write "force" in place of the actual flag. That wording is shown when forcing the apply would damage
-   * another field, so that there is no flag to paste.
+   * If false, the advice says "force" instead of the actual flag. That version is shown when forcing the apply would
+   * damage another field, so that the user has no flag to paste.
    */
   readonly namesForceOption?: boolean;
 }
@@ -131,13 +135,13 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
     // date.
     if (intent === "leave" && ["hand", "former", "deployer"].includes(habit) && isAvailable("take-theirs"))
       return false;
-    // Do not advise removing a field that was edited by hand even if copying it has failed: a chart that has no value
-    // to set the field has none to remove it either.
+    // Do not advise removing a field that was edited by hand, even if the attempt to copy its live value failed. If a
+    // chart has no Helm value that sets the field, it has no Helm value that removes the field either.
     const isRemoval = intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "removal";
     if (isRemoval && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
-    // Do not advise copying a scalar that its manager keeps rewriting, since the copy is soon out of date. The
-    // exception is an unedited field that the apply would silently overwrite, if `leave` is unavailable: copying is
-    // then the only protection.
+    // Do not advise copying the live value of a scalar that its manager keeps rewriting, since the copy is soon out of
+    // date. There is one exception: the user has not edited the field, the apply would silently overwrite it, and
+    // `leave` is unavailable. Copying is then the only way to protect the live value.
     const isStopgap =
       habit === "rewrites" &&
       !hasChildren(field.sent) &&
@@ -217,8 +221,8 @@ function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Spee
   if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
   if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit)
     return `To keep it, ${writing ?? "use the live value"}`;
-  // The advice for an ignore rule already offers "to keep the live value", so copying the value needs different words
-  // next to it.
+  // The advice for an ignore rule already uses the words "to keep the live value". If that advice is shown too, word
+  // the advice to copy the value differently.
   const hasIgnoreRule =
     !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
   const purpose = hasIgnoreRule ? "To take this value once" : "To keep the live value";
@@ -257,8 +261,8 @@ function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, pro
     return { advice: `To ${purpose}, have the chart render it on install only` };
   const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
   const command = proposal.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0];
-  // Flux corrects a HelmRelease's drift from the last release, which an edit of the chart alone does not replace. So
-  // the advice also asks for a drift ignore rule.
+  // Flux corrects a HelmRelease's drift against the last Helm release, and editing the chart alone does not create a
+  // new release. So the advice also asks for a drift ignore rule.
   const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
   let conditions = "";
   if (proposal.liveChange !== undefined) conditions += `, but first ${lastAppliedRemovalInstruction}`;
@@ -296,8 +300,8 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
     ];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
   const reconfiguration = `If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`;
-  // Copying the value and leaving the field would both drop the user's edit, so also advise reconfiguring the
-  // controller.
+  // Both remedies, copying the live value and leaving the field to the controller, would drop the user's edit. So also
+  // advise reconfiguring the controller.
   const dropsEdit = kind === "overwrite" && habit === "controller" && dispute.authorship.hasOwnEdit;
   if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
   if (kind === "overwrite" && isSecretData(snapshot, field.path))

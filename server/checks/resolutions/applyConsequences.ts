@@ -1,6 +1,6 @@
 /**
- * Lists the consequences of a simulated apply. If Helm's last release was not read, includes as uncertain those that
- * occur only if the chart's value has changed since that release.
+ * Lists the consequences of a simulated apply. Some consequences occur only if the chart's value has changed since
+ * Helm's last release. If that release was not read, these consequences are included and marked as uncertain.
  */
 
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";

@@ -1,6 +1,9 @@
 /**
- * Lists what a resolution does to an object: the whole difference between the live object and the one after it.
- * Invariant: `categories.ts` only ranks the differences, so one of no known category is listed too.
+ * Lists what a resolution does to an object: every difference between the live object and the object after the
+ * resolution.
+ *
+ * Invariant: `categories.ts` only ranks the differences and never filters them, so a difference without a known
+ * category is listed too.
  */
 
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
@@ -161,7 +164,10 @@ function findRestart(objectAfter: Value, changes: readonly Consequence[]): reado
   return [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
 }
 
-/** The API server chooses a node port for each port that lacks one, if the Service's type needs them. */
+/**
+ * Lists the node ports that the API server will allocate. It allocates a node port for each Service port that lacks
+ * one, if the Service's type needs node ports.
+ */
 function findAllocatedNodePorts(
   { object, kind }: Snapshot,
   liveObject: Value,
@@ -189,7 +195,10 @@ function findAllocatedNodePorts(
 
 const templateGenerationPath = fieldPath("metadata", "annotations", "deprecated.daemonset.template.generation");
 
-/** The API server counts the changes of a DaemonSet's template in an annotation. */
+/**
+ * Predicts the change of a DaemonSet's template generation annotation, which the API server increments whenever the pod
+ * template changes. `states` are the object's successive versions.
+ */
 function findTemplateGenerationChange(snapshot: Snapshot, states: readonly Value[]): readonly Consequence[] {
   const { type } = snapshot.kind;
   const before = valueAtPath(states[0], templateGenerationPath, type);
@@ -206,7 +215,10 @@ function findTemplateGenerationChange(snapshot: Snapshot, states: readonly Value
   return [toConsequence(snapshot, difference, describeDifference(difference))];
 }
 
-/** With `whenScaled: Delete`, the claims of every ordinal that leaves a StatefulSet's range are deleted. */
+/**
+ * Reports the PersistentVolumeClaims that a StatefulSet with `whenScaled: Delete` loses. Kubernetes deletes the claims
+ * of every pod whose ordinal falls outside the StatefulSet's new range.
+ */
 function findDeletedClaims(liveObject: Value, objectAfter: Value): readonly Consequence[] {
   if (!deletesClaims(objectAfter, "whenScaled")) return [];
   const before = readOrdinalRange(liveObject);

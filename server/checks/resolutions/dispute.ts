@@ -168,8 +168,8 @@ function readField(snapshot: Snapshot, path: FieldPath): FieldConflict {
 
 function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: Authorship): WriterHabit {
   const { path, managers } = field;
-  // Injectors rewrite their values and controllers rewrite `status`. A field such as `caBundle` that was filled in by
-  // hand has no injector to do so.
+  // Injectors rewrite their values, and controllers rewrite `status`. But if a field such as `caBundle` was filled in
+  // by hand, there is no injector to rewrite it.
   if ((isInjectedValue(snapshot, field) && !isManualEdit(snapshot, managers)) || isAtOrBelow(path, fieldPath("status")))
     return "rewrites";
   if (managers.length === 0) return "unknown";

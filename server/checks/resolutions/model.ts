@@ -1,6 +1,7 @@
 /**
- * A dispute is a field on which the file and another manager disagree. A proposal is one way to end it, as data. It
- * becomes a resolution once its steps have passed the simulation.
+ * The types of disputes and their proposals. A dispute is a field on which the file and another manager disagree. A
+ * proposal describes the steps of one way to end a dispute. A proposal becomes a resolution once its steps have passed
+ * the simulation.
  */
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
@@ -20,9 +21,10 @@ export interface Dispute {
   readonly snapshot: Snapshot;
   readonly code: string;
   /**
-   * `conflict`: the apply fails. `overwrite`: it silently replaces their value. `extra`: the live object has fields
-   * that the file lacks. `lost-item`: a client-side apply drops an item of the file. `changed-key`: the merge key of a
-   * list item was changed in the cluster. `excluded`: a live field that stays cannot be combined with the file's.
+   * `conflict`: the apply fails. `overwrite`: the apply silently replaces the other manager's value. `extra`: the live
+   * object has fields that the file lacks. `lost-item`: a client-side apply drops a list item that the file has.
+   * `changed-key`: the merge key of a list item was changed in the cluster. `excluded`: the apply keeps a live field
+   * that is mutually exclusive with a field in the file.
    */
   readonly kind: "conflict" | "overwrite" | "extra" | "lost-item" | "changed-key" | "excluded";
   /** The field of the finding, with both values and the other managers. */
@@ -70,8 +72,9 @@ export type ApplyOption =
   | { readonly kind: "field-manager"; readonly manager: string };
 
 /**
- * Whether a resolution lasts. `contested`: after the other manager's next write, the apply conflicts with it or
- * overwrites it again. `contestedIfRewritten`: the same, but the other manager is not known to write again.
+ * Whether a resolution lasts. `holds`: it does. `contested`: once the other manager writes the field again, the next
+ * apply conflicts with that value or overwrites it. `contestedIfRewritten`: like `contested`, but the other manager is
+ * not known to write the field again.
  */
 export type NextApply = "holds" | "contestedIfRewritten" | "contested";
 

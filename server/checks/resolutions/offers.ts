@@ -30,8 +30,8 @@ export function identifyDispute({ snapshot: { object, live }, field }: Dispute):
 }
 
 /**
- * Lists a dispute's offers, the recommended one first. Undefined if the live object is simulated from a base revision,
- * since no cluster has its managedFields.
+ * Lists the resolutions that the editor offers for a dispute, with the recommended resolution first. Returns undefined
+ * if the live object is simulated from a base revision, since its managedFields then exist in no real cluster.
  */
 export function describeContestedField(
   dispute: Dispute,
@@ -116,8 +116,8 @@ function describeStep(
 }
 
 /**
- * Whether the user changed a list or map, even in an earlier commit. A title shows no values for these, so it must say
- * that the edit would be dropped.
+ * Whether the field is a list or map that the user changed, even in an earlier commit. A resolution's title shows no
+ * values for a list or map, so the title must say explicitly that the user's edit would be dropped.
  */
 function hasChangedItems({ snapshot, field }: Dispute): boolean {
   return isCollection(field.sent) && hasOwnChange(snapshot, field);

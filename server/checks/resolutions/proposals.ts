@@ -104,8 +104,9 @@ export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid"
 }
 
 /**
- * Detects a tool whose field manager was renamed, and returns the old name. That is the case if the conflict is with a
- * known release tool that applied this same file, and the applier has an unknown name and has never applied the object.
+ * Detects that the applying tool's field manager was renamed, and returns the old name. A rename is assumed if the
+ * conflict is with a known release tool that applied this same file, while the current field manager has an
+ * unrecognized name and has never applied the object.
  */
 export function findFormerManagerName({ snapshot, kind, field }: Dispute): string | undefined {
   const { applier, live } = snapshot;
@@ -113,8 +114,8 @@ export function findFormerManagerName({ snapshot, kind, field }: Dispute): strin
   const [owner, otherOwner] = field.managers;
   if (owner === undefined || otherOwner !== undefined || owner.operation !== "Apply" || live.state !== "live")
     return undefined;
-  // Rendered objects are excluded: the other tool applied its own rendering, and using its manager name would not add
-  // this chart's objects to that tool's state.
+  // Skip objects that are rendered from a chart or an overlay. The other tool applied its own rendering, and applying
+  // under its manager name would not add the objects rendered here to that tool's state.
   if (getTypicalKind(owner) !== "release" || snapshot.rendered !== undefined) return undefined;
   if (!applier.decided || getTypicalKind({ ...owner, manager: applier.manager }) !== "program") return undefined;
   if (live.live.managedFields.some((entry) => isApplyEntryOf(applier.manager, entry))) return undefined;
@@ -128,8 +129,8 @@ export function findFormerManagerName({ snapshot, kind, field }: Dispute): strin
 }
 
 /**
- * Proposes server-side apply, which identifies list items by all their merge keys and so loses none. Adds force if the
- * first such apply would conflict, as it can with the old client-side entry.
+ * Proposes switching to server-side apply, which identifies list items by all their merge keys and so loses no item.
+ * Adds force if the first server-side apply would conflict, as it can with the old client-side managedFields entry.
  */
 function proposeServerSideApply({ snapshot }: Dispute): readonly Steps[] {
   const serverSide: ApplyOption = { kind: "server-side" };
@@ -151,7 +152,8 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   const { merged } = authorship;
   if (merged === undefined || live === undefined || sent === undefined) return [];
   if (snapshot.object.hasMaskedValues || isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
-  // Skip a merge that equals the live value, or the file's value plus the server's defaults: it combines nothing.
+  // Skip a merge that combines nothing: the merged value equals either the live value, or the file's value plus the
+  // server's defaults.
   if (isStoredAs(snapshot, path, sent, merged) || equalValues(merged, live)) return [];
   const writes = [{ path, value: merged }];
   return [kind === "conflict" ? { writes, options: [force] } : { writes }];
@@ -176,8 +178,8 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   if (!isRemovable) return [];
   if (applier.with === "client-side" && policy === undefined)
     return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];
-  // A manager that counts as an injector only because it wrote a `caBundle` may have been a one-off patch. Nothing
-  // would then restore the value after a reset.
+  // If a manager is classified as an injector only because it wrote a `caBundle`, that write may have been a one-off
+  // patch. Nothing would then restore the value after the apply resets it.
   const mayHaveWrittenOnce = managers
     .map((owner) => classifyManager(snapshot, owner))
     .some(({ kind, evidence }) => kind === "injector" && evidence !== undefined);
@@ -214,8 +216,9 @@ function proposeLiveRemoval({ snapshot, leftovers }: Dispute): readonly Steps[] 
 }
 
 /**
- * Proposes writing a field's default into the file, which undoes an edit by hand now and each time that it is repeated.
- * Undefined for a server-side apply without force, which would conflict on the field instead.
+ * Finds the default value to write into the file for a field that was set by hand in the cluster. Every apply then
+ * undoes that edit, even if someone repeats it. Returns undefined for a server-side apply without force, which would
+ * conflict on the field instead.
  */
 function findDefaultToWrite({ snapshot, leftovers, habit, field: { path } }: Dispute): FieldValueWrite | undefined {
   const { applier } = snapshot;

@@ -58,16 +58,16 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
     case "them":
       return listIntentsForTheirChange(dispute);
     case "both-apart":
-      // Without a merge proposal, one side already has both changes: the live value if it equals the merge, and
-      // otherwise the file.
+      // If there is no merge proposal, one side already contains both changes. That side is the live object if its
+      // value equals the merged value, and otherwise the file.
       if (listProposals(dispute, "merge").length > 0) return ["merge"];
       return [equalValues(authorship.merged ?? null, field.live ?? null) ? "take-theirs" : "keep-mine"];
     case "both-same":
       return [];
     case "unknown":
       if (hasStoppedDeploying(dispute)) return ["take-over", "keep-mine"];
-      // A manager that rewrites the field would replace any value in the file, so recommend leaving it, unless that
-      // drops an edit or list items of the user's.
+      // A manager that keeps rewriting the field would replace any value in the file. So recommend leaving the field to
+      // that manager, unless the user would lose an edit or their own list items.
       return habit === "rewrites" && !mayDropOwnEdit(dispute) && !holdsOwnItems(dispute) ? ["leave"] : [];
   }
 }
@@ -138,8 +138,8 @@ export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
 }
 
 /**
- * Whether the former deployers have stopped deploying this object: none of their units is installed, and none of them
- * wrote after the current applier's last write.
+ * Whether the former deployers have stopped deploying this object. This requires that none of their apply units (such
+ * as a Helm release) is still installed, and that no former deployer wrote after the current applier's last write.
  */
 function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute): boolean {
   const { live, applier, otherUnits = [] } = snapshot;
@@ -150,8 +150,9 @@ function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute):
     if (role === "own") return true;
     const isInstalled = otherUnits.some((unit) => unit.presence !== "unknown" && unit.managers.includes(owner.manager));
     const wroteLater = lastOwnWrite !== undefined && owner.time !== undefined && owner.time > lastOwnWrite;
-    // Flux or Argo CD may still reconcile the object although none of its Kustomizations or Applications was read. The
-    // only evidence that it has stopped is an apply by the current applier that it has not overwritten.
+    // Flux or Argo CD may still reconcile the object even if none of its Kustomizations or Applications was read. The
+    // only evidence that the tool has stopped is that the current applier applied the object, and the tool has not
+    // overwritten that apply.
     const mayReconcile = kind === "deployer" && lastOwnWrite === undefined;
     // An anonymous entry (kind `nobody`) may hold anyone's edit, so it does not count as a deployer that has stopped.
     return !isGuess && !isInstalled && !wroteLater && !mayReconcile && kind !== "nobody";

@@ -132,8 +132,9 @@ function reachesIntent(
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
   if (kind === "lost-item" || kind === "changed-key")
     return valueAtPath(objectAfter, field.path, applied.kind.type) !== undefined;
-  // Success if the other manager's value is replaced. Also if the live value is the file's already, as happens with a
-  // flipping field, or is a zero value, which the server may not store at all.
+  // The resolution succeeds if the apply replaces the other manager's value. It also succeeds if the live value is a Go
+  // zero value, which the server may not store at all, or if it already equals the file's value, as happens with a
+  // field whose owner keeps changing.
   return (
     !hasValue(field.path, field.live) ||
     !isTruthy(field.live) ||
@@ -175,8 +176,8 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
   const [writer] = managers;
   const keys = toKeyPath(state.object, path, type);
   if (writer === undefined || readSentValue(applied, path) === undefined) return false;
-  // The file sends the field but the server did not store it, so it is a zero value. Any value that the other manager
-  // writes differs from that.
+  // The file sends the field but the server did not store it, so the file's value is a Go zero value. Any value that
+  // the other manager writes differs from it, so the field is contested again.
   if (keys === undefined) return true;
   const storedValue = valueAtKeyPath(state.object, keys) ?? null;
   const nextValue = predictNextValue(dispute, storedValue);
@@ -197,9 +198,9 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
 }
 
 /**
- * Predicts the value that the other manager writes next. One that only adds items to a list writes nothing while they
- * are present, unless it applies the whole list server-side. Any other manager restores its value, or writes a new one
- * if its value is still in place.
+ * Predicts the value that the other manager writes next. A manager that only adds items to a list changes nothing while
+ * its items are present, unless it applies the whole list server-side. Any other manager restores its earlier value, or
+ * writes a different value if the earlier value is still in place.
  */
 function predictNextValue(
   { field: { live = null, sent, managers }, authorship: { merged, changedBy } }: Dispute,
@@ -218,8 +219,8 @@ function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState):
   const { object, kind } = next;
   const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);
   if (keys === undefined) return "notInFile";
-  // A whole list item cannot be varied, since other keys would make it another item. Assume that an edit inside it
-  // conflicts if another manager owns any part of it.
+  // An edit of a whole list item cannot be simulated, since changing its merge keys would make it a different item.
+  // Assume that an edit inside the item conflicts if another manager owns any part of the item.
   if (path.at(-1)?.kind !== "field") return isSharedUnderUnforcedApply(next, path) ? "conflicts" : "arrives";
   const value = withValueAtKeyPath(object.value, keys, varyValue(valueAtKeyPath(object.value, keys) ?? null));
   const edited = { ...next, object: { ...object, value } };

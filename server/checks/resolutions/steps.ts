@@ -41,8 +41,8 @@ export function withCommands(edited: Snapshot, commands: readonly AdvisedCommand
   for (const { effect } of commands) {
     const after = isLiveObjectEffect(effect) ? simulateCommand(snapshot, effect) : undefined;
     if (after === undefined) return undefined;
-    // After a take-over, the applier's entry owns more fields than the file has. Keep that from being read as a sign
-    // that the file is partial.
+    // After taking over another entry's fields, the applier's entry owns more fields than the file has. That normally
+    // suggests a partial manifest, so mark the manifest as complete explicitly.
     snapshot =
       after.applier.decided && !isPartialManifest(edited)
         ? { ...after, applier: { ...after.applier, partial: false } }

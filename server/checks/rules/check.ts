@@ -1,7 +1,9 @@
 /**
  * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
+ *
  * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding:
- * the first error, or else the finding of the rule listed first, which a later one may extend by its `consequence`.
+ * the first error, or else the finding of the rule listed first. A later rule may append its `consequence` to that
+ * finding.
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";

@@ -73,7 +73,8 @@ export function selectUnsuppressed<T extends MissingField>(
   return groupByExistingAncestor(snapshot, fields).flatMap((group) => {
     const { range } = findDiagnosticRange(snapshot, group[0]);
     const existingLength = findExistingPathPrefix(snapshot.object.value, group[0].path, snapshot.kind.type).length;
-    // An ignore may name a field, or the missing map or list that it is in.
+    // An ignore entry in the project config may name the missing field itself, or a missing map or list that contains
+    // the field.
     const pathTexts = group.flatMap(({ path }) =>
       path.slice(existingLength).map((_, i) => printPath(path.slice(0, existingLength + i + 1))),
     );

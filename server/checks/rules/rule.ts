@@ -21,8 +21,9 @@ export interface Rule {
 export type UnitRule = Omit<Rule, "check">;
 
 /**
- * A finding as a rule reports it. The path determines its range; `.kind` means the whole object. An absent field is
- * marked at its nearest ancestor, so rules report absent fields once per ancestor. `certainty` defaults to certain.
+ * A finding as a rule reports it. `path` determines the finding's text range, and the path `.kind` means the whole
+ * object. A field that the manifest lacks is marked at its nearest ancestor in the manifest, so a rule reports all
+ * missing fields of one ancestor in a single finding. `certainty` defaults to certain.
  */
 export interface RuleFinding
   extends FindingStatement,
@@ -41,11 +42,14 @@ export interface RuleFinding
    */
   readonly yieldsToResolutions?: true;
   /**
-   * The finding reports an unknown input itself, such as a random value, so it is not softened for depending on that
-   * input.
+   * Set if the finding is about an unknown input itself, such as a random value. A finding that depends on an unknown
+   * input is normally softened, but this finding is not.
    */
   readonly isAboutUnknownInput?: true;
-  /** A clause that is added to the field's other warning, if it has one: "Application shop will stay OutOfSync". */
+  /**
+   * If another rule already warns about the same field, this clause is appended to that warning. For example:
+   * "Application shop will stay OutOfSync".
+   */
   readonly consequence?: string;
   /**
    * Selects the occurrence if the path appears several times in the document. Defaults to the occurrence that kubectl

@@ -26,10 +26,10 @@ import {
 import { formatObjectName } from "./words.ts";
 
 export interface AuditCollector {
-  /** Returns a failure once the audit holds as much as it may. */
+  /** Adds one page of listed objects to the audit. Returns a failure once the audit has reached `maxRecords`. */
   addPage(kind: ServedKind, objects: readonly Value[]): MetadataListFailure | undefined;
   countObjects(): number;
-  /** The kinds with objects whose managedFields could not be decoded. */
+  /** Lists a gap for each kind that has objects whose managedFields could not be decoded. */
   listGaps(): readonly AuditGap[];
   summarize(): AuditTotals;
 }
@@ -60,7 +60,7 @@ export function createAuditCollector(
   let editedFieldCount = 0;
 
   function addHandEdit(edit: HandEdit): void {
-    // An edit without a time may be recent.
+    // Edits before `--since` are only counted. An edit without a timestamp may be recent, so it is always listed.
     if (edit.time !== undefined && scope.since !== undefined && edit.time < scope.since) {
       olderEditCount++;
       return;
@@ -128,7 +128,10 @@ function toAuditedObject(kind: ServedKind, value: Value): AuditedObject {
   };
 }
 
-/** Kinds are listed concurrently, so the order of arrival differs between runs. */
+/**
+ * Orders findings by their object's namespace, kind and name. Kinds are listed concurrently, so without sorting the
+ * order would differ between runs.
+ */
 function compareByObject(
   { object: a }: { readonly object: AuditedObject },
   { object: b }: { readonly object: AuditedObject },

@@ -8,7 +8,10 @@ export interface ClassifiedEntry extends ManagerClassification {
   readonly entry: ManagedFieldsEntry;
 }
 
-/** The live object has only its metadata, and its annotations have no values. */
+/**
+ * Determines the role of each managedFields entry of an object. In an audit, `live` holds only the object's metadata,
+ * and its annotations have no values.
+ */
 export function classifyEntries(
   live: Extract<LiveLookupResult, { readonly state: "live" }>,
   names: ManagerNameSettings,

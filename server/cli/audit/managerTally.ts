@@ -10,7 +10,7 @@ import { toManagerWrite } from "./objectFindings.ts";
 export interface ManagerTally {
   addObject(kind: string, entries: readonly ClassifiedEntry[]): void;
   countManagers(): number;
-  /** Ordered by role, and then by the number of objects. */
+  /** Returns one summary per field manager, ordered by role and then by the number of objects. */
   summarize(): readonly ManagerSummary[];
 }
 

@@ -23,14 +23,14 @@ export interface ManagerSummary {
    */
   readonly roles: readonly (readonly [role: ManagerRole, objectCount: number])[];
   readonly objectCount: number;
-  /** The most frequent first. */
+  /** The kinds of the objects that the manager wrote, the most frequent kind first. */
   readonly kinds: readonly string[];
   readonly lastWrite: number | undefined;
 }
 
 export interface HandEdit extends ManagerWrite {
   readonly object: AuditedObject;
-  /** The first of the fields that the manager still owns. */
+  /** The fields that the manager still owns, limited to the first `maxFieldsPerEdit`. `fieldCount` is the total. */
   readonly fields: readonly EditedField[];
   readonly fieldCount: number;
 }
@@ -42,7 +42,7 @@ export interface EditedField {
 
 export interface SharedDeployment {
   readonly object: AuditedObject;
-  /** The latest writer first. */
+  /** The deployers that wrote the object, the most recent writer first. */
   readonly deployers: readonly ManagerWrite[];
 }
 
@@ -60,7 +60,10 @@ export interface AuditFindings {
 
 export type AuditGapCause = MetadataListFailure["cause"] | "unreadable-owners";
 
-/** A kind that was not checked, or only in part. Without `kind`, a whole API version. */
+/**
+ * A kind that the audit did not check, or checked only in part. If `kind` is absent, the gap covers a whole API
+ * version.
+ */
 export interface AuditGap {
   readonly apiVersion: string;
   readonly kind?: ServedKind;
@@ -70,10 +73,10 @@ export interface AuditGap {
 
 export interface AuditScope {
   readonly context: string;
-  /** Undefined for all namespaces, and if only cluster-scoped kinds were asked for. */
+  /** The audited namespace. Undefined if the audit covers all namespaces, or only cluster-scoped kinds. */
   readonly namespace: string | undefined;
   readonly labelSelector: string | undefined;
-  /** Edits by hand before this time are only counted. */
+  /** The time from `--since`. Manual edits before this time are counted but not listed. */
   readonly since: number | undefined;
 }
 
@@ -90,6 +93,6 @@ export interface Audit extends AuditTotals {
   /** The kinds that were listed to their end. */
   readonly listedKinds: readonly ServedKind[];
   readonly notChecked: readonly AuditGap[];
-  /** The gaps that `--out-of-scope` accepts. */
+  /** The unchecked kinds that the user has accepted with `--out-of-scope`. */
   readonly outOfScope: readonly AuditGap[];
 }

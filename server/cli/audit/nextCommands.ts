@@ -1,5 +1,6 @@
 /**
- * The commands to go on with after an audit. They only read, and repeat the flags that chose the cluster and the user.
+ * Builds the follow-up commands that an audit report suggests. The commands are read-only, and repeat the audit's flags
+ * that select the cluster and the user.
  */
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
@@ -7,12 +8,16 @@ import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import type { ClusterFlags } from "../flags/arguments.ts";
 import type { AuditedObject } from "./model.ts";
 
-/** Undefined if a name is not safe on a command line. */
+/** Builds the `blame` command for an object. Returns undefined if a name in it is not safe on a command line. */
 export function composeBlameCommand(object: AuditedObject, options: ClusterFlags): string | undefined {
   return composeObjectCommand(["kubectl", "ownership", "blame"], object, options);
 }
 
-/** For a custom resource, `check` reads the CRD, says whether applies fail, and prints the repair. */
+/**
+ * Builds the follow-up command for an object with a managedFields entry at an API version that is no longer served. A
+ * built-in kind gets `blame`. A custom resource is piped into `check`, which reads the CRD, says whether applies fail,
+ * and prints the repair command.
+ */
 export function composeGoneVersionCommand(object: AuditedObject, options: ClusterFlags): string | undefined {
   if (isBuiltInKind(object.kind)) return composeBlameCommand(object, options);
   const get = composeObjectCommand(["kubectl", "get", "-o", "yaml"], object, options);

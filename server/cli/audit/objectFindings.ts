@@ -21,10 +21,13 @@ import type { AuditedObject, EditedField, GoneVersion, HandEdit, ManagerWrite, S
 
 const annotationsPath = fieldPath("metadata", "annotations");
 const maxFieldsPerEdit = 20;
-/** No name that an API server accepts is longer. */
+/** The length limit for names that the audit stores. An API server accepts no longer name. */
 const maxNameLength = 320;
 
-/** Shortens a text that the audit keeps. A mere slice would keep the whole text in memory. */
+/**
+ * Truncates a name that the audit stores. The result is cloned, because a sliced string would keep the whole original
+ * string in memory.
+ */
 export function boundName(text: string): string {
   return text.length <= maxNameLength ? text : structuredClone(truncate(text, maxNameLength));
 }
@@ -33,7 +36,7 @@ export function toManagerWrite(entry: ManagedFieldsEntry): ManagerWrite {
   return { manager: boundName(entry.manager), time: readEntryTime(entry) };
 }
 
-/** A write without a time comes last. */
+/** Orders writes from newest to oldest. A write without a timestamp comes last. */
 export function compareNewestFirst(a: ManagerWrite, b: ManagerWrite): number {
   return (b.time ?? 0) - (a.time ?? 0);
 }
@@ -94,7 +97,8 @@ function isVersionGone(
 ): boolean {
   const kindNames = kindNamesByApiVersion.get(apiVersion);
   if (kindNames === undefined) return !undiscoveredVersions.includes(apiVersion);
-  // An aggregated API may show the objects of another group under a kind of its own.
+  // A missing kind proves that the version is gone only within the object's own API group. An aggregated API may serve
+  // the objects of another group under a kind of its own.
   return getApiGroup(apiVersion) === getApiGroup(kind.apiVersion) && !kindNames.has(kind.kind);
 }
 
@@ -102,7 +106,10 @@ function listSignificantPaths({ fields }: ManagedFieldsEntry): readonly FieldPat
   return [...iteratePaths(leaves(fields))].filter((path) => !isRoutineField(path));
 }
 
-/** A restart or a change cause is routine. An annotation that tells a deployer to leave the object alone is not. */
+/**
+ * Whether a manual edit of this field is too routine to report, such as the annotation for a restart or a change cause.
+ * An annotation that tells a deployer to leave the object alone is not routine.
+ */
 function isRoutineField(path: FieldPath): boolean {
   const isEmptyAnnotationMap = equalPaths(path.slice(-2), annotationsPath);
   return isEmptyAnnotationMap || (isBookkeepingField(path) && !isTrackingLabel(path) && !isDeletionProtection(path));

@@ -14,7 +14,7 @@ const failOnChoices: readonly (FailureCondition | "any" | "never")[] = [
 ];
 
 interface SelectionOptions {
-  /** Empty for every kind. */
+  /** The resource types to audit. An empty list selects every kind. */
   readonly types: readonly string[];
   readonly isClusterWide: boolean;
   readonly since: { readonly ageMs: number } | { readonly time: number } | undefined;
@@ -76,7 +76,10 @@ const selectionFlags: FlagGroup<SelectionOptions> = {
   }),
 };
 
-/** An audit reads no files, and its `--namespace` selects objects. */
+/**
+ * The shared cluster flags that `audit` does not take. An audit reads no files, and it defines its own `--namespace`,
+ * which selects the objects to audit.
+ */
 const inapplicableClusterFlags = ["namespace", "use-file-context", "live", "crds"];
 
 export const auditFlags: FlagGroup<AuditOptions> = combineFlags(

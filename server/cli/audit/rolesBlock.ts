@@ -1,7 +1,8 @@
 /**
- * An audit's managers as the `roles` of a `.field-ownership.yaml`.
- * Invariant: a detected role is only a comment. A configured role counts as certain, and would turn a guess into a
- * fact.
+ * Prints the field managers that an audit found as a `roles` block for `.field-ownership.yaml`.
+ *
+ * Invariant: a role that was only detected is printed as a comment. A configured role counts as certain, so printing a
+ * detected role as a setting would turn a guess into a fact.
  */
 
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
@@ -11,7 +12,8 @@ import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import type { ManagerSummary } from "./model.ts";
 
 export function formatRolesBlock(managers: readonly ManagerSummary[], names: ManagerNameSettings): string {
-  // A name with a star would be read as a pattern for other managers.
+  // A manager whose name contains `*` gets no setting, because the name would be read as a pattern that also matches
+  // other managers.
   const isSetting = ({ manager, roles }: ManagerSummary): boolean =>
     isConfigurableName(manager) &&
     (findConfiguredRole(manager, names) !== undefined || roles.every(([role]) => role === "unknown"));

@@ -1,4 +1,8 @@
-/** Lists the selected kinds and assembles the audit. Invariant: a kind that was not listed to its end is a gap. */
+/**
+ * Lists the objects of the selected kinds and assembles the audit.
+ *
+ * Invariant: if listing a kind did not complete, that kind is reported as a gap (not checked).
+ */
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
 import { createSemaphore } from "../../io/async/public.ts";
 import type { Cluster, ClusterSurvey, ClusterTarget, MetadataPageHandler, ServedKind } from "../../io/cluster/ports.ts";
@@ -59,7 +63,7 @@ export async function runAudit(
     return { problem: `context ${scope.context} has no namespace "${namespace}"`, exitCode: exitCodes.usage };
 
   const gaps = [...listGaps, ...selection.gaps, ...collector.listGaps()];
-  // An audit that could list nothing must not pass, whatever the user accepts.
+  // If no kind could be listed, ignore `--out-of-scope`: an audit that checked nothing must not pass.
   const isAccepted = (gap: AuditGap): boolean =>
     listedKinds.length > 0 && options.outOfScope.some((name) => isGapAccepted(gap, name));
   return {

@@ -17,11 +17,14 @@ export interface AuditProblem {
   readonly exitCode: number;
 }
 
-/** Events are numerous, short-lived, and served by two groups. */
+/**
+ * The Event kinds, which an audit skips by default. Events are numerous and short-lived, and two API groups serve them.
+ */
 const eventKinds: ReadonlySet<string> = new Set(["Event", "events.k8s.io/Event"]);
 
 /**
- * Without `types`, every kind that can be written. Cluster-scoped ones then belong only to an audit of all namespaces.
+ * Selects the kinds that `types` names. If `types` is empty, selects every writable kind except events, and includes
+ * cluster-scoped kinds only in an audit of all namespaces.
  */
 export function selectKinds(
   apis: ServedApis,
@@ -49,7 +52,7 @@ export function selectKinds(
   return { kinds: [...kinds], gaps: [] };
 }
 
-/** Whether a name of `--out-of-scope` is the gap's cause, its kind, or its API group or version. */
+/** Whether `name`, a value of `--out-of-scope`, matches the gap's cause, kind, API group or API version. */
 export function isGapAccepted({ apiVersion, kind, cause }: AuditGap, name: string): boolean {
   return (
     [cause, apiVersion, getApiGroup(apiVersion)].includes(name) || (kind !== undefined && isNameOfKind(name, kind))

@@ -50,7 +50,8 @@ function chooseDiffExitCode(run: PlanRun, options: CheckOptions): number {
   const exitCode = chooseExitCode(run, options);
   if (exitCode !== exitCodes.clean) return exitCode === exitCodes.findings ? exitCodes.diffTrouble : exitCode;
   const { create, update, replace, delete: deleteCount, fail, notChecked } = countActions(run.plans);
-  // A new manifest that no deployer reads may be applied by hand, and its diff is printed.
+  // A new manifest that no deployer reads also counts as a difference. The user may apply it by hand, so its diff is
+  // printed.
   const hasUnreadDiff = run.plans.some(({ objects }) =>
     objects.some(({ notChecked, differsFromBase }) => differsFromBase && notChecked?.cause === "undeployed"),
   );

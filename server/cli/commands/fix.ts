@@ -18,7 +18,9 @@ import { printLine, shouldUseColor } from "../terminal/printable.ts";
 
 interface FixOptions extends CheckOptions {
   readonly removesUnownedFields: boolean;
-  /** The paths of `--keep-live`: empty if it has none, and undefined without the flag. */
+  /**
+   * The paths given to `--keep-live`. Empty if the flag is given without paths, and undefined if the flag is absent.
+   */
   readonly keepLivePaths: readonly string[] | undefined;
   readonly writesFiles: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * The `migrate` command: previews the migration to server-side apply, or with `--retire` that from another tool, and
- * prints its commands.
+ * The `migrate` command: previews a migration and prints its commands. The migration is to server-side apply, or with
+ * `--retire`, away from another deployment tool.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -69,8 +69,8 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
 };
 
 /**
- * A migration's apply is always server-side, so it accepts `--server-side` as kubectl does, and no other way of
- * applying.
+ * The flags that `migrate` accepts only together with `--retire`. Without `--retire` the apply is always server-side,
+ * so the only flag for the apply method that is then accepted is kubectl's `--server-side`.
  */
 const retireOnlyFlags = [
   "object",

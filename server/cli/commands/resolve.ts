@@ -81,7 +81,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
     findChosenIntent(choices, finding) ??
     answers.get(identifyField(finding)) ??
     (takesRecommendations ? "recommended" : undefined);
-  // The notes about the inputs are the same in every plan, so only the first prints them.
+  // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.
   const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
     planInputs(options, { ...environment, stderr: () => undefined }, { resolutions: { tries, choose } });
 

@@ -25,9 +25,9 @@ interface Completions {
 }
 
 interface ValueRequest {
-  /** What is typed of the value. */
+  /** The part of the value that the user has typed so far. */
   readonly prefix: string;
-  /** The command's positional arguments before it. */
+  /** The command's positional arguments that precede the value being completed. */
   readonly positionals: readonly string[];
   readonly options: ClusterFlags;
   readonly environment: CliEnvironment;
@@ -39,7 +39,10 @@ const sourcesByPlaceholder: Readonly<Record<string, CompletionSource>> = {
   FOLDER: "folders",
 };
 
-/** `args` follow the program's name. The last one is the word at the cursor, which may be empty. */
+/**
+ * Returns the answer to a shell's completion request. `args` are the words after the program's name. The last word is
+ * at the cursor, and may be empty.
+ */
 export async function printCompletions(
   args: readonly string[],
   commands: readonly CliCommand[],

@@ -1,16 +1,19 @@
 /**
- * What the program and the shells' scripts agree on. Counterpart in Go: cobra's `ShellCompRequestCmd` and
- * `ShellCompDirective`.
+ * The constants of the completion protocol between this program and the shell scripts. Counterpart in Go: cobra's
+ * `ShellCompRequestCmd` and `ShellCompDirective`.
  */
 
-/** The first argument of a request for completions. It is no command, since the words after it need not parse. */
+/**
+ * The first argument of a completion request. It is not a regular subcommand, since the words after it need not form a
+ * valid command line.
+ */
 export const completionRequest = "__complete";
 
-/** The bits of an answer's last line. */
+/** The bit flags that tell the shell how to complete. They are printed on the last line of a completion answer. */
 export const directives = {
   /** The shell completes file names. */
   files: 0,
-  /** The candidate is the start of a word. */
+  /** The shell adds no space after the candidate, because the candidate is only the start of a word. */
   noSpace: 2,
   noFiles: 4,
   folders: 16,

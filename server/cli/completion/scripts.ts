@@ -1,6 +1,7 @@
 /**
- * The scripts that connect a shell, or kubectl, to the program's completions. They know no command or flag: each passes
- * the words up to the cursor, and evaluates neither those nor the answer.
+ * The scripts that connect a shell, or kubectl, to the program's completions. The scripts contain no command or flag
+ * names. Each script passes the words up to the cursor to the program, and never evaluates those words or the answer as
+ * shell code.
  */
 import { programName } from "../flags/help.ts";
 import { completionRequest, directives } from "./protocol.ts";

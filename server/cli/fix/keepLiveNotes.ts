@@ -9,7 +9,10 @@ export function findUnmatchedPath({ plans }: PlanRun, paths: readonly string[]):
   return paths.find((path) => !matchedPaths.has(path));
 }
 
-/** The values of `overlappingRewrites` are not written in this run. */
+/**
+ * Lists what `--keep-live` did with each live value. `overlappingRewrites` are not written in this run, so their values
+ * are reported as refused.
+ */
 export function listKeepLiveOutcomes(
   { plans }: PlanRun,
   overlappingRewrites: readonly FileRewrite[],
@@ -26,7 +29,9 @@ export function listKeepLiveOutcomes(
 
 const labelsByState = { kept: "keep", mentioned: "note: left out", refused: "warning: cannot keep" } as const;
 
-/** What could not be kept comes last, next to the summary. */
+/**
+ * Formats the outcomes as lines, grouped by state. The values that could not be kept come last, next to the summary.
+ */
 export function describeKeepLiveOutcomes(outcomes: readonly KeepLiveOutcome[]): readonly string[] {
   return Object.entries(labelsByState).flatMap(([state, label]) =>
     outcomes

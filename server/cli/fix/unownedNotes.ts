@@ -18,7 +18,7 @@ export function describeUnownedFields(
     const keptFieldNotes = fields
       .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
-    // The diff of a values file hides the values, since any of them may be a secret.
+    // Describe these edits in words. The diff of a values file hides its values, since any of them may be a secret.
     const editNotes = fields
       .filter(({ state, instruction }) => state === "ticked" && instruction !== undefined)
       .map(({ name, object, instruction }) => `to leave ${name} of ${object} to its owner: ${instruction}`);
@@ -28,7 +28,10 @@ export function describeUnownedFields(
   });
 }
 
-/** These notes come last, since an apply without their commands resets the removed fields. */
+/**
+ * Builds a warning for each command that the user must run before the next apply, which would otherwise reset the
+ * removed field. These warnings are printed last because of that risk.
+ */
 export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): readonly string[] {
   const notes = new Set<string>();
   for (const { state, command, name, object } of rewrites.flatMap(({ fields }) => fields)) {

@@ -54,7 +54,10 @@ export interface CheckOptions extends ClusterFlags {
   readonly strict: boolean;
   /** The text report prints long commands too. */
   readonly printsFullCommands?: boolean;
-  /** The causes and kinds that need not be checked. */
+  /**
+   * The values of `--out-of-scope`: kinds that need not be checked, and accepted causes for an object not being
+   * checked.
+   */
   readonly outOfScope?: readonly string[];
   readonly changedSince?: string | undefined;
   /** The Git revision to compare with, in place of a cluster. */
@@ -69,7 +72,10 @@ export interface CheckOptions extends ClusterFlags {
   readonly color: "auto" | "always" | "never";
 }
 
-/** The options for which a command has no flags. The field manager and apply method are detected. */
+/**
+ * The values that a command uses for the options that it has no flags for. The field manager and apply method are
+ * undefined, so they are detected.
+ */
 export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterFlags | "inputs"> = {
   recursive: false,
   kustomize: undefined,

@@ -5,8 +5,8 @@ import type { CliEnvironment } from "../model.ts";
 export type HelpSection = "apply" | "report" | "ci" | "cluster" | "helm" | "download";
 
 /**
- * What shell completion offers for a value: these words, or the names of such things. `objects` are TYPE/NAME and TYPE
- * NAME.
+ * What shell completion offers for a value: either a fixed list of words, or the names of all files, contexts and so
+ * on. `objects` completes both the TYPE/NAME and the TYPE NAME form.
  */
 export type CompletionSource =
   | readonly string[]

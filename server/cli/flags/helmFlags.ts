@@ -1,6 +1,6 @@
 /**
- * The further flags of `helm upgrade`, so that a pipeline can give the check what it gives Helm. The help does not list
- * them.
+ * Declares the remaining flags of `helm upgrade`, so that a pipeline can pass the same arguments to this program as to
+ * Helm. The help does not list these flags.
  */
 import type { Release } from "../../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";

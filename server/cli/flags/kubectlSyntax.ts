@@ -31,7 +31,10 @@ export function parseFlags(
 
 export type ArgumentRole =
   | { readonly is: "positional" | "flagName" }
-  /** `isInline` is set for `--name=VALUE`, and `prefix` is what is typed of the value. An unknown flag is undefined. */
+  /**
+   * The argument is a flag's value. `flag` is undefined if the flag is unknown. `isInline` is set for `--name=VALUE`.
+   * `prefix` is the part of the value that is typed so far.
+   */
   | {
       readonly is: "flagValue";
       readonly flag: CliFlag | undefined;

@@ -1,4 +1,7 @@
-/** Opens the revision of `--base` or `--changed-since`, and reads there what the command line names. */
+/**
+ * Opens the Git revision given by `--base` or `--changed-since`, and reads the command line's inputs as they were in
+ * that revision.
+ */
 
 import path from "node:path";
 import {
@@ -22,9 +25,11 @@ import { readCheckInputs } from "./subject.ts";
 interface OpenBase extends BaseOfChange {
   /** The revision as messages name it. */
   readonly name: string;
-  /** Whether a file that was found in a folder was unreadable for the same reason in the base. */
+  /**
+   * Whether the same read error also occurs in the base revision. Only files that were found by listing a folder count.
+   */
   hadProblem(problem: string): boolean;
-  /** Whether `-f` names the file, or a folder in which it is or was found. */
+  /** Whether `-f` names the file or a folder that contains it. The file may since have been deleted. */
   isInScope(file: string): boolean;
   close(): void;
 }
@@ -39,7 +44,8 @@ export async function mergeSubmoduleRoots(roots: readonly string[], cwd: string)
 }
 
 /**
- * Undefined if neither flag is given. Reads are confined to the repository's content until the caller closes the base.
+ * Opens the base revision and reads its inputs. Returns undefined if neither `--base` nor `--changed-since` is given.
+ * Until the caller closes the base, file reads are confined to the repository's content.
  */
 export async function openBase(
   options: CheckOptions,
@@ -83,8 +89,8 @@ export async function openBase(
   // Read errors in the base are not reported: such an input is either new in the change, or was unreadable before.
   const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
   const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
-  // A read error of a path that the user typed counts even if the base has it too. Match it by the absolute path,
-  // which the base's messages use.
+  // A read error for a path that the user typed is reported even if the base revision has the same error. Recognize
+  // such errors by the absolute path, because the base's error messages use absolute paths.
   const isAboutArgument = (problem: string): boolean =>
     baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
   const formerProblems = new Set(
@@ -116,7 +122,10 @@ export async function openBase(
   };
 }
 
-/** A values file that the change adds was not passed to the base's release. */
+/**
+ * Drops the values files that do not exist in the base revision. A file that the change adds cannot have been passed to
+ * the base's Helm release.
+ */
 function listExistingValues(files: readonly string[]): readonly string[] {
   return files.filter((file) => file === "-" || pathExistsSync(file));
 }

@@ -132,8 +132,8 @@ export function correctGuessedRelease(flags: ChartFlags, { unit, objects }: Plan
 }
 
 /**
- * Finds the chart's only release, if the guessed one is another and has no object in its namespace. The plan must
- * include object states.
+ * Looks for the right Helm release when the guessed release has no namespaced object in the cluster. Returns the
+ * chart's release if the cluster has exactly one and it differs from the guess. The plan must include object states.
  */
 export async function findOtherOnlyRelease(
   service: OwnershipService,

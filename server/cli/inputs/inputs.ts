@@ -42,15 +42,18 @@ export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive?: boolean;
   /**
-   * Set if the inputs are the files to check. Sources of other tools are then listed too, and this is called for each
-   * `vendor` folder, which is not.
+   * Called for each `vendor` folder, which is skipped. Set only if the inputs are the files to check. Setting it also
+   * makes a folder's listing include Jsonnet files.
    */
   readonly onVendorFolder?: (name: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
 type InputLocation = Omit<InputFileText, "text">;
-/** A file that was found in a folder has its text already, unless reading it takes time or fails. */
+/**
+ * A file to read. For a file that was found in a folder, `text` was already read during the listing, unless that read
+ * would have had to wait or failed.
+ */
 type ListedFile = InputLocation & { readonly text?: string | undefined };
 type ListedInput = ListedFile | { readonly problem: string };
 
@@ -179,7 +182,8 @@ async function listInputFiles(
     for (const folder of folders) {
       const isInNamedFolder = folder.path === absolutePath;
       for (const entry of await listFolder(folder.path)) {
-        // Only the name that the user typed can need normalizing.
+        // Only the folder name that the user typed can need the normalization of `path.join`. Deeper names are just
+        // concatenated.
         const entryName = isInNamedFolder ? path.join(name, entry.name) : folder.name + path.sep + entry.name;
         const entryPath = joinName(folder.path, entry.name);
         if (!entry.isDirectory()) {

@@ -1,14 +1,15 @@
 /**
- * GitHub, and GitLab with merged results, check out a merge of the pull request into the newest commit of its target.
- * The base that they name can be older, and comparing with it would count other people's commits as part of the change.
+ * Finds the commit to compare with when CI has checked out a merge commit. GitHub, and GitLab with merged results
+ * pipelines, check out a merge of the pull request into the newest commit of its target branch. The base commit that
+ * they report can be older, and comparing with it would count other people's commits as part of the change.
  */
 import { findLocalGit, readRegularFile } from "../../io/files/public.ts";
 
 const maxEventBytes = 16 * 1024 * 1024;
 
 /**
- * Returns the first parent of HEAD if that is such a merge and `ref` is the pull request's base. Any other revision is
- * meant as given.
+ * Returns the first parent of HEAD if HEAD is the CI system's merge of a pull request and `ref` is that pull request's
+ * base commit. Otherwise returns undefined, so that `ref` is used as given.
  */
 export async function findMergeTarget(root: string, ref: string, env: NodeJS.ProcessEnv): Promise<string | undefined> {
   if (!/^[\da-f]{40,64}$/.test(ref)) return undefined;
@@ -19,8 +20,8 @@ export async function findMergeTarget(root: string, ref: string, env: NodeJS.Pro
   if (target === undefined || target === ref) return undefined;
   if (env.CI_COMMIT_SHA === head && ["merged_result", "merge_train"].includes(env.CI_MERGE_REQUEST_EVENT_TYPE ?? ""))
     return ref === env.CI_MERGE_REQUEST_DIFF_BASE_SHA ? target : undefined;
-  // On pull_request_target the variables describe the target branch, so only GitHub's message shows that the merge was
-  // checked out.
+  // For a `pull_request_target` event, GitHub's environment variables describe the target branch. Only the commit
+  // message that GitHub generates then shows that the merge commit was checked out.
   const isGithubMerge =
     (env.GITHUB_SHA === head &&
       (env.GITHUB_EVENT_NAME === "pull_request" || /^refs\/pull\/\d+\/merge$/.test(env.GITHUB_REF ?? ""))) ||

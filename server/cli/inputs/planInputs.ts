@@ -34,14 +34,16 @@ import { readCheckInputs } from "./subject.ts";
 import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
-  /** Plans all objects of a unit even where only one of its manifests is named. */
+  /** If true, all objects of an apply unit are planned even if the inputs name only one of its manifests. */
   readonly whole?: boolean;
   /**
-   * The plans are printed as a report: what the user has accepted is out of scope, and a named unit that does not
-   * render has a plan too.
+   * Set if the plans are printed as a report. Unchecked objects that the user has accepted are then marked as out of
+   * scope. A chart or kustomization that the user named also gets a plan even if it fails to render.
    */
   readonly isForReport?: boolean;
-  /** Takes the notes on the finished run, which otherwise go to stderr at once. */
+  /**
+   * Receives each note that is produced when planning finishes. If absent, the notes are printed to stderr immediately.
+   */
   readonly onNote?: (line: string) => void;
   /**
    * Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early.
@@ -293,7 +295,10 @@ async function planWithSavedLiveFiles(
   return planRun;
 }
 
-/** Why a named overlay or chart has no objects. Encryption is no fault of the input, so it stays a gap. */
+/**
+ * Explains why an overlay or chart that the user named rendered no objects. Returns undefined if the cause is an
+ * encrypted file: that is not an error in the input, so it is only reported as not checked.
+ */
 function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefined {
   if (objects.length > 0) return undefined;
   const failure = findings.find(({ code }) => code === buildFails.code);

@@ -25,20 +25,27 @@ interface RefusedInput extends ReadRefusal {
 interface ScreenedInputs {
   readonly inputs: readonly InputFileText[];
   readonly problems: readonly string[];
-  /** The refused files that were found in a folder. One that was named is among the problems instead. */
+  /**
+   * The files that were found in a folder and that the read policy refuses. A refused file that the user named directly
+   * is reported in `problems` instead.
+   */
   readonly refused: readonly RefusedInput[];
 }
 
 /**
- * A change can replace a named folder with a link to another repository, which would then be taken for the one to
- * compare.
+ * Reports a problem if the repository to compare is reached through a symbolic link that the read policy refuses. A
+ * change can replace an input folder with a link to another repository, and that repository would then be compared by
+ * mistake.
  */
 export async function listLinkedRootProblems({ root }: Revision, { cwd }: CliEnvironment): Promise<readonly string[]> {
   const refusal = await findReadRefusal(root, { root: findRepositoryRoot(cwd) ?? root }).catch(() => undefined);
   return refusal?.cause === "link" ? [describeUnreadable(path.relative(cwd, root), refusal.message)] : [];
 }
 
-/** `isUserSupplied` is as in `ReadScope`. */
+/**
+ * Sorts input files into those that the read policy allows and those that it refuses. Pass `isUserSupplied` if the user
+ * chose the paths, which allows files that Git ignores (see `ReadScope`).
+ */
 export async function screenInputs(files: readonly InputFileText[], isUserSupplied = false): Promise<ScreenedInputs> {
   const inputs: InputFileText[] = [];
   const problems: string[] = [];
@@ -53,15 +60,17 @@ export async function screenInputs(files: readonly InputFileText[], isUserSuppli
     else if (typeof refusal === "string") problems.push(describeUnreadable(name, refusal));
     else if (isNamed || isUserSupplied)
       problems.push(describeUnreadable(name, `${refusal.message}. ${refusal.nextStep}`));
-    // Most ignored files, such as those in node_modules, would not have been checked anyway.
+    // Report a file that Git ignores only if it looks like a manifest. Most such files, as in node_modules, would not
+    // have been checked anyway.
     else if (refusal.cause !== "ignored" || couldBeManifest(text)) refused.push({ ...refusal, file });
   }
   return { inputs, problems, refused };
 }
 
 /**
- * Creates a plan with a gap for each refused file, unless a unit that reads the file has reported it. With a `base`, a
- * file that is no part of the change, as an ignored one never is, counts as unaffected.
+ * Creates a plan that reports each refused file as not checked, unless an apply unit that reads the file has already
+ * reported it. With a `base`, the plan is marked as unaffected if the file is not part of the change. A file that Git
+ * ignores is never part of the change.
  */
 export function planRefusedInputs(
   refused: readonly RefusedInput[],

@@ -1,7 +1,8 @@
 /**
- * Chooses the live values that `fix --keep-live` writes back, and says why others are left out.
- * Invariants: no value of a Secret is chosen. A controller's value is pinned, or the user's edit undone, only if the
- * user passed the path of that field or of a field inside it.
+ * Chooses the live values that `fix --keep-live` copies into the manifest, and says why the other values are left out.
+ *
+ * Invariants: no value of a Secret is chosen. A value that a controller owns, or that would undo the user's edit, is
+ * chosen only if the user passed the path of that field or of a field inside it.
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -50,8 +51,8 @@ export interface OmittedField {
   readonly path: FieldPath;
   readonly reason: string;
   /**
-   * Whether the user asked to keep the field, by its path or as an edit by hand. If false, the field is listed only for
-   * information.
+   * Whether the user asked to keep the field, either by passing its path or by asking for all fields that were edited
+   * by hand. If false, the field is listed only for information.
    */
   readonly isWanted: boolean;
 }
@@ -97,8 +98,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
     const parts = narrowAddition(snapshot, { path: edit.path, before: edit.sent, after: edit.live }, namedPaths);
     return parts.flatMap((part) => toLiveField(snapshot, live.live, part));
   });
-  // A map that the manifest lacks may hold both an edit by hand and a controller's keys. Take the whole map only if the
-  // user named it, and otherwise only the edit by hand.
+  // A map that the manifest lacks may hold both keys that were edited by hand and keys of a controller. Copy the whole
+  // map only if the user passed its path. Otherwise copy only the keys that were edited by hand.
   const remainingFields = otherFields.filter((field) =>
     isNamed(field)
       ? !editedFields.some(({ path }) => isAtOrBelow(field.path, path))

@@ -1,5 +1,7 @@
 /**
- * Sets or removes one field of a manifest, as text or as a value, also where the manifest lacks the field's parents.
+ * Sets or removes one field of a manifest, either as text edits or in the parsed value. This also works if the manifest
+ * lacks the field's parents.
+ *
  * Invariant: no value of a Secret is written.
  */
 
@@ -29,8 +31,8 @@ import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } fr
 import { computeTextEdits } from "../textEdits.ts";
 
 /**
- * The value that a field is to have in the manifest: the live one, or any other. Undefined removes the field, and
- * parents that this empties.
+ * A change to one field of the manifest. `live` is the new value, which need not come from the live object. If it is
+ * undefined, the field is removed, along with any parents that become empty.
  */
 export interface FieldChange {
   readonly path: FieldPath;

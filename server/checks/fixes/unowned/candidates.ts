@@ -202,7 +202,8 @@ function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, m
       typeof findServerDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
     if (!mayBeDefault || wasSetExplicitly(context, path) || wasEditedSinceExport(context, path, value)) continue;
     const mapWithoutKey = new Map([...remainingMap].filter(([otherKey]) => otherKey !== key));
-    // An emptied map would be removed too, and an absent map gets no defaults.
+    // Never remove the map's last key. The empty map would be removed from the file too, and the server sets no
+    // defaults inside a map that is absent.
     if (mapWithoutKey.size > 0 && equalValues(applyDefaults(mapWithoutKey), applyDefaults(map)))
       remainingMap = mapWithoutKey;
   }
@@ -236,8 +237,8 @@ const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
 ]);
 
 /**
- * Whether the server assigned the value. Without managedFields the user may have chosen it, so only values that another
- * cluster would reject count.
+ * Whether the server assigned the value, as it does a cluster IP. If the object has no managedFields, the user may have
+ * chosen the value. In that case only the values that another cluster would reject count as assigned.
  */
 function isAssignedByServer({ snapshot, entries }: UnownedFieldSearch, path: FieldPath, value: Value): boolean {
   const { kind, value: object } = snapshot.object;

@@ -1,8 +1,9 @@
 /**
  * Implements "Remove Fields I Don't Own": decides which fields of a manifest can be removed, which are preselected
  * (ticked), and the effect of removing each.
- * Invariant: without the ticked fields the manifest still creates the object, and applying it after their commands
- * leaves their live values unchanged.
+ *
+ * Invariants: without the ticked fields, the manifest still creates the object. Applying that manifest leaves the live
+ * values of the ticked fields unchanged, provided that the user first runs each field's `command`.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -133,8 +134,9 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
 }
 
 /**
- * Removing a contested field amounts to the `leave` resolution. Returns a reason against that if the field's dispute
- * recommends another resolution, or if the user's own edit would be lost.
+ * Returns a reason to keep a contested field in the file, or undefined if there is none. Removing the field amounts to
+ * the `leave` resolution. So there is a reason if another resolution is recommended, or if the user's own edit would be
+ * lost.
  */
 function describeBetterResolution(snapshot: Snapshot, { path, cause }: UnownedFieldCandidate): string | undefined {
   const dispute = cause === "otherManager" ? findDisputeOfField(snapshot, path) : undefined;

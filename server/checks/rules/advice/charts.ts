@@ -18,9 +18,9 @@ export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: Fie
 }
 
 /**
- * Advice for a custom resource that the cluster rejects because its CRD is older than the chart's. It has no command:
- * the `skipped-crds` finding offers that, since it can compare both versions of the CRD to see whether applying it is
- * safe.
+ * Advises applying the chart's CRDs first, for a custom resource that the cluster rejects because the cluster's CRD is
+ * older than the chart's. The advice includes no command. The `skipped-crds` finding offers the command, because that
+ * rule can compare both versions of the CRD to see whether applying it is safe.
  */
 export function adviseApplyingChartCrds({ renderFacts, kind, live, keepsLiveCrd }: Snapshot): Advice | undefined {
   const crdUpgradePolicy = renderFacts?.crdOnUpgrade;

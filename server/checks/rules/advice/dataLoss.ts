@@ -68,8 +68,8 @@ export interface AbandonedClaims {
 }
 
 /**
- * Finds the claims that a StatefulSet leaves behind if it takes the place of `former`. A claim is named
- * TEMPLATE-STATEFULSET-N.
+ * Finds the PersistentVolumeClaims that are no longer used if the StatefulSet in `manifest` replaces the StatefulSet
+ * `former`. Claims are compared by name, which has the form TEMPLATE-STATEFULSET-N.
  */
 export function findAbandonedClaims(former: Value | undefined, manifest: Value): AbandonedClaims | undefined {
   const oldClaims = listClaimNames(former);

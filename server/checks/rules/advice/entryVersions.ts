@@ -33,8 +33,8 @@ export function buildEntryVersionRepair(
     index,
     isOld: oldEntries.includes(entry),
   }));
-  // The version is part of an Update entry's identity, and of two entries with one identity the server keeps only the
-  // last.
+  // Group the entries by the identity that they will have after the patch. An Update entry's identity includes its
+  // apiVersion, so the patch can give two entries the same identity, and the server would keep only the last.
   const groups = [
     ...groupBy(entries, ({ entry, isOld }) =>
       serializeManagerIdentity(isOld ? { ...entry, apiVersion } : entry),

@@ -1,6 +1,6 @@
 /**
- * Whether the user has an unapplied edit of this field. An ignore rule would block that edit too, so none is advised or
- * offered then.
+ * Whether the user has an unapplied edit of this field. A deployer's ignore rule would keep that edit from being
+ * applied too, so no ignore rule is advised or offered for such a field.
  */
 
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
@@ -23,7 +23,7 @@ export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
   if (conflict === undefined) return false;
   if (hasEditBesideIgnoredFields(snapshot, path)) return true;
   // If a controller has replaced the whole map, the live map lacks the file's keys although the user changed nothing.
-  // So only a known edit counts there.
+  // So for such a map, require evidence that the user edited it.
   return isMap(conflict.sent) && !hasItemsToKeep(snapshot, path)
     ? isEditedByUser(snapshot, path)
     : hasOwnChange(snapshot, conflict);

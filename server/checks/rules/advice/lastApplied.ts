@@ -35,8 +35,10 @@ export const lastAppliedRemovalInstruction = "make kubectl forget that it set th
 
 /**
  * Builds the command that removes `paths` from the last-applied annotation, along with the other fields that the file
- * leaves to other managers. `set-last-applied -f FILE` would be shorter, but it also removes every other field that the
- * file has dropped, and no apply would then delete those.
+ * leaves to other managers.
+ *
+ * `set-last-applied -f FILE` would be shorter. But it would remove from the annotation all fields that the file no
+ * longer has, and no apply would then delete those fields from the live object.
  */
 export function buildLastAppliedRemoval(
   snapshot: Snapshot,
@@ -81,8 +83,8 @@ function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Va
  * controllers or other programs now own every part of the field.
  */
 export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<RemovedField, "path" | "others">): boolean {
-  // Former deployers do not count: they own the field only because this manifest once had it, so the user's removal
-  // must still take effect.
+  // Ignore owners that are former deployers. They own the field only because this manifest once had it, so removing the
+  // field from the manifest must still delete it.
   const programs = others.filter((entry) => !hasDeployedManifest(snapshot, entry));
   const isTakenOver = (at: FieldPath, value: Value | undefined): boolean => {
     if (isMap(value) && value.size > 0)
@@ -105,8 +107,8 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
 }
 
 /**
- * Lists the fields that the file has left to other managers, or is advised to leave. Removing a field from the
- * annotation is harmless while the file still has it.
+ * Lists the fields to remove from the last-applied annotation: those that the file has left to other managers, and
+ * those that the user is advised to leave. Including the latter is harmless while the file still has them.
  */
 const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
   const overwritten = listOverwrittenFields(snapshot)

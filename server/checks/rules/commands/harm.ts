@@ -27,8 +27,8 @@ import { findRollbackHarm } from "./rollbackHarm.ts";
 import { isLiveObjectEffect, simulateCommand } from "./simulateCommand.ts";
 
 /**
- * Describes the harm of a command, to follow "it would"; undefined if there is none. `snapshot` is absent for a finding
- * about a unit.
+ * Describes the harm that a command would do, phrased to follow "it would"; undefined if there is none. `snapshot` is
+ * undefined if the command belongs to a finding about a whole apply unit rather than one object.
  */
 export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | undefined): string | undefined {
   if (isLiveObjectEffect(effect))
@@ -110,8 +110,8 @@ function compareResults(after: Snapshot, live: Value, result: Value, predictBase
 }
 
 /**
- * Describes a replica cut that only the command causes. A count that the file states does not count: it is the user's
- * choice, and the finding on `replicas` reports it.
+ * Describes a drop in the replica count that would not happen without the command. Returns undefined if the file sets
+ * `replicas`: that count is the user's choice, and the finding on `replicas` reports it.
  */
 function describeReplicaCut(
   { object }: Snapshot,

@@ -46,8 +46,9 @@ export const ignoredEdit: Rule = {
 };
 
 /**
- * Reports an edit that a `managedFieldsManagers` rule hides. The finding is placed on the edited item, because a field
- * has only one finding, and the list may have another about what a sync would overwrite.
+ * Reports an edit of a list that Argo CD does not notice because of a `managedFieldsManagers` ignore rule. The finding
+ * is placed on the edited item rather than on the list. A field can have only one finding, and the list may already
+ * have a finding about what a sync would overwrite.
  */
 function describeHiddenListEdit(snapshot: Snapshot, path: FieldPath, list: ListIgnoredForManager): RuleFinding {
   const { managers, edit, editedIndex } = list;
@@ -62,7 +63,10 @@ function describeHiddenListEdit(snapshot: Snapshot, path: FieldPath, list: ListI
   };
 }
 
-/** The ignored fields that the file changes, if the deployer sees no other difference in the object. */
+/**
+ * Lists the fields that the user edited in the file and that the deployer's ignore rules cover. Empty if the deployer
+ * sees any other difference in the object.
+ */
 export function listIgnoredEdits(snapshot: Snapshot): readonly FieldPath[] {
   return listUnseenFields(snapshot).filter(
     (path) => findListIgnoredForManager(snapshot, path)?.edit === "proven" || isEdited(snapshot, path),
@@ -70,8 +74,8 @@ export function listIgnoredEdits(snapshot: Snapshot): readonly FieldPath[] {
 }
 
 /**
- * Lists the ignored fields that a sync would apply, if the deployer sees no difference in the object and so starts no
- * sync.
+ * Lists the fields that the deployer ignores when it compares, but would write in a sync. The result is empty unless
+ * the deployer sees no difference in the object, and so starts no sync.
  */
 function listUnseenFields(snapshot: Snapshot): readonly FieldPath[] {
   if (predict(snapshot).verdict !== "changes") return [];

@@ -46,8 +46,8 @@ function isChangedInPlace({ live, sent }: FieldConflict): boolean {
 }
 
 /**
- * Warns that Flux's `ssa: Merge` annotation does not protect an atomic list, if the deployer has such an option.
- * Otherwise the resolutions give the advice.
+ * If the deployer is Flux, advises its create-only annotation, and warns that `ssa: Merge` does not protect an atomic
+ * list. Returns no advice for other deployers, where the dispute's resolutions supply it.
  */
 function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
   const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;

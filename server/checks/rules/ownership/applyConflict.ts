@@ -76,8 +76,9 @@ export const applyConflict: Rule = {
 };
 
 /**
- * For an unknown applier, reports the fields on which some likely tools fail and the others overwrite. If all tools
- * fail on a field, `findFindingsForEveryManager` reports it instead.
+ * If the applier is unknown, reports the fields that cause a problem with every likely tool: some tools fail with a
+ * conflict, and the rest overwrite the other manager's value. If all tools fail on a field,
+ * `findFindingsForEveryManager` reports that field instead.
  */
 function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
   const snapshots = listSnapshotsPerApplier(snapshot);
@@ -109,7 +110,7 @@ function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
   return predict(snapshot).conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers));
 }
 
-/** What all findings about a conflict or an overwrite have in common. */
+/** Builds the properties that all findings about a conflict or an overwrite share. */
 export function locateConflict(
   conflict: FieldConflict,
 ): Pick<RuleFinding, "path" | "managers" | "certainty" | "related"> {
@@ -131,7 +132,8 @@ export function describeConflict(
   const { path, managers, live, sent } = conflict;
   const ownerNames = formatOwnerNames(snapshot, managers);
   if (isFilledByClusterIfOmitted(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
-  // The API server omits a Go zero value from many fields.
+  // For many fields the API server does not store a Go zero value (`0`, `false`, `""`). Sending a zero value then looks
+  // like a change to a field that the live object lacks.
   if (live === undefined && sent !== undefined && !sent)
     return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
   const itemDiff = attributeCollectionChanges(snapshot, conflict);

@@ -73,7 +73,10 @@ function reportPlatformFields(snapshot: Snapshot, report: (finding: RuleFinding)
 
 const maxFilledInFields = 4;
 
-/** Lists the fields that the manifest changes and that a platform sets, if that platform wrote most of the object. */
+/**
+ * Lists the fields that a platform's field manager owns and that the manifest would change. Empty unless platform
+ * managers wrote most of the object.
+ */
 function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] {
   const { live, applier, names } = snapshot;
   const entries = live.state === "live" ? live.live.managedFields.filter(({ subresource }) => subresource === "") : [];
@@ -87,7 +90,7 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
     0,
   );
   // On a small object, an operator can own more fields than the applier just by filling in a few. So if the applier has
-  // an entry, the platform must own over `maxFilledInFields` fields more than all other managers.
+  // a managedFields entry, the platform's lead over all other managers together must exceed `maxFilledInFields` fields.
   if (platformLead <= (findAppliersManagedFieldsEntry(snapshot) === undefined ? 0 : maxFilledInFields)) return [];
   // If the applier is unknown, assume a forced kubectl apply: which values differ does not depend on the tool.
   const forcingApplier = {

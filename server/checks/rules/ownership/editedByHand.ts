@@ -38,11 +38,12 @@ export const editedByHand: Rule = {
   check(snapshot, { result }, report) {
     if (!snapshot.applier.decided) return;
     const edits = findManualEdits(snapshot);
-    // An unforced server-side apply usually conflicts with a manual edit instead of reverting it. It counts as
-    // reverting only if it is predicted to succeed, as when it overwrites a Secret's key through `stringData`.
+    // A server-side apply without force usually conflicts with a manual edit instead of reverting it. Such an apply
+    // reverts edits only if it is predicted to succeed, as when it overwrites a Secret's key through `stringData`.
     const revertsEdits =
       snapshot.applier.with !== "server-side" || snapshot.applier.force === true || result !== undefined;
-    // For a custom resource Helm 3 sends only what changed in the chart.
+    // A manual edit can survive the apply: for a custom resource, Helm 3 sends only the fields that changed in the
+    // chart.
     const survivesApply = ({ path, live }: ManualEdit): boolean =>
       result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
     for (const edit of edits)

@@ -71,8 +71,9 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
 }
 
 /**
- * Describes live items that the manifest lacks and no manager owns, in lists that are not empty in the manifest. The
- * applier owns such a list as a leaf, from when it was atomic or empty, so no apply removes its items.
+ * Reports the items of a live list that the manifest lacks and that no manager owns. Only lists that have items in the
+ * manifest are checked. The applier's entry owns such a list itself but none of its items, because the list was atomic
+ * or empty when it was applied. So no apply removes these items.
  */
 function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
   const { applier, kind, live, object, duplicates } = snapshot;

@@ -28,7 +28,8 @@ export const annotationTooLarge: Rule = {
     const { applier, live } = snapshot;
     if (!applier.decided) return;
     const isClientSide = applier.with === "client-side";
-    // For a new object, server-side apply by kubectl is only assumed, so it may still be applied client-side.
+    // For a new object, no managedFields show how kubectl applies it. Server-side apply is only an assumption, so the
+    // user may still apply the object client-side.
     const isApplyMethodAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
     if (!(isClientSide || isApplyMethodAssumed) || findAnnotationSizeError(snapshot) === undefined) return;
     report({

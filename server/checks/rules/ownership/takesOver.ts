@@ -93,7 +93,8 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
   const doubtfulUnit = snapshot.otherUnits?.find(
     (unit) => unit.presence === "unknown" && managers.every(({ manager }) => unit.managers.includes(manager)),
   );
-  // Say "if", because a managedFields entry remains after its unit was deleted or stopped listing the object.
+  // The message says "if" because the other apply unit may no longer apply this object. A managedFields entry remains
+  // after its unit was deleted or stopped listing the object.
   if (doubtfulUnit !== undefined)
     return {
       verdict: "changes",

@@ -1,4 +1,7 @@
-/** The findings of `removes-field` and `takes-over` for the keys of a Secret whose only copy may be in the cluster. */
+/**
+ * Builds the `removes-field` and `takes-over` findings for Secret keys that an apply deletes or overwrites, and whose
+ * values may exist only in the cluster.
+ */
 
 import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
@@ -35,8 +38,8 @@ function listDeletedKeys(snapshot: Snapshot): readonly ChangedKey[] {
 }
 
 /**
- * Lists the Secret keys that the apply deletes, for the finding at `path`. Empty unless editing the last-applied
- * annotation can keep them.
+ * Lists the Secret keys that the apply deletes, for the finding at `path`. Returns an empty list unless removing the
+ * keys from the last-applied annotation would stop the apply from deleting them.
  */
 export function listDroppedSecretKeys(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
   const keys = canForgetKeys(snapshot) ? listDeletedKeys(snapshot) : [];
@@ -69,8 +72,9 @@ export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly Rule
 }
 
 /**
- * Lists the keys that the file overwrites through `stringData` while a controller owns them in `data`. The merge sees
- * two different fields, and so reports no overwrite. Such a value is not lost, because the controller writes it again.
+ * Lists the keys that the file overwrites through `stringData` while a controller owns them in `data`. The simulated
+ * apply treats `stringData.KEY` and `data.KEY` as different fields, and so does not report the overwrite. The
+ * overwritten value is not lost for good, because the controller writes it again.
  */
 export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflict[] {
   const { object, live } = snapshot;
@@ -95,8 +99,8 @@ export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflic
 interface ChangedKey extends FilledSecretKey {
   readonly sent: Value | undefined;
   /**
-   * The key's path, or `data` if no key remains. That is the path of the ordinary finding about the field, which the
-   * data-loss finding replaces.
+   * The path at which the data loss is reported: the key's path, or `data` if the apply leaves no key. The ordinary
+   * finding about the field has the same path, so the data-loss finding replaces it.
    */
   readonly path: FieldPath;
 }
@@ -151,8 +155,9 @@ function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: str
 }
 
 /**
- * Advises how to keep a Secret's key by a deployer option or by moving it to another Secret. Empty for a key that the
- * file overwrites, or that can be removed from the last-applied annotation: the dispute's resolutions give that advice.
+ * Advises how to keep a Secret's key, either with a deployer option or by moving the key to another Secret. Unless the
+ * deployer replaces the object, returns no advice if the file overwrites the key, or if removing the key from the
+ * last-applied annotation keeps it. The dispute's resolutions supply the advice in those cases.
  */
 function adviseOnKeeping(snapshot: Snapshot, { sent }: ChangedKey, count: number): Advice {
   const isInFile = sent !== undefined;

@@ -57,8 +57,8 @@ export const recreatesObject: Rule = {
     }
     const [invalidPath = fieldPath("kind")] = listInvalidPaths(refusedSnapshot);
     report({
-      // If the creation fails, the invalid field already has an error, and a field has only one finding. Report on
-      // `kind` then.
+      // If recreating the object fails too, report on `kind`. The invalid field then already has an error, and a field
+      // can have only one finding.
       path: failsToCreate ? fieldPath("kind") : invalidPath,
       verdict,
       lostObjects,

@@ -109,8 +109,9 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
 }
 
 /**
- * Returns the field's managers if it is deleted only because the deployer adopts their entries, as Flux does with
- * kubectl's. The file may never have had such a field. Otherwise empty.
+ * Returns the field's managers if the field is deleted only because the deployer takes over their managedFields
+ * entries, as Flux does with kubectl's entries. The file may never have had such a field. Returns an empty list if the
+ * field is deleted for another reason.
  */
 function listAdoptedOwners(snapshot: Snapshot, { path }: RemovedField): readonly ManagedFieldsEntry[] {
   const { live, kind, policy } = snapshot;

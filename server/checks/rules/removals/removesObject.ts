@@ -69,7 +69,8 @@ export const removesObject: Rule = {
       (replaced) => findAbandonedClaims(replaced.live, object.value) ?? findAbandonedVolumes(replaced) ?? [],
     );
     if (abandonedClaims === undefined || finding.verdict === "keeps") return report(finding);
-    // Drop the command that keeps the old object: the renamed one would still start without its data.
+    // Do not offer the command that keeps the old object, because the renamed object would still start without the old
+    // object's data.
     const detail = `${finding.detail}, and ${abandonedClaims.consequence}`;
     report({ ...finding, verdict: "losesData", detail, advice: abandonedClaims.advice, command: undefined });
   },
@@ -85,8 +86,8 @@ function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefin
 }
 
 /**
- * Describes removed objects; if any is deleted, those that stay are omitted. `source` is the cluster that the advised
- * command targets.
+ * Builds the finding for objects that are no longer in the files. If the deployer deletes any of them, the finding
+ * names only the deleted objects. `source` is the cluster that the advised command targets.
  */
 export function describePrunedObjects(
   objects: readonly PrunedObject[],
@@ -127,8 +128,9 @@ export function describePrunedObjects(
 
 function describeDeletedObject(object: PrunedObject): string {
   const fate = getDataFate(object);
-  // If the deletion is certain and only the loss of data is in doubt, name the data, so that the verdict's "may" refers
-  // to it. A `race` between the new files and the old spec puts the deletion itself in doubt.
+  // If the deletion is certain and only the data loss is in doubt, say "the data of" the object, so that the "may" in
+  // the message refers to the data. If `race` is set, the deletion itself is in doubt, as when it depends on a race
+  // between the new files and the old spec.
   if (fate.kind === "atRisk" && object.race === undefined)
     return `the data of ${formatObjectName(object)} (${fate.reason})`;
   return `${formatObjectName(object)}${describeDataFate(fate) ?? (object.cascades ? " with what it deployed" : "")}`;

@@ -1,6 +1,6 @@
 /**
- * The findings of `takes-over` and `controlled-object` for the keys of a Secret that an ExternalSecret deletes. They
- * name keys only.
+ * Builds the `takes-over` and `controlled-object` findings for Secret keys that an ExternalSecret deletes. The findings
+ * name the keys but never show their values.
  */
 
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -40,8 +40,8 @@ export function describeReplacedSecret(snapshot: Snapshot): readonly RuleFinding
   if (keys.length === 0) return [];
 
   const owners = keys.map(listOwners);
-  // Name the writers without an applier. Otherwise a manager that also applies the ExternalSecret would be called "this
-  // file", which did not write the Secret.
+  // Pass `unknownApplier` to name the Secret's writers. Otherwise a writer that also applies the ExternalSecret would
+  // be called "this file", although this file did not write the Secret.
   const writers = formatOwnerNames({ names: snapshot.names, applier: unknownApplier }, [...new Set(owners.flat())]);
   const losesData =
     owners.some(({ length }) => length === 0) || listFilledSecretKeys(secret).some(({ key }) => keys.includes(key));
@@ -114,9 +114,9 @@ function describeClearingByOwner(secret: Value, name: string, keys: readonly str
 }
 
 /**
- * Handles an ExternalSecret that writes the Secret without an ownerReference. Its `creationPolicy` must be read:
- * `Orphan` deletes foreign keys at the next refresh and `Merge` keeps them, and until then the Secret looks the same
- * under both.
+ * Reports the keys that an ExternalSecret deletes from a Secret that it writes without setting an ownerReference. This
+ * requires reading the ExternalSecret's `creationPolicy`: `Orphan` deletes other writers' keys at the next refresh, and
+ * `Merge` keeps them. Until that refresh, the Secret looks the same under both policies.
  */
 function describeClearingWithoutOwning(
   { object, writingExternalSecret: answer }: Snapshot,

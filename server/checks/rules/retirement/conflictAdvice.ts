@@ -1,6 +1,7 @@
 /**
- * Finds the retirement that fixes a failing apply. The cause is a former deployer that owns a conflicting field, a
- * field that excludes one of the manifest, or the rest of a list item that the user removed.
+ * Plans the retirement of a former deployer's managedFields entries when they make an apply fail. That happens if the
+ * former deployer owns a conflicting field, a field that is mutually exclusive with a field of the manifest, or the
+ * rest of a list item that the user removed.
  */
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -23,8 +24,9 @@ export function planConflictRetirement(snapshot: Snapshot, { path, managers }: F
 }
 
 /**
- * The retirement after which the next apply deletes the live field that excludes the manifest's at `path`. Undefined if
- * there is none.
+ * Plans a retirement for the case that a former deployer owns a live field that is mutually exclusive with the
+ * manifest's field at `path`. After the retirement, the next apply deletes the live field. Returns undefined if no
+ * retirement achieves that.
  */
 export function planExclusionRetirement(snapshot: Snapshot, path: FieldPath): Retirement | undefined {
   const findPair = (state: Snapshot) => findExclusiveFieldPairs(state).find((pair) => equalPaths(pair.path, path));
@@ -37,8 +39,8 @@ export function planExclusionRetirement(snapshot: Snapshot, path: FieldPath): Re
 }
 
 /**
- * Finds the list item or map around `path` that another manager keeps in the live object, while the apply removes the
- * applier's fields from it.
+ * Finds a list item or map that contains `path` and that the apply removes only in part: the applier's fields are
+ * removed, but another manager's fields keep it in the live object.
  */
 export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
   return findLeftovers(snapshot).find(

@@ -1,7 +1,9 @@
 /**
- * Builds the JSON patches of a retirement, and those that undo them.
- * Invariant: a patch starts with tests, so it fails as a whole if what it changes is no longer as it was read. A status
- * write passes them, although it changes `resourceVersion` and the order of managedFields.
+ * Builds the JSON patches that retire old managedFields entries, and the patches that undo them.
+ *
+ * Invariant: a patch starts with `test` operations, so it fails as a whole if the data that it edits has changed since
+ * it was read. The tests still pass after a status write, although such a write changes `resourceVersion` and the order
+ * of managedFields.
  */
 import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../../../shared/apply/asStored.ts";
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -39,9 +41,10 @@ export type EntryChange =
   | { readonly kind: "replace"; readonly before: ManagedFieldsEntry; readonly after: ManagedFieldsEntry };
 
 /**
- * Builds the patch that changes managedFields entries by appending them, which needs no index: of two entries with one
- * identity the server keeps the later, and it drops an entry without fields. Undefined if a changed entry is not found
- * in the live object.
+ * Builds the patch that changes managedFields entries. The patch appends entries, so it needs no index. Appending can
+ * replace an entry, because the server keeps only the later of two entries with the same identity. It can also remove
+ * an entry, because the server drops an entry without fields. Returns undefined if a changed entry is not found in the
+ * live object.
  */
 export function buildEntryPatch(
   snapshot: Snapshot,
@@ -91,8 +94,9 @@ function createAppendOperation(entry: ManagedFieldsEntry): Value {
 }
 
 /**
- * Builds the `test` operations that guard these entries. A JSON patch addresses an entry by its index, which a status
- * write can change. If that may happen to an entry, the object's values are tested instead.
+ * Builds the `test` operations that make the patch fail if one of these managedFields entries has changed. A JSON patch
+ * addresses an entry by its index, and a status write can reorder the entries. For an entry that may move in this way,
+ * the object's values are tested instead.
  */
 function listUnchangedTests(
   kind: KindInfo,
@@ -118,10 +122,12 @@ function mayHaveStatus(kind: KindInfo, { object }: LiveObject): boolean {
 }
 
 /**
- * Whether a status write can change this entry or its index. The server sorts Apply entries first and then by time, so
- * a first apply of the status moves all Update entries. A status apply that changes no value has no time, and moves
- * every entry. The patch then fails, which is accepted: with no test of any entry, a stale patch could leave newly
- * applied fields without an owner.
+ * Whether a write to `status` can change this managedFields entry or its index. The server sorts Apply entries before
+ * Update entries, and then by time. So the first server-side apply of the status moves all Update entries.
+ *
+ * One case is deliberately ignored: a status apply that changes no value gets no timestamp, and so moves every entry,
+ * which makes the patch fail. Allowing for it would mean testing no entry at all, and a stale patch could then leave
+ * newly applied fields without an owner.
  */
 function isMovedByStatusWrite(storedEntry: Value): boolean {
   const isOfStatus =
@@ -243,7 +249,11 @@ export function buildRemovalPatch(
 
 type RemovedValue = { readonly keys: KeyPath };
 
-/** The empty parent of `keys`, if the removal emptied it and no earlier operation has restored it. */
+/**
+ * Returns the empty map or list that the undo patch must add before it can restore the value at `keys`. Returns
+ * undefined if the removal did not empty the value's parent, or if an earlier undo operation has already restored the
+ * parent.
+ */
 function findEmptiedParent(
   object: Value,
   keys: KeyPath,

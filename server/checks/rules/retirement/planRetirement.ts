@@ -1,8 +1,11 @@
 /**
- * Plans the retirement of former managedFields entries. A server-side deployer gets their fields into its own entry,
- * which changes no value, and its next apply deletes those that the file lacks. A client-side deployer ignores entries,
- * so the values are removed instead. Invariant: a field whose removal does harm stays with the old entry, and the plan
- * says why.
+ * Plans a retirement, which gets rid of the managedFields entries of former deployers.
+ *
+ * If the current deployer applies server-side, the old entries' fields are merged into its own entry. That changes no
+ * value, and its next apply deletes the fields that the file lacks. A client-side apply ignores managedFields, so for
+ * such a deployer the values are removed from the live object instead.
+ *
+ * Invariant: a field whose removal does harm stays with the old entry, and the plan says why.
  */
 
 import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
@@ -86,7 +89,7 @@ export interface RetirementStep extends ReversiblePatch, StepEffects {
   readonly method: "merge" | "remove";
   /** The fields that pass to the current deployer. */
   readonly passedPaths: readonly FieldPath[];
-  /** The fields for which the API server refuses the patch. Empty in a step that is offered. */
+  /** The fields that make the API server refuse the patch. A step is offered to the user only if this list is empty. */
   readonly refusedPaths: readonly FieldPath[];
   /** The snapshot after the patch. */
   readonly after: Snapshot;
@@ -100,7 +103,8 @@ export function isRetirable(snapshot: Snapshot, entry: ManagedFieldsEntry): bool
   const { applier } = snapshot;
   if (!applier.decided || entry.subresource !== "" || isCurrentEntry(applier, entry)) return false;
   const role = getManagerRole(snapshot, entry);
-  // kubectl merges a client-side entry by itself, but only after an apply that does not conflict with it.
+  // kubectl merges a client-side entry into its own automatically, but only after a server-side apply that does not
+  // conflict with the entry. So such an entry may still need retiring.
   const isMergedByKubectl = role !== "hand" && getEntryFate(snapshot, entry) === "migrated";
   return role === "own" || isMergedByKubectl || hasDeployedManifest(snapshot, entry) || isAnonymous(snapshot, entry);
 }
@@ -249,9 +253,9 @@ interface StepRequest extends Pick<Retirement, "entries" | "withheld"> {
 }
 
 /**
- * Plans the patch that moves the old entries' fields into the applier's entry. From an entry at another apiVersion,
- * only the paths that also exist in the manifest's version move. The others are in `withheld`, so that no field loses
- * its manager.
+ * Plans the patch that moves the old entries' fields into the applier's entry. If an old entry has another apiVersion,
+ * only its paths that also exist in the manifest's version are moved. Its other paths are listed in `withheld` and stay
+ * with the old entry, so that no field loses its manager.
  */
 function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest): RetirementStep | undefined {
   const { object, policy } = snapshot;
@@ -261,8 +265,9 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   let passedFields = emptySet;
   for (const entry of entries) {
     if (isAnonymous(snapshot, entry)) {
-      // Drop an anonymous entry only if the applier has an entry. Otherwise the object could be left without
-      // managedFields, and the first apply must be forced instead.
+      // Drop an anonymous entry (such as `before-first-apply`) only if the applier has an entry of its own, so that the
+      // object is not left without managedFields. If the applier has no entry yet, its first apply must be forced
+      // instead.
       if (ownEntry !== undefined) changes.push({ kind: "remove", before: entry });
       continue;
     }
@@ -297,7 +302,8 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
   const patch = buildEntryPatch(snapshot, target.live, changes);
   const outcome = patch && simulatePatch(snapshot, { kind: "jsonPatch", operations: patch.operations });
   if (patch === undefined || outcome === undefined) return undefined;
-  // The merged entry owns more fields than the file has. Keep that from being read as a sign that the file is partial.
+  // The merged entry owns more fields than the file has. That normally suggests a partial manifest, so mark the
+  // manifest as complete explicitly.
   const after = { ...outcome.after, applier: { ...applier, partial: false } };
   const passedPaths = [...iteratePaths(leaves(passedFields))];
   return { ...patch, ...outcome, ...predictStepEffects(snapshot, after), target, method: "merge", passedPaths, after };

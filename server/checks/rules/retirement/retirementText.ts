@@ -49,7 +49,8 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   const { step } = retirement;
   if (step === undefined) return undefined;
   const deployerNames = nameRetiredDeployers(snapshot, retirement);
-  // Every retirement removes the old deployer's tracking labels, so only the preview lists them.
+  // Leave the old deployer's tracking labels out of the advice, since every retirement removes them. The preview still
+  // lists them.
   const removals = describeRemovals(
     snapshot,
     step.removed.filter(({ path }) => !isTrackingField(snapshot, path)),

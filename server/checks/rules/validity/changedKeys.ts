@@ -36,7 +36,7 @@ import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { RuleFinding } from "../rule.ts";
 
 export interface ChangedKey {
-  /** The item in the live object. `path` is that of its counterpart in the file. */
+  /** The list item in the live object. The `path` property below is the path of the matching item in the file. */
   readonly liveItem: Leftover;
   readonly path: FieldPath;
   /** The key fields that differ. */
@@ -66,7 +66,8 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
 
 /** Finds the changed key whose item contains `path`, under either the file's key or the live key. */
 export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
-  // If Flux's dry run fails, use its snapshot: Flux then stops before it takes over and deletes the live item.
+  // If Flux's dry run fails, use the snapshot of that dry run. Flux then stops early, so it never takes over the live
+  // item's managedFields entry and never deletes the item.
   return findChangedKeys(getDecisiveSnapshot(snapshot)).find(
     (change) => isAtOrBelow(path, change.path) || isAtOrBelow(path, change.liveItem.path),
   );
@@ -75,8 +76,9 @@ export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey 
 type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];
 
 /**
- * Pairs a live item with an item of the file if the server refuses the two together, as with two ports of one name, or
- * if the file's item has a name and differs only in its merge key.
+ * Pairs a live list item with an item of the file if they appear to be the same item with a changed merge key. That is
+ * assumed if the server refuses the two items together, as with two ports of the same name, or if the file's item has a
+ * name and differs from the live item only in its merge key.
  */
 function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }: FileItem): ChangedKey | undefined {
   if (isNewInFile(snapshot, path) || hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type))
@@ -106,8 +108,9 @@ function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * The command that gives the item at `path` the file's key again. Its other fields, such as a node port, stay.
- * Undefined if no key was changed there, or if the API server would refuse the command.
+ * Builds the command that changes a live list item's merge key back to the key of the file's item at `path`. The item's
+ * other fields, such as a node port, are kept. Returns undefined if that item's key was not changed in the cluster, or
+ * if the API server would refuse the command.
  */
 export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
   const change = findChangedKey(snapshot, path);

@@ -111,7 +111,8 @@ export function explainInvalidField(
     case "missing": {
       const manifestValue = valueAtPath(object.value, path, kind.type);
       const advice = "Add it to the file";
-      // A patch may remove all items of a list whose merge keys don't distinguish them.
+      // A required list can end up missing although the manifest has it: a patch may remove all items of a list if
+      // their merge keys do not tell them apart.
       if (isList(manifestValue) && manifestValue.length > 0)
         return { detail: `${fieldName} is required, and nothing of it would stay`, advice };
       const isInLiveObject = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;

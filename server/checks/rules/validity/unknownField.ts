@@ -60,8 +60,9 @@ export const unknownField: Rule = {
 };
 
 /**
- * Lists metadata keys such as `labels` at the top level of a kind without a schema. Some kinds do have them there, such
- * as OpenShift's Template, so a key that the live object also has is not listed.
+ * Lists metadata keys such as `labels` that are misplaced at the top level of the manifest, for a kind without a
+ * schema. Some kinds, such as OpenShift's Template, do have such keys at the top level. So a key is not listed if the
+ * live object has it there too.
  */
 function listStrayMetadataKeys({ kind, object, live }: Snapshot): readonly string[] {
   if (kind.schemaSource !== "deduced" || object.kind === "Template" || valueAt(object.value, "metadata") === undefined)
