@@ -49,7 +49,8 @@ export interface ComparisonPlanner extends Pick<ChangesQueries, "planUnit"> {
   /** Undefined if Git has no commit to compare with. Calls must not overlap. */
   plan(request: ComparisonRequest): Promise<RepositoryComparison | undefined>;
   /**
-   * Reads the base in advance, so that the first edit of a manifest need not wait for it. Must not overlap with `plan`.
+   * Reads the base revision in advance, so that the first edit of a manifest need not wait for that read. Must not run
+   * at the same time as `plan`.
    */
   prepare(options: WorkspaceOptions, openTexts: TextsByPath): Promise<void>;
   /** See `KeptWorkspace.forgetRenderings`. */
@@ -84,7 +85,10 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   const predictions = new Map<BaselineKind, { readonly cache: PredictionCache; readonly scope: string }>();
   /** The reads that failed while the cached predictions were made. */
   let failures: ClusterFailures | undefined;
-  /** Set while the cluster of these changed files is down, so that an edit does not wait for it again. */
+  /**
+   * The changed files (joined by newlines) whose cluster is known to be down; undefined if there is no outage. Further
+   * edits of the same files then do not wait for the cluster again.
+   */
   let outageScope: string | undefined;
   let patienceMs = firstPatienceMs;
   let last: { readonly comparison: RepositoryComparison; readonly planUnit: Planned["planUnit"] } | undefined;
@@ -100,7 +104,8 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
   function forgetPredictions(isOnlyCluster: boolean): void {
     predictions.clear();
     isLastValid = false;
-    // Keep a known outage when cached answers merely expire: the retries notice when it ends.
+    // Remember a known outage if the only reason for this call is that cached live objects have expired. The background
+    // retries will notice when the outage ends.
     if (!isOnlyCluster || outageScope === undefined) {
       failures = undefined;
       outageScope = undefined;

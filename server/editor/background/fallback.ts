@@ -1,13 +1,18 @@
 /**
- * Fills in from the base revision what the cluster did not show. Invariant: a loss that the base shows is dropped only
- * if the cluster has answered for that object. What the cluster did show, such as a conflict, is kept.
+ * Completes the plans for objects that could not be read from the cluster, by comparing with the base revision instead.
+ *
+ * Invariant: a data loss that is predicted from the base revision is dropped only if the cluster has answered for that
+ * object. Results that came from the cluster, such as a conflict, are kept.
  */
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId, type ObjectId } from "../../repository/deployers/public.ts";
 import { isForOtherCluster, losesData } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, SourceTexts } from "../../unit/types/public.ts";
 
-/** What one unit takes from its plan against the base: all of it, or these objects and the unit's own losses. */
+/**
+ * The part of a unit's plan against the base revision that is added to its plan against the cluster. "whole" takes the
+ * entire plan. A set takes the listed objects, and the data-loss findings about the unit itself.
+ */
 export type Supplement = "whole" | ReadonlySet<ObjectId>;
 
 const identify = ({ object }: PlannedObject): ObjectId => getObjectId(object);
@@ -23,13 +28,17 @@ export function mayHideChange(plan: Plan): boolean {
 }
 
 /**
- * Gaps that the user has accepted as out of scope count too, since an accepted refusal can still hide a loss of data.
+ * Whether any part of the unit was not checked. A gap that the user has accepted as out of scope counts too, since a
+ * refused read can hide a loss of data even if the user accepts the refusal.
  */
 function hasGap({ gaps, outOfScope }: Plan): boolean {
   return gaps.length + outOfScope.length > 0;
 }
 
-/** Decides what each unit takes from the base, by its ID. A unit that takes nothing is left out. */
+/**
+ * Decides which results of each unit's plan against the base revision are added to its plan against the cluster. The
+ * map is keyed by unit ID, and omits the units that need nothing added.
+ */
 export function findSupplements(
   livePlans: readonly Plan[],
   basePlans: readonly Plan[],
@@ -43,8 +52,8 @@ export function findSupplements(
     const livePlan = livePlansById.get(basePlan.unit.id);
     if (livePlan !== undefined && !mayHideChange(livePlan)) return undefined;
     if (livePlan !== undefined && isUnanswered(livePlan)) return "whole";
-    // A live plan without gaps has found all deletions, so it can miss data loss only in objects that it lists as not
-    // checked.
+    // If the plan against the cluster has no gaps, it lists every deleted object. It can then miss a loss of data only
+    // in an object that it lists as not checked.
     const listedIds =
       livePlan && !hasGap(livePlan) && hasCheckedObject(livePlan) ? new Set(livePlan.objects.map(identify)) : undefined;
     const lostIds = listLosses(basePlan)
@@ -69,7 +78,10 @@ function isUnanswered(plan: Plan): boolean {
   return !hasCheckedObject(plan) && reasons.some(({ cause }) => cause === "unreachable" || cause === "not-permitted");
 }
 
-/** Lists each object with a data-loss finding, preceded by the deleted object that it replaces, if any. */
+/**
+ * Returns one list for each object that has a data-loss finding: `[object]`, or `[deleted object, object]` if the
+ * object replaces one that is deleted.
+ */
 function listLosses({ objects }: Plan): readonly (readonly [PlannedObject, ...PlannedObject[]])[] {
   const predecessorsById = new Map<ObjectId, PlannedObject>();
   for (const planned of objects) {
@@ -84,7 +96,10 @@ function listLosses({ objects }: Plan): readonly (readonly [PlannedObject, ...Pl
     });
 }
 
-/** Combines the plans of the same units, or of one of them. */
+/**
+ * Merges each unit's supplement into its plan against the cluster. Both lists of plans cover the same units, which may
+ * be a single unit.
+ */
 export function addSupplements(
   livePlans: readonly Plan[],
   basePlans: readonly Plan[],

@@ -21,11 +21,14 @@ export interface KeptWorkspace extends Workspace {
     readonly unsavedTexts: TextsByPath;
   }): Promise<void>;
   /**
-   * Call when the cluster may have changed. Unless `isOnlyCluster`, saved live objects or a download may have changed
-   * too.
+   * Drops the cached renderings that depend on the cluster. Call it when the cluster may have changed. If saved live
+   * objects or a download may have changed too, pass false for `isOnlyCluster`, which drops all renderings.
    */
   forgetRenderings(isOnlyCluster: boolean): void;
-  /** Reads the context of all these texts, and renders the parents of the units that use `openFiles`. */
+  /**
+   * Warms the caches. It loads the surrounding files (kustomizations, charts and configuration) for all `texts`, and
+   * renders the parent of each unit that uses one of `openFiles`.
+   */
   prepare(texts: TextsByPath, openFiles: readonly string[]): Promise<void>;
 }
 

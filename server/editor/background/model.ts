@@ -5,7 +5,10 @@ import type { ChangedFile, Plan, PlanOptions } from "../../unit/types/public.ts"
 export interface RepositoryComparison {
   /** The branch whose merge base with HEAD the changes start from. */
   readonly ref: string;
-  /** Set if no live objects are available, so that the plans compare with what the base deploys. */
+  /**
+   * True if live objects are not available. The plans then compare with the objects that the base revision would
+   * deploy.
+   */
   readonly isSimulated: boolean;
   /** Why some or all live objects could not be read. `isSimulated` is then set. */
   readonly clusterProblem?: string;
@@ -16,7 +19,7 @@ export interface RepositoryComparison {
   readonly plans: readonly Plan[];
   /** The changed files that may hold manifests, and that no plan has read. */
   readonly skippedFiles?: readonly { readonly file: string; readonly reason: string }[];
-  /** The other changed files that could be deployment input, and whose effect no plan shows. */
+  /** The changed files that could affect a deployment, but whose effect no plan shows. Excludes `skippedFiles`. */
   readonly uncheckedFiles?: readonly ChangedFile[];
   /** Why there are no plans although files may have changed. */
   readonly problem?: string;
@@ -32,9 +35,15 @@ export interface Changes {
 export interface ChangesQueries {
   /** Returns the latest plan without waiting. */
   get(): Changes;
-  /** Resolves once the plan is current. `isUrgent`: a plan that is due does not wait for a pause in typing. */
+  /**
+   * Resolves once the plan is current. With `isUrgent`, a scheduled plan starts at once instead of waiting for a pause
+   * in typing.
+   */
   whenCurrent(isUrgent?: boolean): Promise<Changes>;
-  /** Plans one of the affected units again, with details, as part of the same commit. */
+  /**
+   * Plans one affected unit again to get the details that `options` ask for. The effects of the other changed units are
+   * still taken into account.
+   */
   planUnit(unitId: string, options: PlanOptions): Promise<Plan | undefined>;
   /** Calls the listener when the plan becomes outdated or current. */
   onChange(listener: () => void): void;

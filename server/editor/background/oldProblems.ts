@@ -54,7 +54,9 @@ function planBase(service: OwnershipService, { unit }: Plan): Promise<Plan | und
   return service.planFormerUnit(unit).catch(() => undefined);
 }
 
-/** Whether a finding may be marked as preexisting. A loss of data never is, even if the base has it too. */
+/**
+ * Whether a finding may be marked as preexisting. A data loss is never marked, even if the base revision has it too.
+ */
 function mayBeOld(finding: PlanFinding): boolean {
   const { severity, dataLoss, isPreexisting } = finding;
   return (
@@ -62,7 +64,10 @@ function mayBeOld(finding: PlanFinding): boolean {
   );
 }
 
-/** `editedIds` is undefined if it is not known which objects the changes edit. */
+/**
+ * Marks the findings in `oldErrors` as preexisting, and records whether each blocks one of the user's changes.
+ * `editedIds` identifies the objects that the user has edited, and is undefined if those are unknown.
+ */
 function markOldErrors(
   plan: Plan,
   oldErrors: ReadonlySet<PlanFinding>,

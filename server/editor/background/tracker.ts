@@ -21,7 +21,10 @@ export interface ChangeTracker extends ChangesQueries {
    * checks that), `cluster` if live objects or downloads have changed, and `settings` if everything cached is invalid.
    */
   invalidate(cause: "edit" | "disk" | "cluster" | "settings"): void;
-  /** Call when an open file has its first verdict. The time until its first edit is used to read the base. */
+  /**
+   * Reads the base revision in advance, while the user has not started editing yet. Call it once an open file has its
+   * first verdict.
+   */
   prepare(): Promise<void>;
   dispose(): void;
 }
@@ -76,13 +79,14 @@ export function createChangeTracker({
   }
 
   /**
-   * Called when a plan finds that files have really changed, which a file event alone does not tell. As after an edit,
-   * expired live objects are then read again.
+   * Marks the plan as outdated and drops expired live objects, as an edit does. Called when planning finds that the
+   * content of files has really changed, which a file event alone does not prove.
    */
   function onFilesDiffer(): void {
     if (!changes.isOutdated && liveReads.expire()) {
       forgetPredictions(true);
-      // Plan again if there are several repositories: an earlier one may have used the expired live objects.
+      // With several repositories, plan them all again: a repository that was planned earlier in this run may have used
+      // the expired live objects.
       due.plan ||= plannersByRoot.size > 1;
     }
     markOutdated();
@@ -90,7 +94,8 @@ export function createChangeTracker({
 
   async function planRepositories(signal: AbortSignal): Promise<readonly RepositoryComparison[]> {
     await preparing;
-    // A plan that was cancelled while it waited must leave the flags in `due` set, or no further plan would start.
+    // If this run was cancelled during the wait above, return before the flags in `due` are cleared. Otherwise no
+    // further plan would start.
     if (signal.aborted) return [];
     if (due.settings) closePlanners();
     if (due.cluster || due.settings) liveReads.clear();
@@ -218,7 +223,8 @@ function areSameComparisons(a: readonly RepositoryComparison[], b: readonly Repo
 }
 
 /**
- * Lists the objects whose change in the cluster would matter most: those that fail or change, then the deployers' own.
+ * Lists the objects to watch in the cluster, most important first: the objects that fail or change, and then the
+ * deployer objects, such as HelmReleases and Applications.
  */
 function listKeysToWatch(plans: readonly Plan[]): readonly ObjectKey[] {
   const changing = plans

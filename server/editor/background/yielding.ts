@@ -7,8 +7,10 @@ const sliceMs = 1;
 const keystrokeMs = 15;
 
 /**
- * Wraps a workspace so that each build and scan yields. A cancelled plan runs on to the end of its stage, so it then
- * also pauses after each, and the keystroke that cancelled it is answered first.
+ * Wraps a workspace so that it yields to the event loop after each build and each scan.
+ *
+ * A cancelled plan keeps running until its current stage ends. After a cancellation, the wrapper therefore also sleeps
+ * briefly after each build and scan, so that the server first answers the keystroke that cancelled the plan.
  */
 export function yieldToTyping({ files, catalog }: Workspace, signal: AbortSignal): Workspace {
   async function thenYield<Result>(work: Promise<Result>): Promise<Result> {
@@ -27,7 +29,10 @@ export function yieldToTyping({ files, catalog }: Workspace, signal: AbortSignal
   };
 }
 
-/** Plans units within the user's scope, and lets the editor's requests and a cancellation through after each. */
+/**
+ * Plans the units one by one, and applies the user's scope to each plan. It yields to the event loop after each unit,
+ * so that the server can handle editor requests and cancellation.
+ */
 export async function* analyzeInSlices(
   service: OwnershipService,
   ...request: Parameters<OwnershipService["analyze"]>

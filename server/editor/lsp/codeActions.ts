@@ -78,13 +78,14 @@ export function handleCodeActions(context: LspHandlerContext): void {
       removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return [...fixes, ...roleActions];
     if (!removal?.isExportedLiveObject) {
-      // The review covers an overlay or release as a whole, since one conflict that is left over fails its apply.
+      // In the VS Code extension, open the review for the whole overlay or release, since a single unresolved conflict
+      // still fails its apply.
       const coversUnit = clientAbilities.isOwnExtension && removal?.unitName !== undefined;
       const scope = coversUnit ? { uri, unit: removal.unit } : { uri, position: params.range.start };
       return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, scope), ...roleActions];
     }
-    // A file exported from a cluster is cleaned up as a whole. The VS Code extension computes that edit only when its
-    // review opens.
+    // For a file that was exported from a cluster, the action cleans up the whole file and not only the selected range.
+    // The VS Code extension computes that edit only when the user opens the review.
     const fileRemoval = skipsCommands
       ? await session.getUnownedFields(uri, { skipsRendering: true, skipsCommands })
       : removal;
@@ -131,12 +132,18 @@ export function handleCodeActions(context: LspHandlerContext): void {
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
 }
 
-/** Cleaning up an export and undoing a loss of data are listed before the fixes for single fields. */
+/**
+ * Whether a fix is listed before the fixes for single fields. That applies to the fix that cleans up a file exported
+ * from a cluster, and to the fix that undoes a change which loses data.
+ */
 function comesFirst({ id }: FileFix): boolean {
   return id === "export-to-manifest" || id === "undo-change";
 }
 
-/** Offers to give each unknown manager of the findings a role. */
+/**
+ * Builds one quick fix for each unrecognized field manager in the findings. The fix asks the user what kind of manager
+ * it is (its role), such as a controller or another deployer.
+ */
 function toRoleActions(findings: readonly FileFinding[], location: DocumentPositionParams): CodeAction[] {
   const managers = new Set(findings.flatMap(({ unknownManagers = [] }) => unknownManagers));
   return [...managers].map((manager) => {

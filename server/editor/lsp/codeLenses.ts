@@ -52,9 +52,13 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
   }));
 }
 
-/** Points to the clean-up of a file that was exported from a cluster, at its first server-set field. */
+/**
+ * Builds the lens that offers to turn a file exported from a cluster into a manifest. The lens is placed at the first
+ * field that the API server sets, such as `metadata.uid`.
+ */
 export function toExportLenses(document: TextDocument, findings: readonly FileFinding[]): CodeLens[] {
-  // A timestamp in a pod template comes from a generator, not from an export.
+  // Consider only paths such as `metadata.uid`. A deeper one, such as a pod template's `creationTimestamp`, comes from
+  // a manifest generator and does not show that the file was exported.
   const finding = findings.find(
     ({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2,
   );

@@ -1,8 +1,10 @@
 /**
- * Keeps the offers of contested fields in step with their simulation. A finding arrives with offers that are only
- * proposed. They are tried when typing pauses or the user asks for fixes, and every surface then shows those that have
- * passed.
- * Invariant: the squiggle, the lens, the hover and the quick fixes of a field read one list, the file's findings.
+ * Tracks which resolutions are offered for each contested field, which is a field that another manager owns.
+ *
+ * A finding arrives with untested offers. They are simulated (a "trial") when typing pauses or when the user asks for
+ * fixes. From then on, the editor shows only the offers that passed.
+ *
+ * Invariant: a field's squiggle, lens, hover and quick fixes are all built from the same list of the file's findings.
  */
 
 import type { FieldResolutions, Offer } from "../../../shared/intents.ts";
@@ -18,7 +20,9 @@ export type ContestedFinding = FileFinding & { readonly contested: FieldResoluti
 
 export interface ContestedFields {
   list(session: Session, uri: string): Promise<readonly ContestedFinding[]>;
-  /** Empty for a finding that is not contested. */
+  /**
+   * Returns the resolutions to offer for a finding. The list is empty if the finding is not about a contested field.
+   */
   getOffers(finding: Finding): readonly Offer[];
   tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined>;
   /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
@@ -51,8 +55,8 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     const known = offers.length === 0 ? undefined : trialsByField.get(getKey(finding));
     if (known === undefined) return offers;
     if (known.signature === getSignature(finding)) return known.offers;
-    // The trial is outdated. Keep hiding the intents that failed in it: they will probably fail again, and would
-    // flicker while the user types.
+    // The last simulation is outdated. Still hide the kinds of offer that failed in it: they will probably fail again,
+    // and would otherwise flicker while the user types.
     return offers.filter(({ intent }) => known.offers.some((offer) => offer.intent === intent));
   }
 

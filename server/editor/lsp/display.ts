@@ -95,8 +95,8 @@ export function createEditorResultPublisher(
   }
 
   /**
-   * Other editors have neither the lens nor the copy action, so their message includes the whole advice and its
-   * command.
+   * Adapts a finding's message to the editor. The VS Code extension gets a short message. Other editors have no code
+   * lens and no action to copy a command, so their message includes the whole advice and the command.
    */
   function wordForClient(finding: FileFinding): FileFinding {
     if (!client.isOwnExtension) return { ...finding, message: composeMessageWithCommand(finding) };
@@ -109,7 +109,7 @@ export function createEditorResultPublisher(
     const lenses = await session
       .getLenses(uri)
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
-    // An exception is reported by the lens above and by the diagnostics.
+    // An exception can be ignored here, because the lenses computed above and the diagnostics already report it.
     const findings = client.isOwnExtension ? await session.getDiagnostics(uri).catch(() => []) : [];
     const contested = findings.filter(isContestedFinding);
     const document = documents.get(uri);

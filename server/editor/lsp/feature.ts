@@ -57,5 +57,5 @@ export function toAbortSignal(token: CancellationToken): AbortSignal {
   return controller.signal;
 }
 
-/** The fallback of a request that the user made. */
+/** The response to send when the handler of a user-initiated request fails. */
 export const requestFailed = { problem: 'The request failed. Run "Field Ownership: Show Log" for details' } as const;

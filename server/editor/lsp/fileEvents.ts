@@ -35,8 +35,8 @@ const gitStateGlobs = ["**/.git/{HEAD,packed-refs}", "**/.git/refs/{heads,remote
 export function watchFiles(connection: Connection, log: Log): void {
   const watchers = [
     ...[...watchedGlobs, ...gitStateGlobs].map((globPattern) => ({ globPattern })),
-    // For a folder that is deleted or moved, editors report none of its files. They can also miss the first files of a
-    // new folder.
+    // Also watch the creation and deletion of any path, to notice folders. When a folder is deleted or moved, editors
+    // send no events for the files in it. They can also miss the first files of a new folder.
     { globPattern: "**/*", kind: WatchKind.Create | WatchKind.Delete },
   ];
   connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch((error: unknown) => {

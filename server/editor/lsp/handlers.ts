@@ -279,7 +279,8 @@ export function registerHandlers(
     const { edit = {} } = toCodeAction(document, fix, [], client);
     const { applied, failureReason } = await connection.workspace.applyEdit({ label: title, edit });
     if (!applied) return failureReason ?? fixOutdatedMessage;
-    // A link cannot copy a command.
+    // This fix also needs a shell command, which a hover link cannot copy to the clipboard. Tell the user where to get
+    // it.
     return fix.copies === undefined
       ? null
       : "Before you apply, run the command that the remaining finding's first quick fix copies";
@@ -303,7 +304,8 @@ export function registerHandlers(
     if (files.length > 0)
       enqueue((session) => {
         session.filesChanged(mayHaveDeletedFolder ? undefined : files);
-        // A folder may have been deleted, so the session got no paths. Check Workspace still needs them.
+        // If a folder may have been deleted, `filesChanged` was called without paths above. Check Workspace still needs
+        // the changed paths, so pass them directly.
         if (mayHaveDeletedFolder) getStore(session).check.onDiskChange(files);
       });
     const newFiles = await listWatchedFiles(newFolders, listWorkspaceRoots(folders));
@@ -314,8 +316,8 @@ export function registerHandlers(
   connection.onDidChangeConfiguration(({ settings }) =>
     enqueue(async (session) => {
       const pushedSettings = (settings as { readonly fieldOwnership?: unknown } | null)?.fieldOwnership;
-      // Use pushed settings only if the client can't be queried, since they don't reveal which values the workspace
-      // chose.
+      // Use the settings in this notification only if the client does not support `workspace/configuration`. The
+      // notification does not tell which values come from the workspace instead of the user.
       const usesPushed = pushedSettings !== undefined && !client.supportsConfiguration;
       const next = usesPushed
         ? shareSettingsAcrossFolders(readSettings(pushedSettings), listWorkspaceRoots(folders))

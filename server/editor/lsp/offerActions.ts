@@ -31,8 +31,8 @@ export async function listOfferActions(
   const range = fromProtocolRange(document, params.range);
   const allFindings = await contestedFields.list(session, uri);
   const findings = allFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFieldsPerMenu);
-  // VS Code asks after each keystroke, only to show the light bulb, so skip the simulation. The fix's command simulates
-  // the resolution anyway.
+  // Skip the simulation for automatic requests, which VS Code sends after each keystroke only to show the light bulb.
+  // If the user picks a fix, its command simulates the resolution anyway.
   const skipsTrial = clientAbilities.isOwnExtension && params.context.triggerKind === CodeActionTriggerKind.Automatic;
 
   function toEffect(
@@ -86,7 +86,8 @@ function describePlace(finding: ContestedFinding, findings: readonly ContestedFi
 }
 
 /**
- * Other editors have no review, so the title of an edit that would need one names its side effects and prerequisites.
+ * Builds the title of a quick fix that edits the file directly. Editors other than VS Code have no review step, so if
+ * the edit would need a review, the title itself names the edit's side effects and prerequisites.
  */
 function describeEdit(offer: Offer, text: string, resolution: Resolution | undefined): string {
   const title = offer.needsReview && resolution !== undefined ? composeResolutionTitle(resolution) : text;

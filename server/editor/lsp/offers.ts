@@ -1,5 +1,6 @@
 /**
- * Words the offers of a contested field for its lens, hover and quick fixes, with the same labels in the same order.
+ * Builds the labels and commands for the resolutions that are offered for a contested field. The field's lens, hover
+ * and quick fixes all use the same labels in the same order.
  */
 
 import type { CodeLens, Command } from "vscode-languageserver";
@@ -52,8 +53,8 @@ export function listLineCommands(
 }
 
 /**
- * Builds one row of lenses per line with contested fields. An informational finding about a field that the apply does
- * not change gets none; its offers are in the hover and the quick fixes.
+ * Builds one row of lenses for each line that has contested fields. A finding gets no lens if it is only informational
+ * and the apply does not change its field. The hover and the quick fixes still offer its resolutions.
  */
 export function toFieldLenses(
   document: TextDocument,

@@ -178,7 +178,10 @@ export function selectDiagnostics(
   return diagnostics.filter((diagnostic) => keys.has(getDiagnosticKey(diagnostic)));
 }
 
-/** What the user confirms before the command of one of the findings is copied. */
+/**
+ * Builds the confirmation prompt that is shown before a finding's shell command is copied. `copies` is the command
+ * line. Returns an empty object if the command has no preview to confirm.
+ */
 function toCommandPreview(
   copies: string | undefined,
   findings: readonly Pick<FileFinding, "command">[],
@@ -202,8 +205,8 @@ function getDiagnosticKey({ code, range }: Pick<Diagnostic, "code" | "range">): 
 }
 
 /**
- * Builds the fix-all action. If the user asked for it in our extension, it opens a preview first if more than one field
- * changes.
+ * Builds the fix-all action. The action opens a preview before it edits the file if the user invoked it explicitly in
+ * the VS Code extension and more than one field changes.
  */
 export function toFixAllAction(
   document: TextDocument,

@@ -74,7 +74,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const commands = removal.preview?.commands ?? [];
     if (review.fingerprint !== params.fingerprint || commands.length === 0) return review;
     const file = toFilePath(params.uri);
-    // An untitled document has no folder for a patch file, so its command carries the patch.
+    // An untitled document has no folder in which to write a patch file, so the patch stays inline in the command.
     if (file === undefined) return { ...review, steps: listReviewSteps(removal, commands) };
     const folder = listRoots().find((root) => isWithin(file, root)) ?? path.dirname(file);
     const { writeCommandFiles } = await import("../../commit/migrate/public.ts");

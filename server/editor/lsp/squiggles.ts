@@ -1,7 +1,8 @@
 /**
- * Shortens a finding for its squiggle: one sentence, and its recommendation. The rest becomes related information,
- * which the editor prints below the message, in the hover and in Problems.
- * Invariant: a warning of harm stays in the message. Only advice that the offers replace is left out.
+ * Shortens a finding's message for its squiggle to one sentence and one recommendation. The rest becomes related
+ * information, which the editor prints below the message in the hover and in the Problems panel.
+ *
+ * Invariant: a warning of harm stays in the message. Advice is dropped only if the offered resolutions replace it.
  */
 
 import { labelIntent, type Offer } from "../../../shared/intents.ts";
@@ -10,7 +11,7 @@ import { splitSentences } from "../../../shared/util/sentences.ts";
 
 export interface Squiggle {
   readonly message: string;
-  /** The rest of the detail, the rest of the advice, and the notes, as far as there are any. */
+  /** The text that is left out of `message`: the remaining detail, the remaining advice and the notes. May be empty. */
   readonly remarks: readonly string[];
 }
 
@@ -21,7 +22,8 @@ export function composeSquiggle(finding: Finding, offers: readonly Offer[]): Squ
   const [statement = "", ...explanation] = splitSentences(finding.detail);
   const advice = splitSentences(finding.advice ?? "");
   const notes = finding.notes ?? [];
-  // The offers replace the advice that describes them. Their review repeats its warnings before any step is taken.
+  // If the advice only describes the offered resolutions, show a summary of the offers instead. The review dialog
+  // repeats the advice's warnings before the user takes any step.
   const hasChoices = finding.isFromResolutions === true && offers.length > 0;
   const recommendation = advice.find((sentence) => !isWarning(sentence));
   const shownAdvice = hasChoices

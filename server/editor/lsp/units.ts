@@ -176,14 +176,17 @@ export function handleUnitViews(context: LspHandlerContext): void {
 }
 
 /**
- * Builds a key to deduplicate findings. `scope` is the name of the rendered unit, since the finding may be shown in any
- * of its files, or the file's path if the file is applied as written.
+ * Builds a key to deduplicate findings. For a rendered unit, `scope` is the unit's name, since the same finding may be
+ * shown in any of the unit's files. For a file that is applied as written, `scope` is the file's path.
  */
 function getFindingKey(finding: Finding, scope: string | undefined): string {
   return JSON.stringify([scope, finding.object && getViewObjectId(finding.object), getViewFindingId(finding)]);
 }
 
-/** Replaces a tree that could not be built, which would otherwise look as if there was nothing to report. */
+/**
+ * The row that the view shows if its tree could not be built. An empty view would suggest that there is nothing to
+ * report.
+ */
 const requestFailedNode: OwnershipTreeNode = {
   id: "gap",
   kind: "note",

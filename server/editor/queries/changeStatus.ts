@@ -28,7 +28,8 @@ export const checkingStatus: StatusBarState = {
 };
 
 /**
- * The status of an open file once the store has chosen its plans. `ownStatus` is the status by the file's own plans.
+ * Builds the status bar state of an open file from the plans that the store has chosen to show for it. `ownStatus` is
+ * the state that results from planning the open file alone.
  */
 export function describeStandingStatus(
   file: string,
@@ -38,14 +39,18 @@ export function describeStandingStatus(
 ): StatusBarState | undefined {
   const status = describeChangeStatus(plans, changes, file);
   if (status === undefined) return ownStatus && withCoverage(ownStatus, changes);
-  // Prefer the open file's own status for its detail, unless there are preexisting errors, which it cannot recognize.
+  // Prefer `ownStatus`, since it is more detailed. Do not use it if there are preexisting errors, because the open
+  // file's own plans cannot tell those from new errors.
   const saysTheSame = source === "own" && status.icon !== "dataLoss" && !listFindings(plans).some(isOldError);
   if (ownStatus !== undefined && saysTheSame && rankIcon(ownStatus) <= rankIcon(status))
     return withCoverage(ownStatus, changes);
   return withCoverage({ ...status, ...(ownStatus?.canMove && { canMove: true }) }, changes);
 }
 
-/** The status of all changes if they fail or lose data. It is shown unless the active file's status says so itself. */
+/**
+ * Builds the status bar state for all of the user's changes, if they fail or lose data; otherwise undefined. The editor
+ * shows this state unless the active file's status already reports the failure or loss.
+ */
 export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly string[]): StatusBarState | undefined {
   const plans = listChangePlans(changes);
   const status = changes.isOutdated ? undefined : describeChangeStatus(plans, changes);

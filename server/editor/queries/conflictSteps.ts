@@ -30,8 +30,8 @@ export function listConflictSteps(
     ).filter(({ code, severity, item }) => code === applyConflict.code && severity === "error" && item === objectIndex),
   );
   if (conflicts.length === 0) return [];
-  // Both titles open the same review. If no conflict's advice is to remove a field, merging or taking the live value is
-  // the better fix, so the title does not mention removal.
+  // The lens opens the same review with either title. Mention removal only if the advice for some conflict is to remove
+  // its field. Otherwise the better fix is to merge the values or to take the live value.
   const advisesRemoval = conflicts.some(({ removalResult }) => removalResult !== undefined);
   const title = advisesRemoval
     ? "Remove fields I don't own…"
@@ -48,7 +48,10 @@ export function listConflictSteps(
   return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: `Show ${place}` }];
 }
 
-/** A file shows its own findings, and the echo of another file's for as long as that file is closed. */
+/**
+ * Whether the editor shows a finding in this file. A file always shows its own findings. It shows a copy of another
+ * file's finding only while that other file (`homeFile`) is closed.
+ */
 function isShown(finding: FileFinding | undefined, { findOpenFileUri }: UnitBuild): boolean {
   return finding !== undefined && (finding.homeFile === undefined || findOpenFileUri(finding.homeFile) === undefined);
 }

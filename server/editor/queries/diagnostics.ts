@@ -6,7 +6,10 @@ import { isDecidedByComparison, planRenderProblems } from "../../unit/plan/publi
 import { listShownFindings, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
 import type { FileFinding, Plan, UnitFinding } from "../../unit/types/public.ts";
 
-/** A file with more objects than this waits for its whole overlay instead of being analyzed first. */
+/**
+ * The most objects that a file may have for its diagnostics to be computed ahead of the rest of its overlay. A larger
+ * file waits until the whole overlay is analyzed.
+ */
 const maxObjectsLoadedEarly = 10;
 
 const filesAlreadyQueried = new WeakSet<OpenFile>();
@@ -20,8 +23,11 @@ export async function listDiagnostics(context: QueryContext, uri: string): Promi
 }
 
 /**
- * Returns a newly opened file as soon as its own objects are loaded, since a large overlay takes much longer. Returns
- * undefined if the rest of the overlay affects their applier or a new object's prerequisites.
+ * Loads the live objects of a newly opened file, and returns the file without waiting for the rest of its overlay,
+ * which can take much longer.
+ *
+ * Returns undefined if the caller must wait for the whole overlay. That is the case if an object's applier is still
+ * undecided, or if an object is new, since the rest of the overlay may hold its prerequisites.
  */
 async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise<OpenFile | undefined> {
   const { analysis, builds, changeEvents, isVisible } = context;
@@ -48,8 +54,9 @@ async function loadFileObjectsEarly(context: QueryContext, uri: string): Promise
 }
 
 /**
- * Outlines the plans, by build, of the file's units whose deployer applies only if its own comparison finds a
- * difference. That decision adds findings and revises others.
+ * Some deployers apply a unit only if their own diff against the cluster finds a difference. This returns the plan
+ * outline of each such unit of the file, keyed by build. Diagnostics need those plans, because the decision whether to
+ * apply adds some findings and revises others.
  */
 function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap<UnitBuild, Plan> {
   if (!listBuilds(context.builds.listUnits(file)).some((build) => isDecidedByComparison(build.file))) return new Map();

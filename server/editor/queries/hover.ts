@@ -69,7 +69,7 @@ export async function findHover(
   const position =
     file && (overlay ? findRenderedFieldAt(analysis, overlay, file, offset) : findObjectPositionAt(file, offset));
   if (file === undefined || position === undefined) return undefined;
-  // A kustomization line that sets no field belongs to no object.
+  // Show no hover on a kustomization line that sets no field, since the line is not about any one object.
   if (file.role.kind === "kustomization" && isRenderedPosition(position) && position.range.start === position.range.end)
     return undefined;
   const { version } = file;
@@ -140,7 +140,10 @@ function mayRemoveObjects(context: QueryContext, file: OpenFile, findStanding: S
   return standing?.source !== "commit" || listFindings(standing.plans).some(({ code }) => code === removesObject.code);
 }
 
-/** States the result for an object of the file or of one of its builds. */
+/**
+ * Returns the verdict text for an object's hover. The object is either written in `file`, or rendered by a build that
+ * uses `file`.
+ */
 function describeVerdictOf(
   context: QueryContext,
   file: OpenFile,
@@ -227,8 +230,8 @@ function buildObjectHover(
 }
 
 /**
- * Selects the fixes that a hover offers as links. The clean-up of an export is identified by its link text instead of
- * its title, since a hover does not compute fixes for a whole file.
+ * Selects the fixes that a hover offers as links. A link normally identifies its fix by the fix's title. The fix that
+ * cleans up an exported file is identified by its link text instead, since a hover does not compute whole-file fixes.
  */
 function selectHoverLinkFixes(fixes: readonly FileFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) =>

@@ -46,14 +46,16 @@ export function listLenses(context: QueryContext, file: OpenFile): readonly Loca
   const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
   const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
-  // In a template, a failing object's lens already shows its release's verdict and fix, so the release needs none.
+  // In a Helm template, omit the lens of a failing release if one of its objects has a failing lens. The object's lens
+  // already shows the release's verdict and fix.
   const isRepeated = ({ unit, outcome }: Verdict): boolean =>
     file.role.kind === "template" &&
     outcome === "fail" &&
     objectLenses.some((lens) => lens.unit === unit && lens.outcome === "fail");
   const distinctUnitLenses = unitLenses.filter((lens) => !isRepeated(lens));
   if (unitLenses.length + objectLenses.length > 0) return joinVerdicts(file, objectLenses, distinctUnitLenses);
-  // A patch or a generator's input has no object to put a lens on.
+  // The file has no object to put a lens on, as with a kustomize patch or a generator's input. Show a preview lens for
+  // each overlay that uses the file instead.
   const overlays = units.filter(({ build, relation }) => relation === "applies" && build && !build.release);
   return overlays.flatMap((unit) => addUnitSteps(context, file, unit, createPreviewLens(unit.plan)));
 }
@@ -73,8 +75,8 @@ function addUnitSteps<Lens extends LocatedLens>(
 }
 
 /**
- * Gives each object one lens, for its own verdicts and those of the units that it declares. A click opens the most
- * urgent.
+ * Merges verdicts so that each object has one lens. The lens shows the object's own verdicts and, for an object such as
+ * a HelmRelease, the verdicts of the units that it declares. A click opens the most urgent verdict.
  */
 function joinVerdicts(
   file: OpenFile,
@@ -90,7 +92,8 @@ function joinVerdicts(
       range: (neighbours.findLast((other) => getStart(other) <= getStart(verdict)) ?? verdict).range,
     };
   });
-  // Releases have no object in a chart's or a values file, and each needs a lens that opens its preview.
+  // Verdicts on the same line share a lens. In a Chart.yaml or a values file, a release's verdict belongs to no object,
+  // and is kept separate so that each release has a lens that opens its own preview.
   const getPlace = (verdict: Verdict): unknown =>
     verdict.object === undefined && ["chart", "values"].includes(file.role.kind)
       ? verdict
@@ -172,8 +175,8 @@ function formatReleaseTitle(plan: Plan, name: string): string {
 }
 
 /**
- * Whether the cluster or a saved file has answered for an object. Until then only the status bar shows the file's
- * state.
+ * Whether an object's live state is known, from the cluster or from a saved file. Until it is known, no lens is shown,
+ * and only the status bar reports on the file.
  */
 function hasLiveState({ live }: PlannedObject): boolean {
   return live?.state === "live" || live?.state === "absent" || live?.state === "ownersUnknown";
@@ -188,7 +191,8 @@ function listObjectLenses(
   units: readonly PlannedFileUnit[],
   hasUnitLens: boolean,
 ): readonly Verdict[] {
-  // A values file sets fields of many objects, and has one lens for the whole release instead.
+  // A Helm values file gets no lens per object, since it sets fields of many objects. It gets one lens for the whole
+  // release instead.
   if (build?.release !== undefined && file.role.kind !== "template") return [];
   const appliedFile = build?.file ?? file;
   const plans = [plan, ...units.filter((unit) => !isOwnUnit(unit)).map((unit) => unit.plan)];

@@ -83,7 +83,8 @@ function findRenderedFieldOwners(
         offset >= range.start && offset < range.end ? analysis.getSnapshots(build.file, yamlDocument)[0] : undefined;
       if (snapshot === undefined) return [];
       const path = jsonPointerToFieldPath(snapshot.object.value, pointer, snapshot.kind.type);
-      // A template line's range ends with the line, even where the YAML below it belongs to the same field.
+      // The source range of a template line never extends past that line, even if the field's value continues below. So
+      // also treat the value as multiline if the line has no closing bracket or brace.
       const lineEnd = endOfLine(file.text, offset);
       const owners = describeLineOwners(
         snapshot,
@@ -112,7 +113,8 @@ function prefixNoteWithOverlay(owners: LocatedFieldOwners, { name }: UnitBuild):
 }
 
 /**
- * Keeps one entry per source line. A line can set many fields, and one that another field manager owns is preferred.
+ * Keeps one entry per source line. If a line sets several fields, the entry of a field that another manager owns is
+ * preferred.
  */
 function keepOneOwnersEntryPerLine(
   lineOwners: readonly LocatedFieldOwners[],

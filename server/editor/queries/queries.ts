@@ -84,7 +84,9 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
   };
 }
 
-/** A release is listed once for each chart that its objects name. */
+/**
+ * Converts an installed release to choices for the user: one for each distinct chart label on the release's objects.
+ */
 function toReleaseChoices({ name, namespace, chartLabels }: InstalledRelease): readonly ClusterHelmRelease[] {
   return (chartLabels.length === 0 ? [undefined] : chartLabels).map((chart) => {
     const { name: chartName, version: chartVersion } = parseChartLabel(chart);

@@ -107,8 +107,9 @@ function listDistinct(texts: readonly (string | undefined)[]): readonly string[]
 }
 
 /**
- * Finds what keeps objects from being checked, if the user can remove it. Only an undecided applier is reported ahead
- * of a predicted change.
+ * Finds a reason why objects were not checked that the user can fix, such as an unreachable cluster. An undecided
+ * applier is always reported. Other reasons are reported only if `isMostUrgent`, so that they do not hide a predicted
+ * change.
  */
 function findObstacle(
   objects: readonly PlannedObject[],

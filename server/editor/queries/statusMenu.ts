@@ -53,7 +53,8 @@ export async function buildStatusMenu(
     isKnown: readableRelease.isKnown,
   };
   const isFresh = live?.state === "absent" || (live?.state === "live" && live.stale === undefined);
-  // A shared base or a values file may have no object of its own, but its findings still come from a comparison.
+  // A shared kustomize base or a values file may have no object at the cursor. Its findings still come from a
+  // comparison with live objects, so take the live state from any object in its plans.
   const liveStates = plans.flatMap(({ objects }) => objects.flatMap((planned) => planned.live ?? []));
   const comparedLive = live ?? liveStates.find((state) => "source" in state) ?? liveStates[0];
   const standing = findStanding?.(plans);
@@ -187,7 +188,10 @@ function buildNamespaceRow(
   };
 }
 
-/** Lists candidate appliers: the object's field managers, most fields first, then kubectl. */
+/**
+ * Lists the field managers that the user can choose as the object's applier. The live object's managers come first,
+ * and kubectl follows.
+ */
 function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
   const entries =
     live.state === "live"

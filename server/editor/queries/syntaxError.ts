@@ -15,7 +15,10 @@ const appliedRoles: readonly FileRole["kind"][] = ["manifest", "overlayInput", "
 /** The roles of the files that a build reads as YAML, whether or not they look like a manifest. */
 const buildInputRoles: readonly FileRole["kind"][] = ["kustomization", "chart", "values"];
 
-/** The session parses only the documents that look like manifests. */
+/**
+ * Parses a document of a kustomization, Chart.yaml or values file. The session's document cache cannot be used, because
+ * it parses only documents that look like manifests.
+ */
 const parseBuildInput = memoize(({ text }: YamlDocument) => parseDocument(text));
 
 export function findSyntaxError(

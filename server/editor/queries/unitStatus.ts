@@ -1,6 +1,6 @@
 /**
- * The status of everything that is applied with an open file: its unit or each overlay that may apply it, and what it
- * configures.
+ * Computes the status bar state of an open file. The state covers the unit that applies the file (or each overlay that
+ * may apply it), and the units that the file configures, such as the release of a HelmRelease.
  */
 
 import path from "node:path";
@@ -48,7 +48,10 @@ export function describeFileStatus(context: QueryContext, file: OpenFile): Statu
   };
 }
 
-/** Whether this is a chart's file, or looks like a values file, and no release is known for it. */
+/**
+ * Whether the user must choose a Helm release before the file can be checked. That is so if no known release uses the
+ * file, and the file either belongs to a chart or looks like a values file.
+ */
 export function needsHelmReleaseChoice({ builds, sources }: QueryContext, file: OpenFile): boolean {
   if (builds.isBuildSource(file)) return false;
   if (isChartRole(file.role)) return true;
@@ -95,7 +98,8 @@ function combineUnitStatuses(
     ownUnits.length > 1
       ? combineOverlayStatuses(context, file, ownUnits, otherStatuses)
       : describeOwnUnit(context, file, [...ownUnits, ...unaffectedUnits]);
-  // What a HelmRelease or Application does to its unit matters more than the change to the resource itself.
+  // The effect on the objects that a HelmRelease or Application deploys matters more than the change to the HelmRelease
+  // or Application itself.
   const [urgentUnit, ...furtherUnits] = affectedUnits;
   const isOwnFirst =
     ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
@@ -114,8 +118,8 @@ function combineUnitStatuses(
 }
 
 /**
- * The status of the unit that applies the file, which is the first of `units`. The others neither fail nor change, but
- * remove the tick if they were not checked.
+ * Builds the status of the unit that applies the file, which is the first of `units`. The remaining units neither fail
+ * nor change. They are included so that the status has no success icon if one of them was not checked.
  */
 function describeOwnUnit(
   context: QueryContext,

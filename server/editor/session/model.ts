@@ -38,7 +38,8 @@ export interface Session extends SessionHost, EditorQueries {
 }
 
 /**
- * Answers questions about open files, always for the latest text. Without `findStanding`, a file's own plans are used.
+ * Answers questions about open files, always for the latest text. Some methods take `findStanding`, which may
+ * substitute the plans of the whole commit. If it is omitted, the answer uses the plans of the open file alone.
  */
 export interface EditorQueries extends ObjectQueries {
   getDiagnostics(uri: string): Promise<readonly FileFinding[]>;

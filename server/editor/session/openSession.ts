@@ -29,7 +29,8 @@ export function openSession(options: EditorOptions): Session {
     }),
     onChange() {
       session.filesChanged();
-      // Invalidate all of Check Workspace, since no changed file tells which units were waiting for the download.
+      // Invalidate the whole result of Check Workspace. A finished download changes no workspace file, so it is unknown
+      // which units were waiting for it.
       session.store?.check.invalidate();
     },
     onConsentNeeded: (host) => options.onHostNeeded?.(host),

@@ -26,11 +26,20 @@ export interface CheckResult {
 /** The plans whose results are shown for one file, and where they come from. */
 export interface FileStanding {
   /**
-   * `own`: the open file's own plans are right. `commit`: other units of the commit change the result. `pending`: the
-   * plan of the user's changes is not ready, and only a failure in the file's own plans is shown.
+   * Which plans the editor shows for the file.
+   *
+   * `own`: the plans of the open file alone, which give the right result.
+   *
+   * `commit`: the plans of the whole commit, because other units change the file's result.
+   *
+   * `pending`: none yet, because the user's changes are still being planned. Only a failure in the file's own plans is
+   * shown meanwhile.
    */
   readonly source: "own" | "commit" | "pending";
-  /** Empty if no plan of the commit concerns the file. With the source `own`, these agree with the file's own plans. */
+  /**
+   * The commit's plans that concern the file, if any. If `source` is "own", they have the same result as the open
+   * file's own plans.
+   */
   readonly plans: readonly Plan[];
 }
 
@@ -49,7 +58,10 @@ export interface FileSyntaxError {
   /** Counts from 0. */
   readonly line: number;
   readonly documentRange: Range;
-  /** Set if the document is no manifest, so that the failed build reports the error of the saved file. */
+  /**
+   * True if the document is a build input, such as a kustomization, instead of a manifest. Once the file is saved, the
+   * failed build reports the syntax error.
+   */
   readonly isReportedByBuild: boolean;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Finds the obstacle that prevents a verdict now, such as a syntax error or an outage. It is newer than any result from
- * an earlier text, an earlier read or the base revision, so it replaces them, except for a predicted failure or
- * deletion.
+ * Finds the obstacle that currently prevents a verdict, such as a syntax error or a cluster outage.
+ *
+ * An obstacle replaces any result that came from an earlier text, an earlier cluster read or the base revision, because
+ * the obstacle is more recent. Only a predicted failure or deletion stays visible.
  */
 
 import { createSyntaxFinding, summarize } from "../../unit/plan/public.ts";
@@ -11,8 +12,11 @@ import { describeClusterFailure } from "../queries/statusItem.ts";
 import type { FileStanding, Obstacle } from "./model.ts";
 
 /**
- * Finds a missing connection, an outage or a failed build. `ownPlans` are the open file's. They have the newest live
- * reads, but keep their last successful build while a line is half typed, so the commit's plans are checked too.
+ * Finds a missing connection, an outage or a failed build.
+ *
+ * Cluster problems are taken from `ownPlans`, the open file's plans, which have the newest live reads. Failed builds
+ * are also looked for in the commit's plans, because `ownPlans` keep their last successful build while a line is half
+ * typed.
  */
 export function findPlanObstacle(ownPlans: readonly Plan[], { source, plans }: FileStanding): Obstacle | undefined {
   return (
@@ -42,8 +46,8 @@ function hasCurrentAnswer({ live }: PlannedObject): boolean {
 }
 
 /**
- * The causes that mean that a unit does not build. For the other causes, the status menu asks the user for what is
- * missing.
+ * The gap causes that are reported as a failed build. Any other cause is left to the status bar menu, which asks the
+ * user for the missing information.
  */
 const buildCauses: readonly Gap["cause"][] = [
   "tool-missing",

@@ -42,8 +42,8 @@ export interface PlanStore {
   /** Returns the latest snapshot without waiting. */
   getSnapshot(): PlanSnapshot;
   /**
-   * Chooses the plans to show for an open file. The snapshot is taken last, so it is not older than the file's own
-   * plans.
+   * Chooses the plans to show for an open file, and returns them with the snapshot that they were chosen from. The
+   * snapshot is taken after the file's own plans are computed, so it is never older than they are.
    */
   readFile(uri: string, file: string): Promise<FileStanding & { readonly snapshot: PlanSnapshot }>;
   /** Finds a syntax error in an open file, which overrides the result of its plans. */
@@ -72,10 +72,13 @@ export interface DetailsRequest {
   readonly file: string;
   /** Set if the user waits for the answer, so that a plan that is due starts at once. */
   readonly isUrgent: boolean;
-  /** Selects the objects that need details, from the plans without any. */
+  /** Selects the objects for which details are computed. `plans` are the plans as they are before details are added. */
   selectObjectIds(plans: readonly Plan[]): readonly string[];
   readonly details: Pick<PlanOptions, "locations">;
-  /** Bypasses the cache for units of Check Workspace, whose results are not updated when the cluster changes. */
+  /**
+   * If set, a unit of Check Workspace is planned again instead of being read from the cache. Cached results of Check
+   * Workspace are not updated when the cluster changes.
+   */
   readonly followsCluster?: true;
 }
 
@@ -89,7 +92,10 @@ interface StoreSources {
 }
 
 const noChanges: Changes = { comparisons: [], isOutdated: false };
-/** How often details are planned for a request during which the user goes on typing. */
+/**
+ * The maximum number of attempts to compute the details for one request. An attempt is repeated if the user's typing
+ * outdates it.
+ */
 const maxDetailAttempts = 3;
 const maxKeptDetailsPerUnit = 16;
 
@@ -106,7 +112,10 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
   /** Keyed weakly, so that the details are dropped when their plan is replaced. */
   const detailsByPlan = new WeakMap<Plan, Map<string, Plan>>();
 
-  /** The tracker's plan, and the same with its syntax errors as failures. */
+  /**
+   * Caches the result of `getChanges`. `planned` is the background plan of the user's changes, and `changes` is that
+   * plan with the syntax errors of saved files added as failures.
+   */
   let shown: { readonly planned: Changes; readonly changes: Changes } | undefined;
   const unsavedFiles = createUnsavedFiles(listRoots, () => {
     shown = undefined;
@@ -148,7 +157,10 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
     return detailed === undefined ? [] : [detailed];
   }
 
-  /** Plans a unit of Check Workspace again, so that the objects to detail are selected from its current ones. */
+  /**
+   * Plans a unit again if its plan comes from Check Workspace, whose result may be old. The objects that get details
+   * are then selected from the unit's current objects.
+   */
   async function replanIfChecked(snapshot: PlanSnapshot, plan: Plan): Promise<Plan> {
     return isOfChanges(snapshot, plan.unit.id) ? plan : ((await check.planUnit(plan.unit.id, {})) ?? plan);
   }
@@ -199,8 +211,9 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
       const error = await session.getSyntaxError(uri);
       if (error === undefined) return undefined;
       if (!unsavedFiles.has(file)) return error.isReportedByBuild ? undefined : { kind: "syntax", ...error };
-      // Without a plan of the changes, nothing waits for a pause in typing, so keep the last result of a half-typed
-      // file unless that is "not checked".
+      // The background plan of the user's Git changes waits for a pause in typing. If there is no such plan, nothing
+      // waits, so keep showing the last result while the file is half typed. Report the syntax error only if the last
+      // result is "not checked".
       const keepsLastAnswer =
         getSnapshot().changes.comparisons.length === 0 &&
         summarize(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
@@ -247,8 +260,8 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
 }
 
 /**
- * Selects the plans to show for a preview target: some of `filePlans`, which are the open file's own, or those of the
- * commit.
+ * Selects the plans to show in a preview. They come either from `filePlans`, which were made for the open file alone,
+ * or from the plans of the whole commit.
  */
 function selectTargetPlans(
   snapshot: PlanSnapshot,
@@ -262,7 +275,8 @@ function selectTargetPlans(
   }
   const commitPlan = findCommitPlan(snapshot, target.unit);
   if (commitPlan === undefined) return filePlans.filter(({ unit }) => unit.id === target.unit);
-  // An open file's plan has no base, so it has no diff for an object that was not checked.
+  // If the object was not checked against the cluster but differs from the base revision, use the commit's plan. The
+  // open file's plan does not know the base revision, so it has no diff to show.
   if (
     commitPlan.objects.some(
       ({ object, differsFromBase }) => differsFromBase && getViewObjectId(object) === target.object,

@@ -100,7 +100,7 @@ export function chooseUnitPlan(snapshot: PlanSnapshot, ownPlan: Plan): Plan {
     : ownPlan;
 }
 
-/** Lists the plans of Check Workspace that replace an open file's own. */
+/** Lists the plans of Check Workspace that are shown instead of an open file's own plans. */
 export function listStandingCheckPlans(snapshot: PlanSnapshot, ownPlans: readonly Plan[]): readonly Plan[] {
   const plans = ownPlans.map((ownPlan) => chooseUnitPlan(snapshot, ownPlan));
   return [...new Set(plans.filter((plan) => !ownPlans.includes(plan) && !isOfChanges(snapshot, plan.unit.id)))];
@@ -128,7 +128,10 @@ export function findFileStanding(snapshot: PlanSnapshot, file: string, ownPlans:
   };
 }
 
-/** Lists the input files on which the plans' results depend. A plain manifest is applied by itself, so it adds none. */
+/**
+ * Lists the input files on which the plans' results depend. A plan of plain manifests without a deployer adds no files,
+ * because each manifest is applied independently of the others.
+ */
 export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]): ReadonlySet<string> {
   const hasOtherUnits = plans.some(({ objects }) =>
     objects.some(({ handover, fate }) => handover !== undefined || fate !== undefined),
@@ -144,8 +147,8 @@ export function listInputFiles({ changes }: PlanSnapshot, plans: readonly Plan[]
 }
 
 /**
- * Whether the commit's plan is authoritative for an object. If not, an open file may know more, such as a Helm release
- * that the user asked to read.
+ * Whether the commit's plan has the final say about an object. If it does not, the open file's plan may be better
+ * informed, for example because the user has asked to read the object's Helm release.
  */
 export function decidesObject({ unit }: Plan, { notChecked, release }: PlannedObject): boolean {
   return notChecked === undefined && unit.deployer !== undefined && release?.isKnown !== false;
@@ -178,8 +181,9 @@ function knowsOfFailure(ownPlan: Plan, plan: Plan): boolean {
 }
 
 /**
- * Lists the objects that fail in the open file's plan, if the commit's plan neither reports that nor can rule it out.
- * Empty if the commit's plan loses data, which is more urgent.
+ * Lists the failing objects of an open file's plan that should be added to `plan`, the commit's plan. An object is
+ * listed if `plan` does not report its failure and cannot rule the failure out. The list is empty if `plan` loses data,
+ * since a data loss is more urgent.
  */
 function listOwnFailures({ objects }: Plan, plan: Plan): readonly PlannedObject[] {
   const failing = objects.filter(({ action, verified }) => action === "fail" || verified?.accepted === false);
@@ -225,8 +229,8 @@ export function addOwnFailures({ changes }: PlanSnapshot, ownPlans: readonly Pla
 }
 
 /**
- * Whether an open file's plan is incomplete. The editor reads only some live objects of a large or hidden file, and
- * does not render the units that a file merely declares.
+ * Whether an open file's plan is incomplete. For a large or hidden file, the editor reads only some of the live
+ * objects. For a unit that the file only declares, such as a HelmRelease's release, the editor renders no objects.
  */
 function lacksObjects({ objects }: Plan): boolean {
   return objects.length === 0 || objects.some(({ live }) => live?.state === "pending");

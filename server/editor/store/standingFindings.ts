@@ -41,7 +41,10 @@ function identifyInUnit(finding: Finding): string {
   return `${finding.object && getObjectId(finding.object)} ${getViewFindingId(finding)}`;
 }
 
-/** Also matches "name (folder)": an open file adds the folder to the name of a unit that several clusters have. */
+/**
+ * Whether a finding may belong to a plan's unit, judging by the unit's name. "name (folder)" matches too, because an
+ * open file's findings add the folder if several clusters have a unit of that name.
+ */
 function mayBeOfUnit({ unitName }: FileFinding, { unit }: Plan): boolean {
   return unitName === undefined || unitName === unit.name || unitName.startsWith(`${unit.name} (`);
 }
@@ -95,7 +98,7 @@ function isSameFinding(own: FileFinding, finding: PlanFinding, file: string): bo
   );
 }
 
-/** Whether the commit rules out a finding that its plans do not have. */
+/** Whether the commit's plans overrule `own`, a finding that only the open file's plan has. */
 function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
   // The commit's plans cannot rule out a warning from a dry run, since only the open file knows of dry runs.
   if (own.code === serverWarning.code) return false;
@@ -105,7 +108,8 @@ function isDecidedByCommit(own: FileFinding, plans: readonly Plan[]): boolean {
     if (isForOtherCluster(plan)) return true;
     const planned = plan.objects.find(({ object }) => getObjectId(object) === objectId);
     if (planned === undefined) return own.code === removesObject.code && plan.gaps.length === 0;
-    // The commit has the same deletion, and reports it at its cause or at the object's successor.
+    // The commit's plan predicts the same deletion, but reports it elsewhere: at the edit that causes it, or at the
+    // object that replaces the deleted one.
     if (
       own.code === removesObject.code &&
       planned.removal !== undefined &&

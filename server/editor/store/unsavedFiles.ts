@@ -14,7 +14,7 @@ export interface UnsavedFiles {
   setText(file: string, text: string): void;
   onSave(file: string): void;
   onClose(file: string): void;
-  /** Without paths, any file may have changed. */
+  /** Call when files have changed on disk. Pass undefined if any file may have changed. */
   onDiskChange(files: readonly string[] | undefined): void;
 }
 
@@ -44,7 +44,8 @@ export function createUnsavedFiles(listRoots: () => readonly string[], onChange:
     const texts = textsByFile.get(file);
     if (texts === undefined) return;
     const readCount = ++texts.readCount;
-    // Do not follow a symlink out of the workspace. The file's text when opened or last saved then counts as saved.
+    // Do not read a file that is a symlink to a path outside the workspace. For such a file, `onDisk` keeps the text
+    // that the editor had when the file was opened or last saved.
     const realPath = await resolveRealPath(file).catch(() => undefined);
     if (realPath !== undefined && !(await isWithinRoots(realPath, listRoots()))) return;
     const text = realPath && (await readTextFile(realPath, maxFileBytes.unsavedFile).catch(() => undefined));
@@ -62,7 +63,8 @@ export function createUnsavedFiles(listRoots: () => readonly string[], onChange:
       const inEditor = normalize(text);
       const texts = textsByFile.get(file) ?? { inEditor, onDisk: inEditor, readCount: 0 };
       textsByFile.set(file, Object.assign(texts, { inEditor }));
-      // Read the disk only while the file counts as saved, when an edit may be a reload. Further typing reads nothing.
+      // If the file counted as saved, this edit may be the editor reloading it, so read the disk to find out. Once the
+      // file counts as unsaved, further edits cause no read.
       if (!unsavedFiles.has(file) && texts.onDisk !== undefined) void readDisk(file);
       compare(file);
     },

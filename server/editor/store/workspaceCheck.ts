@@ -11,11 +11,14 @@ import { listPlansOfFile } from "./standing.ts";
 
 export interface WorkspaceCheck {
   get(): CheckResult;
-  /** Plans the units of these files, in place of the last check. Each plan is in the result as soon as it is made. */
+  /**
+   * Plans the units of these files, and replaces the result of the last check. Each plan is added to the result as soon
+   * as it is ready.
+   */
   run(files: readonly string[], options: PlanOptions): Promise<readonly Plan[]>;
   /**
-   * Runs an outdated check again, since an edit of one unit can change what happens to others. Only outdated units are
-   * rendered.
+   * Repeats the check if it is outdated. All units are planned again, since an edit of one unit can change what happens
+   * to others, but only the outdated units are rendered again.
    */
   refresh(): Promise<void>;
   /** Plans one unit of the check with details, as part of the same commit. */
@@ -49,7 +52,7 @@ export function createWorkspaceCheck({ createService, readText, onChange }: Chec
   };
   let result = emptyResult;
   let pendingRefresh: Promise<unknown> = Promise.resolve();
-  /** Counts the changes that have outdated the result, so that one during a refresh is not lost. */
+  /** Counts the changes that have outdated the result, so that a change that arrives during a refresh is not missed. */
   let changeCount = 0;
   /** The open files whose text may differ from the disk. */
   const unsavedFiles = new Set<string>();

@@ -40,12 +40,16 @@ export function applyObstacleToLenses(
     const lens: LocatedLens = { range, title: `Apply will fail: ${reason}`, opens: "menu", isFailure: true };
     return [lens, ...lenses.filter((other) => !isInDocument(other) && isHarmful(other))];
   }
-  // A unit that does not build has no object to put a lens on.
+  // A unit that does not build has no objects, so show a single lens: in place of the first lens, or else at the top of
+  // the file.
   if (obstacle.kind === "build") return [replace(lenses[0] ?? { range: { start: 0, end: 0 } })];
   return lenses.map((lens) => (isHarmful(lens) ? lens : replace(lens)));
 }
 
-/** `isDestructive`: the status says that objects are deleted or replaced. */
+/**
+ * Rewrites a file's status to report an obstacle, such as a syntax error or an outage. `isDestructive` means that
+ * `status` reports deleted or replaced objects. Only a syntax error overrides such a status.
+ */
 export function applyObstacleToStatus(
   status: StatusBarState,
   obstacle: Obstacle | undefined,

@@ -131,7 +131,8 @@ function buildObjectDiff(
     .slice(0, maxProblemsPerDiff);
   const unitName = getUnitName(plan);
   const isLoss = planned.action === "delete" || planned.action === "replace";
-  // For a created, deleted or replaced object, the overview already names the unit.
+  // Name the unit in the verdict only if the overview does not. The overview names it for a created, deleted or
+  // replaced object.
   const isUnitNamed = !isLoss && planned.action !== "create" && planned.notChecked === undefined;
   const relatedPlans = plan.isPartial ? [plan] : [plan, ...plans.filter((otherPlan) => otherPlan !== plan)];
   const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;
@@ -173,8 +174,8 @@ function describeLeftSide(planned: PlannedObject): string {
 }
 
 /**
- * Splits a text that ends in the API server's message. The server lists a manager's conflicts as `- .path`, and they
- * stay on its line.
+ * Splits a text that ends with the API server's message into lines. The server lists a manager's conflicting fields as
+ * `- .path` lines. Those are not split off, so that they stay with the line that names the manager.
  */
 function splitServerMessage(text: string): readonly string[] {
   return text.split(/\n(?!- )/);

@@ -80,7 +80,8 @@ function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): re
   if (chosen !== undefined) {
     // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
     const edits = chosen.editTexts.length === 0 ? [] : [`In your files: ${chosen.editTexts.join(", and ")}`];
-    // A take-over may need a step first, or else the former deployer later deletes the object.
+    // Show what the resolution's commands do. Taking over an object may require a command first, without which the
+    // former deployer would later delete the object.
     const commandPreviews = chosen.commands.flatMap(({ preview = [] }) => preview);
     return [...edits, ...commandPreviews, ...describeCaveats(chosen).map(capitalize)];
   }
@@ -92,8 +93,8 @@ function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): re
 }
 
 /**
- * Says who changed the field, unless that is unknown: the row names the other manager, and "not known" would seem to
- * contradict that.
+ * Describes who changed the field. Returns undefined if that is unknown: the review's row already names the other
+ * manager, and a remark such as "not known" would seem to contradict the row.
  */
 function describeKnownAuthor(dispute: ReviewedDispute["finding"]["dispute"]): string | undefined {
   const { evidence } = dispute;

@@ -49,7 +49,8 @@ function toApplyStep(
   if (options.length === 0)
     return commands.length > 0 && verdict?.outcome !== "fails" ? { kind: "instruction", text } : undefined;
   if (applyLine !== undefined) return { kind: "command", text, line: applyLine };
-  // An option that is added to the apply of a whole folder would also act on files that the review has not seen.
+  // Tell the user to use the option only for the reviewed files. If it were added to the apply of a whole folder, it
+  // would also affect files that were not reviewed.
   const scope = unitName === undefined ? ` (${siblings?.areIncluded ? "these files" : "this file"} only)` : "";
   const line = options.map((option) => option.arguments.join(" ") || option.text).join(" ");
   return { kind: "option", text: text + scope, line };

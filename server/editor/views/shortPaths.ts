@@ -23,13 +23,14 @@ export function shortenPaths(text: string): string {
   return createPathShortener([text])(text);
 }
 
-/** Keeps the separators as words of their own. */
+/** Splits a text into words and separators, so that joining the parts restores the text. */
 function splitWords(text: string): readonly string[] {
   return text.split(/([ :,()])/);
 }
 
 /**
- * A path has at least two slashes, unlike `namespace/name`. A leading slash marks the part of a URL after its colon.
+ * Whether a word looks like a relative path. It must have at least two slashes, which excludes `namespace/name`. It
+ * must not start with a slash, which excludes the `//host/path` part of a URL that was split at its colon.
  */
 function isPath(word: string): boolean {
   return !word.startsWith("/") && word.indexOf("/") < word.lastIndexOf("/");

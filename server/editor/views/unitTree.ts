@@ -76,7 +76,10 @@ function buildObjectNode(plan: Plan, plannedObject: PlannedObject, openUri: stri
   };
 }
 
-/** Whether an object is compared with what a revision deploys, whose field managers are not the real ones. */
+/**
+ * Whether an object is compared with a simulation of what the base revision deploys, instead of with the cluster. The
+ * field managers of a simulated object are not the real ones.
+ */
 export function isComparedWithBase({ live }: PlannedObject): boolean {
   return live !== undefined && "source" in live && live.source.from === "cluster" && live.source.isSimulated === true;
 }
@@ -140,8 +143,8 @@ const editorStepsByFlag: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Rewords a next step that asks for one of our flags, which the editor lacks. A whole command to run in a terminal
- * stays as it is.
+ * Rewords advice that mentions a flag of our CLI, since the editor has no flags. Advice that contains a whole `kubectl
+ * ownership` command is returned unchanged, because the user can run it in a terminal.
  */
 export function toEditorNextStep(nextStep: string | undefined): string | undefined {
   if (nextStep === undefined || nextStep.includes("kubectl ownership ")) return nextStep;

@@ -1,6 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 
-/** Answers several requests in their order. Undefined if they cannot be answered together. */
+/**
+ * Runs several requests as one batch, and returns the results in the order of the requests. Returns undefined if the
+ * requests cannot be run together.
+ */
 type BatchRunner<Request, Result> = (requests: readonly Request[]) => Promise<readonly Result[] | undefined>;
 
 interface BatchOptions<Request, Result> {

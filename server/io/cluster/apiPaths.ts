@@ -4,7 +4,7 @@
  * path. Counterpart in Go: apimachinery api/validation/path, runtime/schema.ParseGroupVersion.
  */
 
-/** `VERSION` of the core group or `GROUP/VERSION`, and nothing else. */
+/** Whether a text is a well-formed apiVersion: `VERSION` for the core group, or `GROUP/VERSION`. */
 export function isGroupVersion(text: string): boolean {
   return (
     text.length <= 320 &&

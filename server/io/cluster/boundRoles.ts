@@ -19,14 +19,18 @@ export type BoundRoleReader = (kind: ListableKind, namespace: string | undefined
 const rbacApiVersion = "rbac.authorization.k8s.io/v1";
 const maxRolesPerScope = 20;
 
-/** `refusalMessage` is the API server's answer to a forbidden request, which names the user. */
+/**
+ * Creates a function that checks the user's RBAC roles for permission to list a kind. The user's name is taken from
+ * `refusalMessage`, which is the API server's response to a forbidden request.
+ */
 export function createBoundRoleReader(
   connection: Pick<ApiServerConnection, "get">,
   refusalMessage: string,
 ): BoundRoleReader {
   const user = /User "([^"]{1,500})" cannot /.exec(refusalMessage)?.[1];
   const rulesByNamespace = new Map<string | undefined, Promise<readonly Value[] | undefined>>();
-  // The rules are shared by all searches, so none of them may cancel the requests. The connection limits their time.
+  // Use a signal that never aborts. All searches share the cached RBAC rules, so one cancelled search must not abort
+  // the requests for them. The connection's timeout still applies.
   const { signal } = new AbortController();
   let isRefused = false;
 
@@ -83,7 +87,8 @@ function namesUser(subject: Value, user: string, bindingNamespace: string | unde
   const namespace = stringAt(subject, "namespace") ?? bindingNamespace;
   if (kind === "ServiceAccount") return user === `system:serviceaccount:${namespace}:${name}`;
   if (kind === "User") return user === name;
-  // The subject is a Group. A service account belongs to the group of its namespace, which its user name contains.
+  // The subject is a Group. The user `system:serviceaccount:NAMESPACE:NAME` belongs to the group
+  // `system:serviceaccounts:NAMESPACE`.
   return user.startsWith("system:serviceaccount:") && name === `system:serviceaccounts:${user.split(":")[2]}`;
 }
 

@@ -90,7 +90,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     return { value: { ...client, connectionKey, context: resolvedTarget.value } };
   }
 
-  /** Answers with `onProblem` if the target has no client. */
+  /** Calls `read` with the target's client. If no client can be created, returns the result of `onProblem` instead. */
   async function withClient<T, Fallback>(
     target: ClusterTarget,
     onProblem: (problem: string) => Fallback,

@@ -144,8 +144,8 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
     const { responseTimeoutMs: timeoutMs, signInTimeoutMs = timeoutMs } = limits;
-    // Wait for the exec credential plugin before taking a request slot. The credentials may be replaced by the time a
-    // slot is free.
+    // Wait for the exec credential plugin first, so that the wait does not occupy a request slot. These credentials are
+    // not passed on, because they may have been replaced by the time a slot is free.
     const signInTimeout = AbortSignal.timeout(signInTimeoutMs);
     const credentials = await raceAbort(endpoint.getCredentials(), AbortSignal.any([signal, signInTimeout]));
     if (signal.aborted) return abortedFailure;

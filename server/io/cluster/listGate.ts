@@ -54,7 +54,10 @@ export function createListGate(connection: Pick<ApiServerConnection, "get">): Li
   };
 }
 
-/** A refused request keeps its slot, so the limit holds for concurrent requests too. */
+/**
+ * Creates a limiter that stops sending requests after `maxRefusalsPerScope` of them were forbidden. A forbidden request
+ * never releases its semaphore slot, so that concurrent requests cannot exceed the limit either.
+ */
 function createRefusalLimit(): RefusalLimit {
   const slots = createSemaphore(maxRefusalsPerScope);
   const exhaustion = new AbortController();

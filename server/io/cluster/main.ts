@@ -18,7 +18,8 @@ export function createCliCluster(requestTimeoutMs: number | undefined, impersona
     schemas: createSchemaDiskCache({ folder: findSchemaCacheFolder() }),
     limits: createCliRequestLimits(requestTimeoutMs),
     impersonation,
-    // A run asks for hundreds of objects at once, and each would check the kubeconfig three times.
+    // A run reads hundreds of objects at once. Without this interval, each read would check the kubeconfig files for
+    // changes three times.
     recheckIntervalMs: 100,
   });
 }

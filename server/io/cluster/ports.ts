@@ -53,8 +53,9 @@ export interface ClusterTarget {
   /** Set if the kubeconfig or context was chosen by workspace files rather than by the user. */
   readonly chosenBy?: WorkspaceClusterChoice;
   /**
-   * The context that the user overrode in the editor ("" for the current one). If set, objects saved to disk are not
-   * used in place of the cluster.
+   * Set if the user has switched to another context in the editor. The value is the context that would have been used
+   * otherwise, or "" for the kubeconfig's current context. If set, live objects that are saved on disk are ignored, and
+   * the cluster is read.
    */
   readonly insteadOf?: string;
   /** The identity that the user approved. No request is sent if the kubeconfig no longer matches it. */
@@ -122,9 +123,14 @@ export interface WatchListener {
 }
 
 export interface WatchHistoryListener {
-  /** `reason` has no text of the server, which could quote a Secret. */
+  /**
+   * Called when the watch breaks. `reason` never includes text from the server, because such text could quote a Secret.
+   */
   onInterrupted(interruption: { readonly isPermanent: boolean; readonly reason: string }): void;
-  /** Called when the watch starts from the current state, so that versions before the next answer may be skipped. */
+  /**
+   * Called when the watch starts from the object's current state instead of resuming. The listener may then have missed
+   * versions of the object that precede the next event.
+   */
   onRestart(): void;
 }
 
@@ -177,8 +183,9 @@ export interface ReleaseQuery extends HelmRelease {
 }
 
 /**
- * Why a release's objects are searched for. `existence` stops at the first one. `prefetch` only fills the cache while
- * the chart is rendered. Both give up early under a limited role.
+ * The purpose of a search for a Helm release's live objects. An `existence` search stops at the first object that it
+ * finds. A `prefetch` search only fills the cache while the chart is being rendered. Those two give up early if RBAC
+ * forbids some of the list requests.
  */
 export type ReleaseSearch =
   | { readonly purpose: "deletions"; readonly renderedKeys: readonly ObjectKey[] }
@@ -189,7 +196,7 @@ export type ReleaseObjects =
   | {
       readonly objects: readonly ObjectKey[];
       readonly unlistedKinds: readonly string[];
-      /** Set if a list is missing for another reason than a refusal. */
+      /** Set if a list request failed for a reason other than missing permission. */
       readonly hasFailedRequest?: true;
     }
   | { readonly problem: string };
@@ -225,7 +232,7 @@ export interface ServedKind extends ApiVersionKind, Pick<ClusterKind, "namespace
   readonly shortNames?: readonly string[];
 }
 
-/** All that a cluster serves, and what it could not say. */
+/** The result of API discovery: the kinds that a cluster serves, and the API versions that could not be discovered. */
 export interface ServedApis {
   readonly kinds: readonly ServedKind[];
   readonly kindNamesByApiVersion: ReadonlyMap<string, ReadonlySet<string>>;
@@ -241,8 +248,8 @@ export interface MetadataQuery {
 }
 
 /**
- * Why a list is incomplete. Only the message of `invalid-selector` has text of the server, which could otherwise quote
- * an object.
+ * Why a list is incomplete. `message` includes text from the server only if the cause is `invalid-selector`. For other
+ * causes, the server's text could quote an object.
  */
 export interface MetadataListFailure {
   readonly cause: "not-permitted" | "unreachable" | "too-large" | "invalid-selector";
@@ -250,7 +257,8 @@ export interface MetadataListFailure {
 }
 
 /**
- * Takes one page of objects, which have only metadata, and empty values in their annotations. A failure ends the list.
+ * Receives one page of a list. The objects have only metadata, and their annotation values are emptied. If the handler
+ * returns a failure, no further page is read.
  */
 export type MetadataPageHandler = (objects: readonly Value[]) => MetadataListFailure | undefined;
 
@@ -295,8 +303,8 @@ export interface Cluster {
   /** Sends a dry-run apply. Call only at the user's request. */
   dryRun(target: ClusterTarget, key: ObjectKey, request: DryRunRequest, signal: AbortSignal): Promise<DryRunAnswer>;
   /**
-   * Lists the releases of all namespaces, or else of the target's, from the metadata of the most common kinds. None
-   * after a failure.
+   * Lists the Helm releases in all namespaces, or in the target's namespace if listing all is forbidden. Releases are
+   * recognized from the metadata of objects of the most common kinds. Returns an empty list if a request fails.
    */
   listHelmReleases(target: ClusterTarget, signal: AbortSignal): Promise<readonly InstalledRelease[]>;
   /** Finds the live objects of a Helm release by listing metadata only. */
@@ -329,7 +337,10 @@ export interface Cluster {
     namespace: string | undefined,
     signal: AbortSignal,
   ): Promise<ObjectList>;
-  /** Sends no request. Absent from a cluster that is saved, simulated or behind the editor's consent. */
+  /**
+   * Creates a reader for the metadata of whole kinds, without sending a request yet. A `Cluster` lacks this method if
+   * it serves saved or simulated objects, or if it is wrapped by the editor's consent check.
+   */
   openSurvey?(target: ClusterTarget): ClusterSurvey | { readonly problem: string };
   /** Invalidates cached discovery and schemas. */
   refresh(): void;

@@ -28,7 +28,7 @@ const watchDeniedTtlMs = 300_000;
 const firstEventTimeoutMs = 2_000;
 /** How long a collection's other watches wait for the first one to show whether watching is permitted. */
 const permissionProbeMs = 1_000;
-/** How long a watch may wait for a slot before the log says that its objects are polled. */
+/** How long a watch may wait for a free slot before we log that its objects are being polled instead of watched. */
 const slotPatienceMs = 2_000;
 
 export function createWatcher(

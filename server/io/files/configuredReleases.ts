@@ -15,8 +15,8 @@ export interface ReleaseEntry {
   readonly remote?: ChartReference & { readonly version?: string; readonly range: Range };
   readonly values: readonly string[];
   /**
-   * The file whose settings the release takes: the `.field-ownership.yaml` entries whose path matches it apply to the
-   * release.
+   * The file that stands for the release when its settings are looked up. A `.field-ownership.yaml` entry applies to
+   * the release if the entry's path matches this file.
    */
   readonly anchor: string;
 }

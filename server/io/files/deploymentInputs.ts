@@ -12,7 +12,10 @@ const unrelatedFolderPattern =
   /^(?:\.(?:github|gitlab|gitea|forgejo|circleci|buildkite|woodpecker|vscode|devcontainer|idea)|node_modules|docs?|documentation)$/;
 const documentationPattern =
   /(?:^|\/)(?:(?:README|CHANGELOG|LICENSE|OWNERS)(?:\.(?:rst|adoc|txt|md\.gotmpl))?|(?:[A-Z_-]+|[Rr]eadme|docs?\/.+)\.md)$/;
-/** The folders of other tools. Only a manifest or a values file counts there. */
+/**
+ * Matches the folders of unrelated tools, such as Ansible. A file in such a folder counts as deployment input only if
+ * it is a manifest or a values file.
+ */
 const otherToolFolderPattern =
   /^(?:\.(?!helm|k8s|kube|deploy|argo|flux).*|ansible|playbooks|(?:group|host)_vars|talos|locales?|i18n|testdata|vendor)$/;
 const toolNames = [
@@ -33,15 +36,19 @@ const toolNames = [
 /** The top-level keys of pipelines, API descriptions, task runners and chart tests. */
 const otherToolKeyPattern = /^(?:openapi|swagger|asyncapi|stages|site_name|suite|runs):|^- (?:hosts|import_playbook):/m;
 
-/** `name` is relative to the repository, with forward slashes. */
+/**
+ * Whether a file could be deployment input, judging by its path alone. `name` is relative to the repository and uses
+ * forward slashes.
+ */
 export function hasDeploymentInputName(name: string): boolean {
   const folders = name.split("/");
   return inputNamePattern.test(folders.pop() ?? "") && !folders.some((folder) => unrelatedFolderPattern.test(folder));
 }
 
 /**
- * Whether the path is one that documentation has by convention. Other Markdown may be content to serve, and Helm
- * renders all of `templates`.
+ * Whether a path is conventionally documentation, such as README.md or docs/setup.md. Other Markdown files do not
+ * count, since they may be content that gets deployed. Files under `templates` do not count either, since Helm renders
+ * every file there.
  */
 export function hasDocumentationName(name: string): boolean {
   return documentationPattern.test(name) && !name.split("/").includes("templates");
@@ -52,7 +59,10 @@ export function hasHiddenInputName(fileName: string): boolean {
   return /^\.argocd-source|values/i.test(fileName);
 }
 
-/** `text` is undefined if the file cannot be read. */
+/**
+ * Whether a file could be deployment input, judging by its path and its text. `text` is undefined if the file cannot be
+ * read.
+ */
 export function couldBeDeploymentInput(name: string, text: string | undefined): boolean {
   if (!hasDeploymentInputName(name)) return false;
   if (text === undefined || couldBeManifest(text)) return true;
@@ -63,7 +73,8 @@ export function couldBeDeploymentInput(name: string, text: string | undefined): 
   if (fileName.startsWith(".")) return hasHiddenInputName(fileName);
   if (fileName.endsWith(".json") || folders.some((folder) => otherToolFolderPattern.test(folder))) return false;
   if (/^(?:kustomization|chart)(?:\.ya?ml)?$/.test(fileName)) return true;
-  // What has a kind and is no manifest configures a local tool, unless that tool is kustomize.
+  // The file is not a manifest. If it still has `kind` and `apiVersion`, it is the configuration of a local tool and is
+  // not deployed. The configuration of kustomize and its built-in plugins is the exception.
   const isToolConfig = /^kind:/m.test(text) && /^apiVersion:[ \t]*(?!builtin|kustomize)\w/m.test(text);
   return !isToolConfig && !toolNames.includes(fileName.split(".")[0] ?? "") && !otherToolKeyPattern.test(text);
 }

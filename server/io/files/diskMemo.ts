@@ -9,8 +9,8 @@ export interface DiskMemo {
   readonly stats: Map<string, Stats | undefined>;
   readonly listings: Map<string, readonly Dirent[]>;
   /**
-   * The texts of small regular files in folders that were listed, which rules out temporary files and those that a link
-   * leads to.
+   * The cached texts of small regular files. Only files in folders that have been listed are cached, which excludes
+   * temporary files and files that are reached through a symbolic link.
    */
   readonly texts: Map<string, string>;
   remainingLength: number;
@@ -31,8 +31,9 @@ export function rememberDiskReads(changingFolder: string): () => void {
 }
 
 /**
- * Undefined if the path must be read from the disk each time. That includes the ancestors of `changingFolder`, whose
- * listings change when it is created.
+ * Returns the cache to use for a path, or undefined if the path must be read from disk each time. Paths below
+ * `changingFolder` are not cached. Neither are its ancestors, because their listings change when that folder is
+ * created.
  */
 export function findDiskMemo(file: string): DiskMemo | undefined {
   return current === undefined || file.startsWith(current.changingFolder) || current.changingFolder.startsWith(file)

@@ -31,7 +31,7 @@ export async function readFileAsync(file: string, maxBytes: number): Promise<Buf
   }
 }
 
-/** Like `readFileAsync`. */
+/** The synchronous version of `readFileAsync`. */
 export function readFileSync(file: string, maxBytes: number): Buffer {
   const descriptor = fs.openSync(file, openFlags);
   try {
@@ -43,8 +43,8 @@ export function readFileSync(file: string, maxBytes: number): Buffer {
 }
 
 /**
- * Reads a file that is known to be regular. Undefined unless it is small, readable, and UTF-8 that encodes to the same
- * bytes again.
+ * Reads a small text file. The caller must know that the file is a regular file. Returns undefined if the file is too
+ * large or unreadable, or if it is not plain UTF-8, so that encoding the text might not restore the same bytes.
  */
 export function readSmallTextSync(file: string): string | undefined {
   let descriptor: number | undefined;

@@ -44,7 +44,10 @@ import {
 export type FileRole =
   /** `listedBy`: the kustomization that lists the file without modifying it. */
   | { readonly kind: "manifest"; readonly listedBy?: string; readonly undeployed?: UndeployedFile }
-  /** `of`: the root-relative path of the kustomization, or of the Flux or Argo CD object, that consumes the file. */
+  /**
+   * `consumedBy` is the root-relative path of the file that consumes this one: a kustomization, or the manifest of a
+   * Flux or Argo CD object.
+   */
   | { readonly kind: "overlayInput"; readonly consumedBy: string }
   /** The file's `.field-ownership.yaml` is invalid, so its target cluster is unknown. */
   | { readonly kind: "misconfigured"; readonly problem: string }
@@ -105,7 +108,7 @@ export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   readonly findSavedMentioning: SavedLiveObjectIndex["findObjectsContaining"];
   /** Scans the workspace (slow if it is large), or only `changedFiles`, for CRDs. Returns true if any changed. */
   refreshCustomKinds(changedFiles?: readonly string[]): Promise<boolean>;
-  /** Whether that scan covers the repository roots. */
+  /** Whether `refreshCustomKinds` scans the repository roots. */
   scansRepositoryForCrds(): boolean;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /** Looks up a kind in the explicitly passed CRDs. */
@@ -119,7 +122,10 @@ export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   mayHaveSubstitutedVariables(file: string): boolean;
   /** Whether the workspace scan found a Namespace with this name. */
   hasNamespace(name: string): boolean;
-  /** Returns the Namespace that the workspace scan found, if its labels are beyond doubt. */
+  /**
+   * Returns the Namespace manifest of this name from the workspace scan. Returns undefined if its labels are uncertain,
+   * for example because several copies have different labels.
+   */
   findNamespace(name: string): Value | undefined;
   /** Lists the names that builds give to a Namespace in this file, since kustomize's `namespace` renames it. */
   listNewNamespaceNames(file: string): readonly string[];
@@ -134,7 +140,7 @@ export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   isTransformedBeforeApply(file: string): boolean;
   /** Returns the first path that indexing had to leave out, with the error code. */
   findFirstUnindexedPath(): UnindexedPath | undefined;
-  /** Lists the applied folders that may include a file. */
+  /** Lists the folders that are applied as a whole, by kubectl or by a deployer, and that may include a file. */
   listAppliedFolders(file: string): readonly AppliedFolder[];
   /** Whether the file on disk has exactly this text. False if the disk is slow to respond. */
   isSaved(file: string, text: string): Promise<boolean>;
@@ -164,8 +170,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       onUnread(file, code);
     };
   /**
-   * Whether a failed read may hide an overlay or a deployer. A forbidden folder does not: it is typically a container's
-   * volume.
+   * Whether a path that could not be read may contain an overlay or a deployer object. A folder that we lack permission
+   * to read is assumed to contain neither, since it is typically a container's volume.
    */
   const mayHideDeclarations = (file: string, code: string): boolean => {
     if (code === limitExceededCode) return true;
@@ -231,8 +237,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     ),
   ];
   /**
-   * Finds the kustomization or deployer file that modifies `file` before it is applied, or takes it as input. A
-   * deployer object that is itself modified also counts, since it may then change anything.
+   * Finds the kustomization or deployer file that modifies `file` before it is applied, or that takes `file` as input.
+   * A deployer object that modifies nothing still counts if its own manifest is modified, since a patch could make it
+   * change anything.
    */
   const findModifyingFile = (file: string, seenDeclarations = new Set<ApplyDeclaration>()): string | undefined => {
     const usage = kustomizations.findUsage(file);
@@ -305,7 +312,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
       );
       areKustomizationsCurrent = true;
       if (hasReadKustomizations) caches = createCaches();
-      // Also load the configuration for the files of the deployer objects that apply these files, transitively.
+      // Add the files that declare the deployer objects which apply these files, so that their configuration is loaded
+      // too. The loop also visits the files that it adds, so it follows chains of deployers.
       for (const file of index.listFilesNeedingRendering()) files.add(file);
       for (const file of hasDeployers ? files : [])
         for (const declaration of [...listDeclarations(file), ...findChartDeclarations(file, index)])
@@ -341,7 +349,8 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         () => index.refresh(getRepositoryRoots(), allowedRoots, changedFiles),
         (gap, hasCollected) => {
           declaringFiles ??= new Set(index.listUnrenderedObjects().map(({ file }) => file));
-          // The limit on declarations is reported only when they are collected again.
+          // A file that exceeded the limit on declarations is reported again only if the refresh collected the
+          // declarations anew. Keep the file's gap if the refresh did not.
           if (gap.code === limitExceededCode && declaringFiles.has(gap.path)) return hasCollected;
           if (changedFiles === undefined) return true;
           return gap.code !== limitExceededCode && isIndexedFileName(gap.path) && changedFiles.includes(gap.path);
@@ -380,7 +389,10 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
   };
 }
 
-/** Memoized, because the configuration of each of thousands of files includes these. */
+/**
+ * Lists a message for each saved-object glob that is not searched. Memoized, because the configuration of each of
+ * thousands of files includes these messages.
+ */
 const listGlobProblems = memoize(({ globs, roots, allowedRoots }: GlobScope): readonly string[] =>
   globs.flatMap((glob) => {
     const reason = findGlobProblem(glob, roots, allowedRoots);

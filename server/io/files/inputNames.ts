@@ -5,7 +5,10 @@ import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.
 /** The extensions that are looked for in folders, as kubectl does. */
 export const manifestExtensions: readonly string[] = [".yaml", ".yml", ".json"];
 
-/** kubectl skips a helmfile's templates, but they deploy releases, so a check must mention them. */
+/**
+ * Whether a file that is found in a folder is an input, judging by its name. helmfile's `.gotmpl` files count although
+ * kubectl skips them, because they deploy releases and a check must mention them.
+ */
 export function isInputName(name: string, folder: string, includesJsonnet: boolean): boolean {
   if (name.endsWith(".gotmpl")) return name.startsWith("helmfile") || path.basename(folder) === "helmfile.d";
   return (

@@ -51,7 +51,10 @@ const maxLinkHops = 40;
 const noChildren: ReadonlyMap<string, MountEntry> = new Map();
 let mounts: readonly IndexedMount[] = [];
 
-/** Makes a mount readable, and returns the function that removes it. Of several with one folder, the latest is read. */
+/**
+ * Makes a mount readable, and returns the function that removes it. If several mounts have the same folder, reads use
+ * the one that was added last.
+ */
 export function addMount(mount: Mount): () => void {
   const childrenByFolder = new Map<string, Map<string, MountEntry>>();
   for (const [name, entry] of mount.entries) {
@@ -96,7 +99,10 @@ export function findUnchangedDiskPath(file: string): string | undefined {
     : undefined;
 }
 
-/** Whether a path leads into a part of the working tree in which the mount replaces nothing, as almost all do. */
+/**
+ * Whether the mount replaces nothing at, above or below a path, so that the path can be read straight from the working
+ * tree. That is true for almost all paths.
+ */
 function isBesideEntries({ folder, entries, foldersWithEntries }: IndexedMount, file: string): boolean {
   if (!isNormalAbsolutePath(file)) return false;
   for (let end = folder.length; end < file.length; ) {
@@ -167,8 +173,8 @@ export function toWorkingTreePath({ folder, root }: Pick<Mount, "folder" | "root
 }
 
 /**
- * Returns the working tree whose revision a mount shows, or `root` itself if that is no mount. Programs can only run in
- * the former.
+ * If `root` is a mounted Git revision, returns the working tree that the mount is based on. Otherwise returns `root`.
+ * External programs such as git must run in the working tree, since a mount exists only in this process.
  */
 export function findWorkingTree(root: string): string {
   return mounts.reduce((folder, mount) => toWorkingTreePath(mount, folder), root);

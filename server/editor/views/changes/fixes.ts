@@ -1,4 +1,7 @@
-/** The quick fixes of the findings that only the plan of the user's changes has. */
+/**
+ * Adds quick fixes for the findings that come from the plan of the user's changes and that the open file's own plans
+ * lack.
+ */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { getStandaloneCommand } from "../../../../shared/ownership/model/finding.ts";
 import { listOccurrences } from "../../../unit/plan/public.ts";

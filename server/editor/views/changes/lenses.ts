@@ -71,8 +71,8 @@ export function listChangeLenses(
   const stepsByDocument = new Map<number, readonly LensStep[]>();
   const ownLensesByDocument = groupByDocument(ownLenses, text);
   /**
-   * Takes a conflict's actions from the open file's own lens, since they operate on that file's plans and not the
-   * commit's.
+   * Returns the actions that resolve a failing plan's conflicts. They are taken from the lens that the open file
+   * computed itself, because the actions operate on the open file's plans and not on the commit's plans.
    */
   function listOwnSteps(document: number, plan: Plan | undefined): readonly LensStep[] {
     if (plan === undefined || summarize([plan]).outcome !== "fail") return [];
@@ -96,7 +96,7 @@ export function listChangeLenses(
     const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
     const outcome = planned?.action ?? (plan && summarize([plan]).outcome);
     const isLoss = stepsByDocument.has(document);
-    // A loss of data gets no failure icon, since its title starts with a warning sign.
+    // A data-loss lens gets no failure icon, since its title already starts with a warning sign.
     const isFailure = outcome === "fail" && !isLoss;
     const isDestructive = isLoss || outcome === "delete" || outcome === "replace";
     const caveat =

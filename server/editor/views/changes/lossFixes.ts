@@ -1,4 +1,7 @@
-/** The quick fixes of a loss of data: first the undo of its cause, then the edit that keeps the data. */
+/**
+ * Builds the quick fixes for a data-loss finding. The first fix undoes the change that causes the loss, and the second
+ * makes an edit that protects the data.
+ */
 
 import { basename } from "node:path";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
@@ -18,7 +21,10 @@ import type {
 } from "../../../unit/types/public.ts";
 import { toShownFinding } from "../../store/standingFindings.ts";
 
-/** The steps are limited, because each parses its file, and the editor asks for fixes whenever the cursor moves. */
+/**
+ * The maximum number of edit steps in one fix. Each step parses its file, and the editor asks for fixes whenever the
+ * cursor moves.
+ */
 const maxSteps = 40;
 
 /**
@@ -75,8 +81,8 @@ export function linkLossFixes(
 }
 
 /**
- * Offers the first fix of a loss in its lens. The title names the edit that causes the loss, since a removed entry has
- * no line to underline.
+ * Builds the lens action for the first quick fix of a data loss. Its title also says which edit causes the loss,
+ * because an entry that was removed has no line that could be underlined.
  */
 export function listLossSteps(
   plans: readonly Plan[],
@@ -91,7 +97,10 @@ export function listLossSteps(
   return [{ runs: "quickFix", title: `${fix.title} (${place})`, fixTitle: fix.title, offset }];
 }
 
-/** Such as "claim.yaml was deleted". Undefined if a line causes the loss. */
+/**
+ * Names the deleted file that causes a data loss, as in "claim.yaml was deleted". Returns undefined if the cause is an
+ * edit within a file.
+ */
 export function describeDeletedFile(remedies: PlanFinding["remedies"]): string | undefined {
   return remedies?.deletedFile && `${basename(remedies.deletedFile)} was deleted`;
 }

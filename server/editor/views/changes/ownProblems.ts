@@ -16,7 +16,10 @@ export function isAppliedAsWhole({ unit }: Plan): boolean {
   return unit.deployer !== undefined || unit.source.kind === "chart";
 }
 
-/** Leaves out some old errors, and the objects that fail only because of them. */
+/**
+ * Returns the plan without the preexisting errors that `isOmitted` selects, and without the objects that fail only
+ * because of those errors.
+ */
 function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean): Plan {
   const isKept = (finding: PlanFinding): boolean => !isOldError(finding) || !isOmitted(finding);
   if (listFindings([plan]).every(isKept)) return plan;
@@ -46,8 +49,8 @@ export function selectCausedByChanges(plan: Plan, isAlwaysKept: (finding: PlanFi
 }
 
 /**
- * Lists the preexisting errors that block a change which has no error of its own: per unit, or per object if the unit's
- * objects are applied one by one.
+ * Lists the preexisting errors that are the only reason why one of the user's changes cannot be applied. The unit is
+ * judged as a whole. If its objects are applied one by one, as with kubectl, each object is also judged separately.
  */
 export function listBlockers(plan: Plan): readonly PlanFinding[] {
   function selectBlockers(findings: readonly PlanFinding[]): readonly PlanFinding[] {
@@ -60,7 +63,9 @@ export function listBlockers(plan: Plan): readonly PlanFinding[] {
     : plan.objects.flatMap(({ findings }) => selectBlockers(findings));
 }
 
-/** Counts the old errors that block a change, if the plan has no error of the changes themselves. */
+/**
+ * Counts the preexisting errors that block one of the user's changes. Returns 0 if the changes also cause a new error.
+ */
 export function countBlockers(plan: Plan): number {
   const hasNewError = listFindings([plan]).some((finding) => finding.severity === "error" && !isOldError(finding));
   return hasNewError ? 0 : listBlockers(plan).length;

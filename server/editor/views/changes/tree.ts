@@ -88,8 +88,8 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const isStatedByRows = verdict.outcome === "fail" ? harms.length > 0 : isOnlyCount(verdict, notChecked.length);
   const isStatedElsewhere = units.length === 0 ? isStatedByRows : units.length <= maxUncountedRows;
   const base = `since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`;
-  // Show "Checking…" in the header if there is no verdict row: a row that appears with each keystroke would move the
-  // others.
+  // If the view has no verdict row, show "Checking…" in the header. An extra row that appeared with each keystroke
+  // would shift the other rows.
   const header = [
     base,
     ...(isOutdated && isStatedElsewhere ? [checkingNode.label] : listPlaces(plans, isSimulated)),
@@ -128,7 +128,7 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
 
 const checkingNode = createNote("verdict", "Checking…", { icon: "checking" });
 
-/** Whether the verdict says no more than the group of what was not checked. */
+/** Whether the verdict row would only repeat the label of the "not checked" group. */
 function isOnlyCount({ label }: OwnershipTreeNode, notCheckedCount: number): boolean {
   return notCheckedCount > 0 && ["Not checked", `${notCheckedCount} not checked`].includes(label);
 }
@@ -155,8 +155,8 @@ function noteUnsavedFiles(
 }
 
 /**
- * Names the clusters that the plans compare with. During an outage or a partial refusal, the objects that were read are
- * kept and may show a conflict, so their cluster is named too.
+ * Names the clusters that the plans compare with, for the view's header. If the cluster is down or refuses some reads,
+ * the objects that were already read are kept and may show a conflict. The header then still names their cluster.
  */
 function listPlaces(plans: readonly Plan[], isSimulated: boolean): readonly string[] {
   const isOfBase = ({ live }: PlannedObject): boolean =>
@@ -266,7 +266,10 @@ function buildBlockedNode(plan: Plan): readonly OwnershipTreeNode[] {
   return createGroup(`blocked ${plan.unit.id}`, `Blocked by ${formatCount(count, "old problem")}`, look, blockers);
 }
 
-/** One node for each cause, which is one place in a file. */
+/**
+ * Builds the rows for the findings that `isWanted` selects. Findings at the same position in a file have the same
+ * cause, and share a row.
+ */
 function buildFindingNodes(
   plans: readonly Plan[],
   isWanted: (finding: PlanFinding) => boolean,
@@ -325,7 +328,7 @@ function buildRejectionNodes(plan: Plan): readonly OwnershipTreeNode[] {
   });
 }
 
-/** Up to this many rows need no summary of their counts. */
+/** The most rows that are shown without a summary of how many objects are created, updated or deleted. */
 const maxUncountedRows = 3;
 
 function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
@@ -420,8 +423,9 @@ function listUncheckedRows(plan: Plan): readonly UncheckedRow[] {
 }
 
 /**
- * Nests each changed file that a plan counts as not checked under the first row with the same reason. A file that
- * already has a row as an object's manifest is skipped.
+ * Adds changed files as children of the "not checked" rows. This concerns the files that a plan already counts as not
+ * checked. Each file goes under the first row that has the same reason. A file is skipped if it is the manifest of an
+ * object that has its own row.
  */
 function nestCountedFiles(rows: readonly UncheckedRow[], files: readonly ChangedFile[]): readonly OwnershipTreeNode[] {
   const manifestUris = new Set(rows.flatMap(({ node }) => (node.kind === "object" ? node.source?.uri : [])));

@@ -39,8 +39,8 @@ export interface ExecPluginCredentials {
 export interface ExecCredentialCache {
   get(): Promise<ExecPluginCredentials | RequestFailure>;
   /**
-   * Invalidates rejected credentials so that the next `get` runs the plugin, unless they were just issued after another
-   * rejection.
+   * Drops credentials that the server has rejected, so that the next `get` runs the plugin again. Does nothing if
+   * credentials were already dropped within the last `minPluginRerunMs`.
    */
   invalidate(rejectedCredentials: ExecPluginCredentials): void;
   /** Clears the cached failure. */

@@ -26,8 +26,8 @@ export function createCachedFileReader(): CachedFileReader {
   return {
     async text(file) {
       const cachedFile = contentsByPath.get(file);
-      // The CLI stats a known file synchronously: this runs for each request, and the thread pool costs more than the
-      // stat.
+      // In the CLI, stat a cached file synchronously. This check runs for each request, and handing it to Node's thread
+      // pool costs more than the stat itself.
       const fingerprint = fingerprintFile(
         await (cachedFile && allowsBlocking() ? statSync : stat)(file, { bigint: true }),
       );

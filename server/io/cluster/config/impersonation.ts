@@ -6,14 +6,17 @@
 import type { ValueOrErrorMessage } from "../model.ts";
 import { parseUserEntry, type UserEntry } from "./kubeconfigFile.ts";
 
-/** The values of the three flags. An empty one keeps what the kubeconfig says. */
+/** The values of `--as`, `--as-uid` and `--as-group`. If a value is empty, the kubeconfig's setting is kept. */
 export interface Impersonation {
   readonly user: string;
   readonly uid: string;
   readonly groups: readonly string[];
 }
 
-/** `entry` is undefined for an anonymous context, which `kubeconfigFile` defines. */
+/**
+ * Returns a kubeconfig user entry with the impersonation flags applied. `entry` is undefined if the context has no
+ * user. An empty entry is then created and attributed to `kubeconfigFile`, the file that defines the context.
+ */
 export function impersonate(
   entry: UserEntry | undefined,
   { user, uid, groups }: Impersonation,

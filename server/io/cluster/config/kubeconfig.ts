@@ -85,7 +85,10 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
   const kubeconfigCache = new LRUCache<string, CachedKubeconfig>({ max: maxCachedKubeconfigs });
   const consentTermsCache = new WeakMap<ContextEntry, { readonly terms: ConsentTerms; readonly expiresAt: number }>();
 
-  /** The context entry is a sufficient cache key, since any change reloads the whole kubeconfig. */
+  /**
+   * Returns the programs, files and hosts that the user must approve for a target. The result is cached by context
+   * entry alone, since any change to a kubeconfig reloads it and creates new entries.
+   */
   function getConsentTerms({ contextEntry, cluster, user }: ResolvedTarget): ConsentTerms {
     const cachedTerms = consentTermsCache.get(contextEntry);
     if (cachedTerms !== undefined && cachedTerms.expiresAt > performance.now()) return cachedTerms.terms;

@@ -20,7 +20,10 @@ export interface ReleaseExistenceReader {
 
 type RevisionListing = readonly ReleaseRevision[] | "denied" | undefined;
 
-/** A release is more likely to be installed soon than to be uninstalled, so only its existence is cached for long. */
+/**
+ * How long the answer "the release exists" is cached. Other answers expire sooner, because a missing release is more
+ * likely to be installed soon than an existing release is to be uninstalled.
+ */
 const existingTtlMs = 60_000;
 const otherTtlMs = 5_000;
 const maxCachedReleases = 256;
@@ -50,7 +53,8 @@ export function createReleaseExistenceReader(
   async function readExistence(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined> {
     const revisions = await getRevisions(release, signal);
     if (revisions === undefined) return undefined;
-    // After `helm uninstall --keep-history`, the older revisions are superseded, and `helm upgrade --install` installs.
+    // `helm uninstall --keep-history` leaves only uninstalled and superseded revisions. Such a release does not count
+    // as existing, because `helm upgrade --install` installs it anew.
     if (revisions !== "denied" && revisions.some(({ status }) => status !== "uninstalled" && status !== "superseded"))
       return true;
     // Helm may keep the release elsewhere (HELM_DRIVER, or Flux's storageNamespace), so its objects count too.

@@ -142,8 +142,9 @@ export function createReleaseObjectFinder(
     { purpose }: ReleaseSearch,
     signal: AbortSignal,
   ): Promise<readonly ReleaseObjectListing[]> {
-    // The gate allows only a few forbidden LISTs. After the first, save the rest for the search for deletions, which
-    // knows the chart's kinds, and let other searches list only the common kinds.
+    // `gate` allows only a few forbidden LIST requests. Once a request has been forbidden, reserve the remaining
+    // attempts for the search for deleted objects, which knows the chart's kinds. Other searches then list only the
+    // common kinds.
     const list = async (namespace: string | undefined): Promise<ReleaseObjectListing> =>
       purpose !== "deletions" && gate.hasRefusal() && !isCommonKind(kind)
         ? "denied"
@@ -166,7 +167,8 @@ export function createReleaseObjectFinder(
       const kinds = sortByLikelihood((await discovery.listableKinds(signal))?.filter(isCommonKind) ?? [], []);
       const listKind = (kind: ListableKind) => listObjectsOfKind(kind, [namespace], { purpose: "existence" }, signal);
       const listings = (await Promise.all(kinds.map(listKind))).flat();
-      // A missing list could hide a release, and make another look like the only one of its chart.
+      // Return no releases if any list failed. A partial result could omit a release, and another release would then
+      // look like the only release of that chart.
       if (listings.includes("failed")) return [];
       return toInstalledReleases(listings.flatMap((listing) => (typeof listing === "string" ? [] : listing)));
     },
@@ -185,7 +187,7 @@ export function createReleaseObjectFinder(
         kind,
         listings: await listObjectsOfKind(kind, namespaces, search, signal),
       });
-      // Enough kinds are queued to keep the request slots busy behind a slow list.
+      // Queue enough kinds that the other request slots stay busy while one slow list is awaited.
       const queueLength = search.purpose === "existence" ? maxConcurrentLists : 2 * maxConcurrentLists;
       for await (const { kind, listings } of mapConcurrently(
         sortByLikelihood(kinds, renderedKeys),
@@ -194,7 +196,8 @@ export function createReleaseObjectFinder(
       )) {
         if (listings.some((listing) => typeof listing === "string")) unlistedKinds.push(kind.kind);
         hasFailedRequest ||= listings.includes("failed");
-        // Two API groups may serve the same object, as OpenShift does with roles. The likelier kind comes first.
+        // Deduplicate by UID, because two API groups may serve the same object, as OpenShift does with roles. The kind
+        // that `sortByLikelihood` ranks first is kept.
         for (const { release, uid, key } of listings.flatMap((listing) => (typeof listing === "string" ? [] : listing)))
           if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key))
             keysById.set(uid ?? key, key);
@@ -212,8 +215,8 @@ function isCommonKind({ apiVersion, kind }: ListableKind): boolean {
 }
 
 /**
- * Puts first the kinds that a release most likely has and a limited role may most likely list, since refusals can end
- * the search.
+ * Sorts the kinds for a search, which may end early after a few forbidden requests. A kind comes earlier if a release
+ * probably has objects of that kind, and if a user with limited permissions may probably list it.
  */
 function sortByLikelihood(kinds: readonly ListableKind[], renderedKeys: readonly ObjectKey[]): readonly ListableKind[] {
   const renderedKinds = new Set(renderedKeys.map(getGroupKind));

@@ -73,7 +73,9 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
   const discoverRoot = (apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> =>
     discoveryCache.get(apiRoot, signal, (flightSignal) => fetchAggregatedDiscovery(connection, apiRoot, flightSignal));
 
-  /** Undefined unless both roots have aggregated discovery. */
+  /**
+   * Discovers all group-versions under /api and /apis. Returns undefined unless aggregated discovery succeeds for both.
+   */
   async function discoverAllVersions(signal: AbortSignal): Promise<ReturnType<typeof listFreshVersions> | undefined> {
     const results = await Promise.all(apiRoots.map((root) => discoverRoot(root, signal)));
     return results.every((result) => result?.state === "ok") ? results.flatMap(listFreshVersions) : undefined;
@@ -223,8 +225,8 @@ export async function fetchLegacyDiscovery(
 }
 
 /**
- * Indexes resources by kind. If several share a kind, the first wins, since the others are views of it. Resources
- * without verbs only have subresources and are skipped.
+ * Indexes API resources by kind. If several resources have the same kind, the first is kept, since the others are only
+ * views of the first. A resource without verbs is skipped, because it exists only to hold subresources.
  */
 function indexByKind(resources: readonly (readonly [kind: string, ApiResource])[]): ReadonlyMap<string, ApiResource> {
   return new Map(

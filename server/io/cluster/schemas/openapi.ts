@@ -1,8 +1,10 @@
 /**
  * Fetches schemas from the `/openapi/v3` index and the kind's group-version document. Documents are cached in memory
  * and on disk by their content-hashed URL.
- * Invariant: an unchanged type keeps its identity, and is shared with the bundled type if equal. So unrelated changes
- * invalidate nothing, and a server of the bundled version costs no memory.
+ *
+ * Invariant: if a kind's schema has not changed, the same JavaScript object is returned, so a change to another kind
+ * invalidates no cache. If the schema equals the bundled one, the bundled object is returned, so a server of the
+ * bundled Kubernetes version costs no extra memory.
  */
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { asMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
@@ -222,7 +224,10 @@ function getCacheTtl(documentUrl: string): number {
   return hasContentHash(documentUrl) ? documentTtlMs : unhashedDocumentTtlMs;
 }
 
-/** Discards a schema that the server can't use either, since the server then deduces the kind's types. */
+/**
+ * Returns a kind's schema, or undefined if the schema has a problem. The API server cannot use such a schema either,
+ * and deduces the field types from the object instead.
+ */
 function discardUnusableSchema(
   { kinds, problems }: OpenApiSchema,
   key: string,

@@ -23,7 +23,10 @@ import { metadataOnlyAccept } from "../releases/releaseObjects.ts";
 type Connection = Pick<ApiServerConnection, "send">;
 
 const initialPageSize = 500;
-/** An object's metadata can take over a megabyte, and twenty of those still fit into a response. */
+/**
+ * The smallest page size that is tried. One object's metadata can exceed a megabyte, and twenty such objects still fit
+ * within the response size limit.
+ */
 const minPageSize = 20;
 const pageSizeDivisor = 5;
 const maxRequests = 2_000;
@@ -72,8 +75,8 @@ function toPagePath(
 }
 
 /**
- * One kind that is throttled or times out makes the connection fail fast for all, so a page waits out a short backoff
- * once.
+ * Requests one page, and retries once after the connection's backoff if that backoff is short. The retry is needed
+ * because a throttled or timed-out request for any kind makes all requests on the connection fail fast for a while.
  */
 async function requestPage(connection: Connection, path: string, signal: AbortSignal): Promise<ApiAnswer> {
   const request = { path, accept: metadataOnlyAccept };
@@ -91,8 +94,10 @@ function mayBeTooLarge(answer: ApiAnswer): boolean {
 }
 
 /**
- * The server refuses an expired token with 410 and a new one, which goes on after the same object in a newer snapshot.
- * That misses only objects that were created meanwhile.
+ * Returns the continue token for the next page, or "" if there is none.
+ *
+ * If a token has expired, the server responds with 410 and a new token. The new token continues after the same object,
+ * but in a newer snapshot, so the list misses only objects that were created meanwhile.
  */
 function readContinueToken(answer: ApiAnswer): string {
   const hasToken = answer.state === "ok" || (answer.state === "unreachable" && answer.status === 410);

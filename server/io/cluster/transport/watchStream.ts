@@ -33,9 +33,11 @@ interface WatchInterruption {
 }
 
 /**
- * Starts a watch from the state in the server's watch cache, as a reflector's first request does. Without a
- * resourceVersion the server waits for that cache to catch up with etcd, and answers 504 where etcd sends no progress
- * notifications. The object's own version is usually too old to start from.
+ * The resourceVersion that starts a watch from the state in the API server's watch cache, as the first request of a
+ * client-go reflector does.
+ *
+ * Without a resourceVersion, the server waits for its cache to catch up with etcd, and responds with 504 if etcd sends
+ * no progress notifications. The watched object's own resourceVersion is usually too old to start from.
  */
 export const cachedStateVersion = "0";
 /**
@@ -46,8 +48,8 @@ const watchSecondsWithoutBookmarks = 60;
 /** A watch that ends sooner than this counts as failed, even if it closed normally. */
 const minHealthyWatchMs = 1_000;
 /**
- * A watch that lasts this long resets the failure count. A flooding server is cut off sooner, so its backoff keeps
- * growing.
+ * A watch that lasts this long resets the failure count. A watch that exceeds `eventBudget` is closed before this time,
+ * so the backoff keeps growing while a server floods us with events.
  */
 const resetFailuresAfterMs = 10_000;
 /**
@@ -58,8 +60,8 @@ const eventBudget = 5_000;
 const parsedEventCost = 10;
 const budgetWindowMs = 10_000;
 /**
- * How often a refused watch that worked before is retried. An API server that is starting up briefly denies what it
- * allowed before.
+ * The maximum number of retries for a watch that worked before and is now refused. While an API server starts up, it
+ * briefly denies requests that it normally allows.
  */
 const maxRefusedWatchRetries = 5;
 

@@ -1,6 +1,6 @@
 /**
- * Lists the commits that changed some files. Many files share two processes, since starting git costs more than its
- * work.
+ * Lists the commits that changed given files. The lookups for many files are batched into two git processes, since
+ * starting git costs more than the lookup itself.
  */
 import type { LocalGit } from "./git.ts";
 
@@ -38,8 +38,8 @@ export async function listCommits(
 const maxArgumentsLength = 24_000;
 
 /**
- * What `listCommits` gives for each group of names. Undefined if git fails, or the names are too many for one command
- * line.
+ * Returns the result of `listCommits` for each group of file names, using shared git processes. Returns undefined if
+ * git fails, or if the names do not fit on one command line.
  */
 export async function listCommitsOfEach(
   git: LocalGit,
@@ -55,7 +55,8 @@ export async function listCommitsOfEach(
   const lists: (readonly ListedCommit[] | undefined)[] = [];
   for (const group of groups) {
     const ownCommits = commits.filter(({ id }) => group.some((name) => changedNamesByCommit.get(id)?.has(name)));
-    // The commits of a file that changes often may have displaced the older ones of the others.
+    // If the shared list reached its limit, a frequently changed file may have crowded out this group's older commits.
+    // List the group separately in that case.
     const mayBeCut = commits.length === maxSharedCount && ownCommits.length < maxCount;
     lists.push(mayBeCut ? await listCommits(git, group, maxCount) : ownCommits.slice(0, maxCount));
   }

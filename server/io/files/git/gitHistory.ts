@@ -11,7 +11,10 @@ import { listCommits, listCommitsOfEach } from "./commitLists.ts";
 import { findLocalGit, type GitOptions, type LocalGit, readGitObjects } from "./git.ts";
 
 export interface GitHistory extends Pick<CommitHistory, "commits" | "isComplete"> {
-  /** The files' texts by commit, without those that a commit lacks. A commit that cannot be read is left out. */
+  /**
+   * Reads the files at the given commits, and returns the texts by commit ID and then by file. A file that does not
+   * exist in a commit is omitted, and so is a commit that cannot be read.
+   */
   readTexts(commitIds: readonly string[]): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>>;
   /** Whether a commit removes lines from a file that may hold manifests. True if git fails. */
   removesLines(commitId: string): Promise<boolean>;
@@ -25,7 +28,7 @@ export interface HistoryReader {
   open(files: readonly string[]): Promise<GitHistory | undefined>;
 }
 
-/** Whether the default branch has a commit of the current one. */
+/** Whether a commit of the current branch has been merged into the default branch. */
 type MergeCheck = (commitId: string) => boolean;
 
 type ObjectReader = (names: readonly string[]) => ReturnType<typeof readGitObjects>;
@@ -39,7 +42,7 @@ const commitIdPattern = /^[\da-f]{40,64}$/;
 export function createHistoryReader(root: string, options: Pick<GitOptions, "roots" | "env">): HistoryReader {
   const git = findLocalGit(root, { ...options, ...gitLimits });
   if (git === undefined) return { open: async () => undefined };
-  // One more commit shows whether the list is complete.
+  // Request one commit more than `maxCommits`, to find out whether older commits exist.
   const listLastCommits = createBatchQueue({
     runAlone: (names: readonly string[]) => listCommits(git, names, maxCommits + 1),
     runTogether: (groups) => listCommitsOfEach(git, groups, maxCommits + 1),
@@ -108,7 +111,7 @@ async function readTexts(
   namesByFile: ReadonlyMap<string, string>,
   commitIds: readonly string[],
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>> {
-  // A revision from a live object is not trusted to be an id.
+  // These IDs may come from a live object, which is untrusted. Pass only well-formed commit IDs to git.
   const validIds = commitIds.filter((id) => commitIdPattern.test(id));
   const names = validIds.flatMap((id) => [id, ...[...namesByFile.values()].map((name) => `${id}:${name}`)]);
   const objectsByName = await readObjects(names);

@@ -1,8 +1,9 @@
 /** Compares the URLs of Git repositories. */
 
 /**
- * Whether two URLs name one repository. On another host, the same name is taken for a mirror. On the same host the
- * owner must match too, apart from a prefix that a protocol adds, such as Bitbucket's `scm`.
+ * Whether two URLs refer to the same repository. The repository names must be equal. If the hosts differ, one
+ * repository is assumed to mirror the other. If the hosts are equal, the owners must match too, apart from a prefix
+ * that only one protocol has, such as Bitbucket's `scm`.
  */
 export function isSameRepository(url: string, otherUrl: string): boolean {
   const a = parseGitUrl(url);

@@ -16,15 +16,18 @@ export type IsIgnored = (root: string, name: string) => Promise<boolean>;
 
 type BaseRevision = Omit<Mount, "entries"> & { readonly changedFiles: readonly string[] };
 
-/** Tells for an absolute path in one repository whether Git listed it. */
+/** Whether Git listed an absolute path as ignored. Each listing covers one repository. */
 type Listing = (file: string) => boolean;
 
 const gitLimits = { maxMs: 60_000, maxBytes: 64 * 1024 * 1024 };
 const listIgnoredArgs = ["ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "-z"];
 
 /**
- * Answers are cached, so create a new lookup when the disk changes. With `base`, a file also counts if that revision's
- * rules ignore it, since the change may have edited them, and every file counts if git fails.
+ * Creates a function that tells whether Git ignores a file. Answers are cached, so create a new lookup when the disk
+ * changes.
+ *
+ * With `base`, a file also counts as ignored if the base revision's `.gitignore` rules ignore it, since the change may
+ * have edited those rules. With `base`, every file counts as ignored if git fails.
  */
 export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, base?: BaseRevision): IsIgnored {
   const listings = new Map<string, Promise<Listing>>();
@@ -42,7 +45,7 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
     return (file) => files.size > 0 && files.has(file.normalize());
   }
 
-  /** Returns the listing for a folder's children. */
+  /** Returns the function that tells which direct children of a folder are ignored. */
   function getListing(root: string, folder: string): Promise<Listing> {
     return getOrCompute(listings, `${root}\n${folder}`, async () => {
       const isRoot = folder.length <= root.length;
@@ -60,8 +63,11 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
 }
 
 /**
- * Turns the base's `.gitignore` files above the changed files into arguments for git; undefined if the change edits no
- * `.gitignore`. A file that is no longer ignored is untracked, and so among the changed ones.
+ * Converts the base revision's `.gitignore` rules to arguments for git. Returns undefined if the change edits no
+ * `.gitignore`.
+ *
+ * Only the `.gitignore` files in the ancestor folders of changed files are read. That is enough, because a file that is
+ * no longer ignored is untracked, and therefore counts as changed.
  */
 async function listFormerRules(base: BaseRevision, repository: string): Promise<readonly string[] | undefined> {
   const isInRepository = (folder: string): boolean => `${folder}${path.sep}`.startsWith(`${repository}${path.sep}`);

@@ -8,8 +8,8 @@ import { findWorkingTree } from "../mounts.ts";
 import { findLocalGit, type GitOptions } from "./git.ts";
 
 /**
- * How Git treats a file that has CRLF. `attribute`: it commits LF, but each checkout gets CRLF again, because of
- * `eol=crlf`.
+ * How Git treats a file that has CRLF line endings. With `kept`, Git commits the CRLF. With `converted`, Git commits
+ * LF. With `attribute`, Git commits LF, but the `eol=crlf` attribute restores CRLF in every checkout.
  */
 export type CrlfHandling = "kept" | "converted" | "attribute";
 
@@ -19,7 +19,10 @@ type FolderListing = (name: string) => CrlfHandling;
 
 const gitLimits = { maxMs: 60_000, maxBytes: 64 * 1024 * 1024 };
 
-/** Answers are cached, so create a new lookup when the disk changes. If git fails, a file stays as it is. */
+/**
+ * Creates a function that tells how Git treats a file's CRLF line endings. Answers are cached, so create a new lookup
+ * when the disk changes. If git fails, the answer is "kept".
+ */
 export function createLineEndLookup(options: Pick<GitOptions, "roots" | "env">): FindCrlfHandling {
   const listings = new Map<string, Promise<FolderListing>>();
 

@@ -19,8 +19,9 @@ const maxIgnorePatterns = 2_000;
 const maxSubmodules = 200;
 
 /**
- * Whether a path is in a submodule that is not checked out, may be left out by a sparse checkout, or is ignored by Git.
- * Also true if a `.gitmodules` or `.gitignore` cannot be read, since the missing path is then no certain failure.
+ * Whether a missing path may exist in the deployer's copy of the repository. It may if the path is in a submodule that
+ * is not checked out, if the checkout is sparse, or if Git ignores the path. Also true if a `.gitmodules` or
+ * `.gitignore` cannot be read, since it is then uncertain that the deployer would fail.
  */
 export async function mayBeMissingOnlyHere(missingPath: string, root: string): Promise<boolean> {
   if (!isWithin(missingPath, root)) return false;
@@ -38,8 +39,8 @@ export async function mayBeMissingOnlyHere(missingPath: string, root: string): P
 }
 
 /**
- * Lists the folders of the submodules that are not checked out, also those of other submodules. `root` may be a fetched
- * repository.
+ * Lists the folders of the submodules that are not checked out, including nested submodules. `root` may be a repository
+ * that was downloaded as a remote source.
  */
 export async function listMissingSubmodules(root: string): Promise<readonly string[]> {
   return (await listSubmodules(root)).missingFolders;

@@ -98,8 +98,8 @@ async function readRemotes(
   const urls = sections.flatMap((section) =>
     [...section.matchAll(/^[ \t]*url[ \t]*=(.*)$/gm)].map(([, url = ""]) => url.trim()),
   );
-  // A clone of a local folder may be of any repository. With that folder as its address, every deployer would seem to
-  // read another one.
+  // Drop remotes that are local paths, since a path does not tell which repository was cloned. If the path were kept as
+  // the repository's URL, every deployer would seem to deploy from a different repository.
   return urls.filter((url) => !/^(?:[./\\~]|[A-Za-z]:[/\\])/.test(url));
 }
 

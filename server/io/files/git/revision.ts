@@ -27,11 +27,17 @@ export interface Revision extends Omit<Mount, "entries"> {
   readonly changedFiles: readonly string[];
   /** The revision's symbolic links, as paths in the working tree. */
   readonly links: readonly string[];
-  /** Whether a path in the working tree is a regular file of the revision, whose timestamps Git finds unchanged. */
+  /**
+   * Whether a path in the working tree is a regular file in the revision and, according to Git's timestamp check, has
+   * not changed since.
+   */
   isCommittedFile(file: string): boolean;
   /** False if the clone lacks the revision's version of a changed file. Reading that file then fails. */
   readonly isComplete: boolean;
-  /** The changed files whose content Git's objects do not show, although a deployer may get it. */
+  /**
+   * The changed files whose content cannot be read from Git's objects, such as LFS pointers and encrypted files. A
+   * deployer may still get the real content.
+   */
   readonly unreadableFiles: readonly UnreadableFile[];
   /**
    * Opens the first parent. Undefined if there is none or it cannot be read, and "shallow" if the clone ends before it.
@@ -59,7 +65,10 @@ interface TreeEntry {
 interface Differences {
   readonly entries: Map<string, MountEntry>;
   readonly changedNames: Set<string>;
-  /** Whether Git alone shows a regular file to be unchanged. It does not for those of submodules. */
+  /**
+   * Whether a name is a regular file of the commit that Git reports as unchanged, without a comparison of contents.
+   * Always false for files in submodules.
+   */
   isCommitted(name: string): boolean;
 }
 
@@ -129,13 +138,14 @@ function findContentProblem(content: Buffer | string): UnreadableFile["problem"]
   if (typeof content === "string") return content === missingBlobCode ? "missing" : "tooLarge";
   const start = content.toString("utf8", 0, 4096);
   if (isLfsPointer(start)) return "lfsPointer";
-  // SOPS hides an object only if it encrypts the kind too, which is not the usual setup.
+  // A SOPS file counts as encrypted only if its `kind` is encrypted too. In the usual setup `kind` stays readable, so
+  // the object can still be identified.
   return isLockedByGitCrypt(start) || /^\t?"?kind"?: "?ENC\[/m.test(start) ? "encrypted" : undefined;
 }
 
 /**
- * Lists the paths that differ between a commit and the working tree, relative to it. Undefined if the clone lacks the
- * commit.
+ * Lists the paths that differ between a commit and the working tree. The paths are relative to the working tree's root.
+ * Returns undefined if the clone lacks the commit.
  */
 export async function listChangedNames(
   repositoryRoot: string,
@@ -257,7 +267,8 @@ async function listSuspectNames(git: LocalGit, commit: string): Promise<Readonly
   if (filterKeys === undefined || filterKeys.some((key) => key.includes("="))) return undefined;
   const noFilters = toGitConfigArgs(filterKeys.map((key) => `${key}=`));
   const [trackedNames, untrackedNames] = await Promise.all([
-    // With "dirty", git starts no process in a submodule, and ignores an `ignore` setting in .gitmodules.
+    // With `--ignore-submodules=dirty`, git starts no process in a submodule. The flag also overrides any `ignore`
+    // setting in .gitmodules.
     readList(git, [
       ...noFilters,
       "diff-index",

@@ -38,11 +38,14 @@ export interface WorkspaceCrdIndex {
   ): Promise<boolean>;
   findCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined>;
   /**
-   * Whether any scanned file defines a Namespace with this name, as it is written or as `listNewNames` says a build
-   * renames it.
+   * Whether any scanned file defines a Namespace with this name. The name may be the one in the file, or one that a
+   * build renames the Namespace to, as reported by `listNewNames`.
    */
   hasNamespace(name: string, listNewNames: ListNewNames): boolean;
-  /** Returns that Namespace, unless its copies have different labels, or a patch may change its Pod Security level. */
+  /**
+   * Returns the Namespace manifest with this name. Returns undefined if its labels are uncertain: its copies have
+   * different labels, or a patch may change its Pod Security level.
+   */
   findNamespace(name: string, listNewNames: ListNewNames, isElsewhere?: (file: string) => boolean): Value | undefined;
 }
 
@@ -51,7 +54,10 @@ export interface CrdWithFile {
   readonly crd: Value;
   /** The CRD's file relative to its root; undefined if the CRD was passed explicitly. */
   readonly file: string | undefined;
-  /** If set, the CRD defines no other kind, which is known without parsing it. */
+  /**
+   * The kind names that occur in the CRD's text. If set, a lookup of any other kind can skip this CRD without parsing
+   * it.
+   */
   readonly mentionedKinds?: ReadonlySet<string>;
 }
 
@@ -66,8 +72,8 @@ export function parseCrds(
 }
 
 /**
- * Like `parseCrds`, but a document that is one CRD is parsed only if its kind is asked for. Few of a repository's CRDs
- * are.
+ * Like `parseCrds`, but a document that holds a single CRD is parsed only when its `crd` property is read. Most of a
+ * repository's CRDs are never needed.
  */
 export function listCrdsLazily(text: string, file: string): readonly CrdWithFile[] {
   return selectMatchingDocuments(text, crdPattern).flatMap((document) => {
@@ -190,7 +196,10 @@ export function createWorkspaceCrdIndex(
   const scannedFiles = createParsedFileCache({ parse: scanFile, maxBytes, maxTotalBytes, onUnread, getUnsavedText });
   let roots: readonly string[] = [];
 
-  /** Each unit of a run asks again, and an answer costs a pass over all files and the parse of a CRD. */
+  /**
+   * Caches the lookups by apiVersion and kind. Each unit of a run looks up the same kinds, and an uncached lookup goes
+   * through all scanned files and parses a CRD.
+   */
   const kindsById = new LRUCache<string, Promise<CustomKind | undefined>>({ max: maxCachedKinds });
 
   async function readCustomKind(apiVersion: string, kind: string): Promise<CustomKind | undefined> {

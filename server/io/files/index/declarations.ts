@@ -14,11 +14,11 @@ export interface ApplyDeclarationReader {
   /** A cheap pre-filter on the text of a file or YAML document: only text for which it returns true is parsed. */
   mayDeclareApplies(text: string, file: string): boolean;
   /**
-   * Whether the text must be rendered to know what it declares: it patches the folder that a deployer's object points
-   * to, or uses a chart that generates such objects.
+   * Whether the text must be rendered to find out which applies it declares. That is so if the text patches the source
+   * path of a deployer object, or if it uses a chart that generates deployer objects.
    */
   needsBuild?(text: string): boolean;
-  /** Whether a file makes the deployer read other files, which no declaration names. */
+  /** Whether a file can make the deployer read further files that no declaration lists, as a Jsonnet import does. */
   readsOtherFiles?(text: string, file: string): boolean;
   /** Extracts the deployer's own settings that affect rendering, if the text contains any. */
   readSettings?(text: string): readonly DeployerSetting[];
@@ -38,7 +38,10 @@ export interface DeployerSetting {
 export interface DeclaredApply {
   readonly tool: "flux" | "argo" | "helmfile";
   readonly name: string;
-  /** The object that a controller reconciles, or the entry of a list of releases. */
+  /**
+   * The object that the controller reconciles, such as an Application. For helmfile, it is the release's entry in the
+   * list of releases.
+   */
   readonly value: Value;
   /** The Flux or Argo CD object that performs the apply; absent if no controller does. */
   readonly deployer?: Omit<GitOpsObject, "file" | "sameName">;
@@ -46,8 +49,8 @@ export interface DeclaredApply {
   /** The objects that supply Helm values or the version for this apply, such as "ConfigMap web". */
   readonly references?: readonly string[];
   /**
-   * Further paths that it may read, relative to the repository and as they are written: with templates, variables and
-   * wildcards.
+   * Further paths that the apply may read, relative to the repository. They are kept as written, so they may contain
+   * templates, variables and wildcards.
    */
   readonly pathPatterns?: readonly string[];
   /** What the deployer changes in the manifests before it applies them. */

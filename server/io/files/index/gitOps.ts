@@ -17,47 +17,65 @@ export interface DeployerObject {
   readonly isBuiltRepeatedly?: true;
   /** Set while the unit is predicted as part of a commit. */
   readonly commit?: CommitView;
-  /** "FILE:LINE" of each entry of its ignore list. Known once its unit is rendered. */
+  /**
+   * The location, as "FILE:LINE", of each entry in the object's list of ignored fields, such as Argo CD's
+   * `ignoreDifferences`. Absent until the object's unit is rendered.
+   */
   readonly ignoreLines?: readonly string[];
   /** The repository's definitions of the project that the object belongs to; absent if it has none. */
   readonly writtenProjects?: readonly Value[];
 }
 
 /**
- * What the rest of a commit has done when a unit starts, as far as that changes its prediction. An empty view changes
- * nothing.
+ * The effects that the other units of a commit have had by the time this unit is applied. Only the effects that change
+ * this unit's prediction are recorded. If no property is set, the unit is predicted as if it were alone.
  */
 export interface CommitView {
-  /** The `spec` that the cluster holds for the unit's object, if that is not the written one. */
+  /**
+   * The `spec` that the unit's Flux or Argo CD object has in the cluster, if it differs from the `spec` in the file.
+   */
   readonly spec?: Value | undefined;
-  /** The commit that the unit's source still has, in place of the working tree. */
+  /**
+   * The Git commit that the unit's source still points to. If set, the unit is rendered from that commit instead of the
+   * working tree.
+   */
   readonly sourceCommit?: string | undefined;
-  /** The sources and ConfigMaps that the unit reads as the cluster has them, in place of the written ones. */
+  /** The live versions of source objects and ConfigMaps that the unit reads. They replace the versions in the files. */
   readonly liveInputs?: readonly Value[];
-  /** The ConfigMaps and Secrets of its values or variables that the commit deletes, by kind and name. */
+  /**
+   * The kind and name of each ConfigMap or Secret that supplies the unit's values or variables and that the commit
+   * deletes.
+   */
   readonly deletedInputs?: readonly string[];
-  /** The `data` that the cluster holds for those ConfigMaps, by name, if that is not the written one. */
+  /**
+   * The `data` that the cluster holds for each ConfigMap that supplies the unit's values or variables, by name. A
+   * ConfigMap is listed only if that `data` differs from the file.
+   */
   readonly storedData?: ReadonlyMap<string, Value>;
-  /** The `spec` of its project. */
+  /** The `spec` of the Argo CD AppProject that the unit belongs to. */
   readonly projectSpec?: Value | undefined;
   /**
-   * Set if the commit points the live object at this folder, so that another path there does not mean another cluster.
+   * Set if the commit changes the deployer object's source path to this folder. A different path in the live object is
+   * then expected, and does not suggest that the object is meant for another cluster.
    */
   readonly changesFolder?: true;
   /**
-   * The CRDs that are created or changed first. They take the place of the cluster's schemas. `isOwn`: the unit applies
-   * it itself.
+   * The CRDs that are created or changed before the unit's other objects are applied. They replace the cluster's
+   * schemas. `isOwn` means that the unit applies the CRD itself.
    */
   readonly crds?: readonly { readonly crd: Value; readonly isNew: boolean; readonly isOwn: boolean }[];
-  /** The Namespaces that are created first. */
+  /** The Namespaces that the commit creates before this unit is applied. */
   readonly namespaces?: readonly string[];
   /** See `PodPolicyChange`. */
   readonly podPolicies?: readonly (Omit<ObjectKey, "apiVersion"> & { readonly value: Value | undefined })[];
-  /** The objects that the unit no longer has and does not delete, and that another unit of the commit takes over. */
+  /**
+   * The objects that move from this unit to another unit of the commit. This unit no longer renders them, and does not
+   * delete them.
+   */
   readonly adoptedObjects?: readonly ObjectKey[];
   /**
-   * Set if the commit changes none of the paths that the object watches. Lists the unit's inputs that the commit
-   * changes outside those paths.
+   * The unit's input files that the commit changes outside the paths that the deployer watches (Argo CD's
+   * `manifest-generate-paths`). Set only if the commit changes no watched path.
    */
   readonly unwatchedEdits?: readonly string[];
   /** Set for a what-if prediction, which is not reported as the unit's plan. No dry run is sent for it. */

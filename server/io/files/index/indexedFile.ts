@@ -14,8 +14,8 @@ import { findProvidedNames } from "./providedNames.ts";
 export interface IndexedFile {
   readonly objects: readonly IndexedObject[];
   /**
-   * "ConfigMap cluster-settings" for each object that a deployer may refer to. The values of ConfigMaps and Secrets are
-   * not kept.
+   * The kind and name, such as "ConfigMap cluster-settings", of each object that a deployer may refer to. The index
+   * keeps no values of ConfigMaps and Secrets.
    */
   readonly objectKindsAndNames: readonly string[];
   readonly needsBuild: boolean;
@@ -41,7 +41,10 @@ export interface IndexedObject {
  * its folder is read.
  */
 const emptyIndexedFile: IndexedFile = { objects: [], objectKindsAndNames: [], needsBuild: false, settings: [] };
-/** ConfigMaps are many and large, so they are only searched. A file is parsed before one of them is used. */
+/**
+ * Finds ConfigMaps and Secrets without parsing, because ConfigMaps are numerous and large. A file is parsed later, when
+ * one of these objects is actually used.
+ */
 const configMapOrSecretPattern = /^kind:[ \t]*["']?(ConfigMap|Secret)\b/m;
 /**
  * Limits the text that is parsed for one file, because parsing blocks the server. Other documents are only searched.

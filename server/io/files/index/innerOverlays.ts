@@ -1,7 +1,9 @@
 /**
- * Tells a base from an overlay that others include, such as a `prod` that `staging` copies into another namespace. The
- * kustomizations alone cannot settle that, so this only picks the candidates, and keeps plain bases from being rendered
- * at all.
+ * Finds the "inner" overlays: kustomizations that another kustomization includes, but that may also be applied on their
+ * own. An example is a `prod` overlay that `staging` includes and moves to another namespace.
+ *
+ * The kustomization files alone cannot tell such an overlay from a base. This module only picks the candidates, so that
+ * plain bases need not be rendered at all.
  */
 import { collectReachable } from "../../../../shared/util/collections.ts";
 
@@ -22,15 +24,17 @@ export interface KustomizationGraph {
 export interface InnerOverlay {
   readonly folder: string;
   /**
-   * Whether the kustomizations that include it change its objects' namespaces or names. Live objects can then show
-   * whether it is also applied directly.
+   * Whether the kustomizations that include this overlay change the namespaces or names of its objects. If they do,
+   * live objects with the original names can show that the overlay is also applied directly.
    */
   readonly isRenamed: boolean;
-  /** Whether it sets a namespace or a name affix. */
+  /** Whether this overlay sets `namespace`, `namePrefix` or `nameSuffix`. */
   readonly choosesIdentity: boolean;
-  /** Whether it also builds on another kustomization, as an environment's overlay does. */
+  /**
+   * Whether this overlay looks like an environment: `choosesIdentity` is true, and it includes another kustomization.
+   */
   readonly isEnvironment: boolean;
-  /** Whether the kustomizations that include it leave its objects unmodified. */
+  /** Whether the kustomizations that include this overlay leave its objects unmodified. */
   readonly isPassedOn: boolean;
 }
 
@@ -51,7 +55,10 @@ export function findInnerOverlay(folder: string, graph: KustomizationGraph): Inn
     : undefined;
 }
 
-/** Lists the first kustomization that modifies the folder's objects on each way outwards. */
+/**
+ * Follows each chain of kustomizations that include the folder, and lists the nearest kustomization in each chain that
+ * modifies the folder's objects.
+ */
 function listNearestModifiers(folder: string, graph: KustomizationGraph): readonly KustomizationSummary[] {
   const includers = collectReachable(graph.listDirectIncluders(folder), (includer) =>
     graph.getSummary(includer)?.modifiesResources ? [] : graph.listDirectIncluders(includer),

@@ -42,18 +42,18 @@ export interface KustomizationIndex {
   /** Whether no kustomization references this folder, or it is part of a cycle, which has no outermost member. */
   isOutermost(folder: string): boolean;
   /**
-   * Lists the kustomizations that include a file and are included themselves, but may also be applied alone. Nearest
-   * first.
+   * Lists the inner overlays that include a file, nearest first. An inner overlay is a kustomization that another
+   * kustomization includes, but that may also be applied on its own.
    */
   listInnerOverlays(file: string): readonly InnerOverlay[];
   /**
-   * Returns the kustomization in which the entry for a file, or for a kustomization's folder, is commented out, unless
-   * another lists it.
+   * Returns the kustomization that has a commented-out entry for a file. If the file is itself a kustomization, the
+   * entry may name its folder. Returns undefined if another kustomization still lists the file.
    */
   findDisablingKustomization(file: string): string | undefined;
   /**
-   * Whether no kustomization references the file, although its folder has one, or one further up takes its patches from
-   * there.
+   * Whether a file seems to be left out of a nearby kustomization. No kustomization references the file, although its
+   * folder either has a kustomization or holds the patches of a kustomization in a parent folder.
    */
   isUnlistedBesideKustomization(file: string): boolean;
   /** Lists the values of `namespace` in the kustomizations that include a file. */
@@ -96,7 +96,10 @@ const maxFiles = 50_000;
 const maxBytes = maxFileBytes.kustomizationIndex;
 const maxTotalBytes = 64 * 1024 * 1024;
 
-/** While `isDiskUnchanged`, the repository is not searched again. */
+/**
+ * Creates the index of kustomizations. While `isDiskUnchanged` returns true, a refresh does not search the repository
+ * again.
+ */
 export function createKustomizationIndex(
   onUnread: UnreadableFileHandler,
   isDiskUnchanged: () => boolean,

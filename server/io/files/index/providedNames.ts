@@ -1,6 +1,7 @@
 /**
- * Finds the objects that a file may bring into the cluster without being their manifest. It searches by regex and errs
- * towards a match, since a match only keeps a missing object from being an error.
+ * Finds the names of objects that a file may create indirectly, such as the Secret that an ExternalSecret generates.
+ * The search uses regular expressions and prefers false matches to misses, since a match only prevents a missing object
+ * from being reported as an error.
  */
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 
@@ -10,8 +11,8 @@ import { splitDocuments } from "../../../../shared/manifest/documents.ts";
  */
 export const generatedSourceKind = "GeneratedSource";
 /**
- * A pseudo-kind in the repository index: a StorageClass that a manifest, a patch or a chart's values allow to
- * expand.
+ * A pseudo-kind in the repository index: a StorageClass for which a manifest, a patch or a chart's values set
+ * `allowVolumeExpansion`.
  */
 export const expandableClassKind = "ExpandableClass";
 

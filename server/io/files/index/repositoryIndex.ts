@@ -1,6 +1,9 @@
 /**
- * The index of what deployers apply in a workspace. Their objects can be anywhere, so all YAML files are searched
- * once; lookups then need no disk. Patches and templates declare nothing: what they produce is added with `setBuilt`.
+ * The index of what the deployers in a workspace apply. Deployer objects can be in any file, so all YAML files are
+ * searched once. Lookups then need no disk access.
+ *
+ * Patches and templates are not indexed as declarations. The declarations that result from rendering them are added
+ * with `setBuilt`.
  */
 
 import path from "node:path";
@@ -33,8 +36,8 @@ export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   /** Lists the written declarations, and those added with `setBuilt`. */
   listDeclarations(): readonly ApplyDeclaration[];
   /**
-   * Lists the files that make a deployer read other files, which no declaration names: Jsonnet, and some templates and
-   * overrides.
+   * Lists the files that can make a deployer read further files which no declaration lists. They are Jsonnet files, and
+   * some templates and override files.
    */
   listFilesReadingOthers(): readonly string[];
   /** Lists all deployer objects in the workspace's files, including those that declare no apply. */
@@ -55,8 +58,8 @@ export interface RepositoryIndex extends Omit<KustomizationIndex, "refresh"> {
   /** Lists the files whose declarations are known only after rendering: templates, patches and incomplete objects. */
   listFilesNeedingRendering(): readonly string[];
   /**
-   * Stores the declarations found by rendering or in the cluster, and the written declarations that they replace by
-   * correcting the folder.
+   * Stores the declarations that were found by rendering or in the cluster. `replacedDeclarations` are the declarations
+   * as written in files that these supersede, because the written source folder turned out to be wrong.
    */
   setBuilt(builtDeclarations: readonly ApplyDeclaration[], replacedDeclarations: ReadonlySet<ApplyDeclaration>): void;
   getRepository(file: string): Promise<Repository>;
@@ -69,7 +72,9 @@ export interface RepositoryIndexOptions {
   readonly kustomizations: Omit<KustomizationIndex, "refresh">;
   /** Whether a file holds saved live objects. Such files are not indexed, because they declare no applies. */
   readonly holdsSavedLiveObjects: (file: string) => boolean;
-  /** The repository roots until the first `refresh`, which piped input does not cause. */
+  /**
+   * The repository roots to use before the first `refresh`. If the input is piped to the CLI, `refresh` is not called.
+   */
   readonly initialRoots?: readonly string[] | undefined;
   readonly onUnread: UnreadableFileHandler;
   readonly getUnsavedText?: GetUnsavedText;
@@ -81,7 +86,10 @@ const maxDeclarations = 20_000;
 /** Limits the deployer objects that share a name, because they are compared pairwise to tell their clusters apart. */
 const maxSameNameObjects = 200;
 
-/** Base and head have almost all files in common, so each is indexed once. */
+/**
+ * Shares the indexed files between the base revision and the working tree. The two have almost all files in common, so
+ * each file is indexed only once.
+ */
 const getIndexedFiles = memoize(
   (_readers: readonly ApplyDeclarationReader[]): SharedParses<IndexedFile> => new WeakMap(),
 );
@@ -217,7 +225,8 @@ export function createRepositoryIndex({
       findRepository = createRepositoryFinder(roots, allowedRoots, async (folder, glob) => {
         hasListedFiles = true;
         const files = await findMatchingFiles({ globs: [glob], roots: [folder], allowedRoots }, onUnread);
-        // A deployer's patterns match only what is in Git. In an untrusted workspace git is not run.
+        // Drop the files that Git ignores, since a deployer sees only committed files. Skip this step in an untrusted
+        // workspace, where git must not run.
         return allowedRoots === undefined
           ? omitIgnored(files, folder, createIgnoreLookup({ roots, env: process.env }))
           : files;

@@ -1,6 +1,6 @@
 /**
- * Finds the manifests that lie where a GitOps controller deploys from, but that none reads. A file elsewhere in the
- * repository may be applied with kubectl, so nothing is said of it.
+ * Finds the manifests that are in or beside the folders that a GitOps controller deploys, but that no controller reads.
+ * A file elsewhere in the repository is not reported, since it may be applied with kubectl.
  */
 import path from "node:path";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
@@ -15,8 +15,10 @@ const manualFolderPattern =
   /^(?:\..*|(?:.*[-_])?(?:bootstrap|install|setup|init|manual|kubectl|argo-?cd|flux-system|examples?|samples?|tests?|docs?|hack|scripts|local|dev|archived?|disabled)(?:[-_].*)?)$/i;
 
 /**
- * `file` must be a manifest that no deployer applies. `isListed`: a kustomization lists it, as one for a cluster
- * without GitOps may.
+ * Explains why no GitOps controller deploys a manifest. Returns undefined if the manifest may be applied in some other
+ * way. Call it only for a manifest that no deployer applies.
+ *
+ * `isListed` means that a kustomization lists the file. Such a kustomization may be for a cluster without GitOps.
  */
 export function explainUndeployedFile(
   file: string,

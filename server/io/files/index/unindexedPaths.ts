@@ -8,8 +8,8 @@ export interface UnindexedPaths {
   add(path: string, code: string): void;
   findFirst(): UnindexedPath | undefined;
   /**
-   * Runs a scan, then forgets the paths that it covered and did not add again. They are kept while it runs, so that no
-   * query sees a complete index too early.
+   * Runs a scan, and then forgets each unindexed path that the scan covered and did not report again. The paths are
+   * kept until the scan ends, so that a query during the scan does not take the index for complete.
    */
   rescan<T>(scan: () => Promise<T>, isCovered: (unindexedPath: UnindexedPath, result: T) => boolean): Promise<T>;
 }
