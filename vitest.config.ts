@@ -55,14 +55,14 @@ export default defineConfig(({ mode }) => {
     hookTimeout: 300_000,
     // Nothing is global, so files share a worker and what it has loaded: isolated ones took twice the time.
     isolate: false,
+    // More than there are cores: many tests wait for a program or a socket. A project does not inherit this setting.
+    maxWorkers: availableParallelism() + 1,
   };
   return {
     test: {
       globalSetup: ["test/support/temporaryRoot.ts"],
       sequence: { sequencer: SlowFirstSequencer },
       reporters: ["minimal", createProgressReporter({ isSampled: TEST_SHORT === "1" })],
-      // More than there are cores: many tests wait for a program or a socket.
-      maxWorkers: availableParallelism() + 1,
       projects: [
         { extends: false, test: { ...common, name: "spying", include: spying, exclude } },
         {
