@@ -27,7 +27,7 @@ const modelsByFile: Readonly<Record<string, string>> = {
 
 test("every file that composes a command line gives it a model", () => {
   const composes = /\bcompose(?:CommandLine|KubectlCommand|ApplyCommand)\(/;
-  const attachesEffect = /\btoAdvisedCommand\(|\beffect\b/;
+  const attachesEffect = /\btoAdvisedCommand\(|\bconst effect =/;
   const files = globSync("{server,shared}/**/*.ts", { cwd: root }).filter((file) => {
     const text = readFileSync(path.join(root, file), "utf8");
     return composes.test(text) && !attachesEffect.test(text);
