@@ -82,7 +82,7 @@ function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): re
     const edits = chosen.editTexts.length === 0 ? [] : [`In your files: ${chosen.editTexts.join(", and ")}`];
     // Show what the resolution's commands do. Taking over an object may require a command first, without which the
     // former deployer would later delete the object.
-    const commandPreviews = chosen.commands.flatMap(({ preview = [] }) => preview);
+    const commandPreviews = chosen.commands.flatMap(({ preview = [], fixedPreview }) => fixedPreview ?? preview);
     return [...edits, ...commandPreviews, ...describeCaveats(chosen).map(capitalize)];
   }
   const remarks = [...dispute.failures].map(

@@ -114,6 +114,11 @@ export interface AdvisedCommand {
   /** Sentences that list all its consequences, which the editor shows before it copies the line. */
   readonly preview?: readonly string[];
   /**
+   * The sentences of `preview` that hold whatever the user chooses for other fields. The review shows only these, since
+   * it lists the changed values for all choices together.
+   */
+  readonly fixedPreview?: readonly string[];
+  /**
    * What the user must do before running the command, such as keeping a former deployer from deleting the object later.
    */
   readonly prerequisites?: readonly string[];

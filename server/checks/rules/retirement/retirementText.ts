@@ -95,10 +95,15 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
       step &&
       buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
+    const { firstSteps, handOver } = previewRetirement(snapshot, retirement);
+    const fixedPreview = [...firstSteps];
+    if (handOver !== undefined) fixedPreview.push(handOver);
+    fixedPreview.push(...describeWithheldFields(retirement));
     return {
       ...command,
-      prerequisites: previewRetirement(snapshot, retirement).firstSteps,
+      prerequisites: firstSteps,
       preview: describeRetirement(snapshot, retirement),
+      fixedPreview,
       previewLine: composeRetireCommand(retirement.entries),
     };
   }),
@@ -139,15 +144,12 @@ export interface RetirementPreview {
 }
 
 export function previewRetirement(snapshot: Snapshot, retirement: Retirement): RetirementPreview {
-  const { entries, step, withheld } = retirement;
+  const { step } = retirement;
   const { applier } = snapshot;
-  const managerNames = formatList([...new Set(entries.map(({ manager }) => `"${manager}"`))]);
+  const managerNames = formatManagerNames(retirement);
   const passedCount = step?.passedPaths.length ?? 0;
   const conflicts = (step?.conflictPaths ?? []).map((path) => ({ path }));
-  const caveats = [...groupBy(withheld, ({ harm }) => harm)].map(
-    ([harm, fields]) =>
-      `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
-  );
+  const caveats = describeWithheldFields(retirement);
   if (conflicts.length > 0)
     caveats.push(
       `The next apply still conflicts on ${formatFieldPaths(conflicts)}, and changes nothing until that is resolved`,
@@ -163,6 +165,19 @@ export function previewRetirement(snapshot: Snapshot, retirement: Retirement): R
     ofNextApply: step?.ofNextApply ?? [],
     caveats,
   };
+}
+
+function formatManagerNames({ entries }: Retirement): string {
+  return formatList([...new Set(entries.map(({ manager }) => `"${manager}"`))]);
+}
+
+/** Says which fields stay with the old manager, and what harm taking them would do. */
+function describeWithheldFields(retirement: Retirement): string[] {
+  const managerNames = formatManagerNames(retirement);
+  return [...groupBy(retirement.withheld, ({ harm }) => harm)].map(
+    ([harm, fields]) =>
+      `${formatFieldPaths(fields)} ${pluralize(fields.length, "stays", "stay")} with ${managerNames}: taking ${pluralize(fields.length, "it", "them")} would ${harm}`,
+  );
 }
 
 /**

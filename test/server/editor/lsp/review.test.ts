@@ -150,6 +150,9 @@ test("a take-over ends in a short command, whose patch and undo are written only
   expect(shown.rows[0]?.remarks[0]).toContain(
     'first make it let go without deleting the object: run "terraform state rm"',
   );
+  // Other rows' choices change what the apply does, so the changed values stand only below all rows.
+  expect(shown.rows[0]?.remarks.join()).not.toContain("next apply");
+  expect(shown.consequences.join()).toContain("replicas");
   const patchFolder = path.join(path.dirname(fileURLToPath(uri)), "ownership-patches");
   const accept = async (fingerprint: string) =>
     (await request(acceptReviewRequest, {
