@@ -82,7 +82,7 @@ function describeLeaving(
   const owner = managers ?? "them";
   const reset = resetsOnce ? ", after one reset" : "";
   return leaving === "ignore-rule"
-    ? { hint: "ignore it", effect: `Adds an ignore rule, which leaves it to ${owner}` }
+    ? { hint: "add an ignore rule", effect: `Adds an ignore rule, which leaves it to ${owner}` }
     : { hint: "stop setting it", effect: `Your files stop setting it, and leave it to ${owner}${reset}` };
 }
 
