@@ -19,11 +19,9 @@ import { liveObject, manifest } from "../../../support/shop.ts";
 
 type Files = Readonly<Record<string, string>>;
 
-const [values, template, claimTemplate] = [
-  "app/values.yaml",
-  "app/templates/api.yaml",
-  "app/templates/claim.yaml",
-] as const;
+const values = "app/values.yaml";
+const template = "app/templates/api.yaml";
+const claimTemplate = "app/templates/claim.yaml";
 const chart: Files = {
   ".field-ownership.yaml": "paths:\n- path: app/**\n  release: app\n  namespace: shop\n",
   "app/Chart.yaml": "apiVersion: v2\nname: app\nversion: 1.0.0\n",
