@@ -95,14 +95,15 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
       step &&
       buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
     if (command === undefined || command.line.length > maxCommandLength) return undefined;
-    const { firstSteps, handOver } = previewRetirement(snapshot, retirement);
+    const preview = previewRetirement(snapshot, retirement);
+    const { firstSteps, handOver } = preview;
     const fixedPreview = [...firstSteps];
     if (handOver !== undefined) fixedPreview.push(handOver);
     fixedPreview.push(...describeWithheldFields(retirement));
     return {
       ...command,
       prerequisites: firstSteps,
-      preview: describeRetirement(snapshot, retirement),
+      preview: describePreview(retirement, preview),
       fixedPreview,
       previewLine: composeRetireCommand(retirement.entries),
     };
@@ -185,7 +186,11 @@ function describeWithheldFields(retirement: Retirement): string[] {
  * that change (most severe first), and the caveats.
  */
 export function describeRetirement(snapshot: Snapshot, retirement: Retirement): readonly string[] {
-  const { firstSteps, handOver, immediate, ofNextApply, caveats } = previewRetirement(snapshot, retirement);
+  return describePreview(retirement, previewRetirement(snapshot, retirement));
+}
+
+function describePreview(retirement: Retirement, preview: RetirementPreview): readonly string[] {
+  const { firstSteps, handOver, immediate, ofNextApply, caveats } = preview;
   const changes = [
     ...describeConsequences("The command", immediate),
     ...describeConsequences("The next apply then", ofNextApply),
