@@ -62,7 +62,7 @@ export interface CheckInputs extends InputReadResult {
    * remote bases or an error.
    */
   readonly needsRenderToValidate?: boolean;
-  /** A path that stands in for input from stdin, which has no path, when the input's repository is looked up. */
+  /** The path used to look up the repository of input from stdin, which has no path of its own. */
   readonly anchor?: string;
   /** True if the release name was guessed from the chart's folder, because no flag or configuration gives one. */
   readonly isReleaseGuessed?: boolean;

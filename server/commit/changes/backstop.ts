@@ -257,7 +257,7 @@ async function settleEqualObjects(plan: Plan, versions: ObjectVersions, context:
     const { action, object, file, removal, handover, findings } = planned;
     const equality = removal === undefined && action !== "unchanged" ? versions.findEquality(object, file) : undefined;
     if (equality === undefined) continue;
-    // Every apply creates an object with a generated name anew, so that creation is not an effect of this change.
+    // Every apply creates a new object for a generated name, so that creation is not an effect of this change.
     if (isSentAnew(planned)) replacements.set(planned, settleHook(planned));
     else if (equality !== "certain" || handover !== undefined || !["create", "update", "replace"].includes(action))
       continue;

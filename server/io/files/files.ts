@@ -350,7 +350,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
         (gap, hasCollected) => {
           declaringFiles ??= new Set(index.listUnrenderedObjects().map(({ file }) => file));
           // A file that exceeded the limit on declarations is reported again only if the refresh collected the
-          // declarations anew. Keep the file's gap if the refresh did not.
+          // declarations again. Keep the file's gap if the refresh did not.
           if (gap.code === limitExceededCode && declaringFiles.has(gap.path)) return hasCollected;
           if (changedFiles === undefined) return true;
           return gap.code !== limitExceededCode && isIndexedFileName(gap.path) && changedFiles.includes(gap.path);

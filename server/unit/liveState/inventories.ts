@@ -119,7 +119,7 @@ export function createInventoryLookup(
           );
       const isPruningEnabled = deployer.getPrunePolicy({ controller }, null).notPrunedReason === undefined;
       if (keys.length > 0 || !isPruningEnabled || answer?.state === "absent") return { appliedObjectKeys: keys };
-      // Saved objects stand in for the cluster. If they include an object that the deployer wrote without tracking
+      // Saved objects replace the cluster. If they include an object that the deployer wrote without tracking
       // metadata, report no gap: the deployer never prunes such objects.
       const isUntracked = (object: Value): boolean =>
         isWrittenBy(deployer, object) && deployer.findTrackingOwner(object, { controller }) === undefined;

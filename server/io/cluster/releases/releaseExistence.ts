@@ -54,7 +54,7 @@ export function createReleaseExistenceReader(
     const revisions = await getRevisions(release, signal);
     if (revisions === undefined) return undefined;
     // `helm uninstall --keep-history` leaves only uninstalled and superseded revisions. Such a release does not count
-    // as existing, because `helm upgrade --install` installs it anew.
+    // as existing, because `helm upgrade --install` reinstalls it.
     if (revisions !== "denied" && revisions.some(({ status }) => status !== "uninstalled" && status !== "superseded"))
       return true;
     // Helm may keep the release elsewhere (HELM_DRIVER, or Flux's storageNamespace), so its objects count too.

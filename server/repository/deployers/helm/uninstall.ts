@@ -18,7 +18,7 @@ export function isDeletedByUninstall(liveObject: Value): boolean | undefined {
 /**
  * Predicts whether an existing object is deleted when its release moves to another namespace. If the object's manifest
  * has no `metadata.namespace`, the uninstall looks for the object in the new namespace, and so leaves it behind in the
- * old one. `successor` is the object that the same template renders now, and stands in for the stored manifest.
+ * old one. `successor` is the object that the same template renders now, and is used in place of the stored manifest.
  * Counterpart in Go: `buildRESTClientGetter` of helm-controller.
  */
 export function predictMoveOfRelease(

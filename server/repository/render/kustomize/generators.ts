@@ -39,7 +39,7 @@ function ignoreRenderError(error: unknown): undefined {
 }
 
 /**
- * Returns what stands in for an entry of `generators`: the files that can be built as ordinary resources, and a problem
+ * Returns what replaces an entry of `generators`: the files that can be built as ordinary resources, and a problem
  * for each generator output that cannot be reproduced.
  */
 export async function replaceGenerator(
