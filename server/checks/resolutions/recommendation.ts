@@ -93,8 +93,18 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
   return habit === "unknown" ? [] : ["leave", "take-theirs"];
 }
 
-/** The intents in the order in which the advice and the menus list them. */
+/**
+ * The intents in the order in which the advice and the menus list them. Those that delete claims, or overwrite a value
+ * that may have no other copy, come last.
+ */
 export function orderIntents(dispute: Dispute): readonly Intent[] {
+  const intents = orderIntentsByHabit(dispute);
+  if (dispute.kind === "extra" || describeForceDamage(dispute.snapshot, dispute.field) === undefined) return intents;
+  const isDamaging = (intent: Intent): boolean => doesDamage(dispute, intent);
+  return [...intents.filter((intent) => !isDamaging(intent)), ...intents.filter(isDamaging)];
+}
+
+function orderIntentsByHabit(dispute: Dispute): readonly Intent[] {
   const { kind, authorship, habit, leftovers } = dispute;
   // The apply would delete Secret keys that may have no other copy, so `keep-mine` comes last.
   if (leftovers.some(({ fate }) => fate === "dropped")) return ["leave", "keep-mine"];

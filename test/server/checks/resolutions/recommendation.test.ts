@@ -199,3 +199,18 @@ test("a controller's field is not left to it while a commit may hold an edit tha
   expect(recommend(written.object.value)).toBe("leave");
   expect(recommend(written.object.value, readVersion("old").object.value)).toBeUndefined();
 });
+
+test.each([
+  ["Delete", ["take-theirs", "leave", "keep-mine"]],
+  ["Retain", ["keep-mine", "take-theirs", "leave"]],
+])("the choice that deletes claims is listed last (whenScaled: %s)", (whenScaled, expected) => {
+  const { contested } = judge({
+    kind: "StatefulSet",
+    place: (value) =>
+      `spec:\n  replicas: ${value}\n  persistentVolumeClaimRetentionPolicy: {whenScaled: ${whenScaled}}\n  volumeClaimTemplates: [{metadata: {name: data}}]`,
+    mine: "2",
+    theirs: "5",
+    owners: "@kubectl=Update/scale",
+  });
+  expect(contested?.offers.map(({ intent }) => intent)).toEqual(expected);
+});
