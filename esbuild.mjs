@@ -43,6 +43,8 @@ function optionsOf([name, entry]) {
     platform: "node",
     format: "cjs",
     target: "node20",
+    // `import()` becomes `require`, because the standalone executable cannot run it.
+    supported: { "dynamic-import": false },
     // ES modules before UMD: UMD's `require` by parameter cannot be bundled.
     mainFields: ["module", "main"],
     // Only the printer of `yaml` is used, and its ES module build can be tree-shaken.

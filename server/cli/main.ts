@@ -14,6 +14,7 @@ import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
 import { readInstalledVersion } from "./process/installation.ts";
 import { runCommandLine } from "./run.ts";
 import { printLine } from "./terminal/printable.ts";
+import { createPrompt } from "./terminal/prompt.ts";
 
 limitHeapOfLongRun();
 cleanUpOnSignals();
@@ -21,6 +22,8 @@ allowBlockingReads();
 
 // Exit if output cannot be written, as with a closed pipe (`… | head`) or a full disk.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));
+
+let prompt: CliEnvironment["ask"];
 
 const environment: Omit<CliEnvironment, "cwd"> = {
   variables: process.env,
@@ -62,13 +65,10 @@ async function runCli(): Promise<number> {
   return runCommandLine(process.argv.slice(2), { ...environment, cwd });
 }
 
-async function askOnTerminal(question: string): Promise<string | undefined> {
-  const { createInterface } = await import("node:readline");
-  const lines = createInterface({ input: process.stdin, output: process.stdout });
-  return new Promise<string | undefined>((resolve) => {
-    lines.once("close", () => resolve(undefined));
-    lines.question(question, resolve);
-  }).finally(() => lines.close());
+/** Creates the prompt at the first question, since a command may read stdin in another way. */
+function askOnTerminal(question: string): Promise<string | undefined> {
+  prompt ??= createPrompt(process.stdin, environment.stdout);
+  return prompt(question);
 }
 
 async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {
