@@ -32,7 +32,8 @@ const save = (name: string, frames: Parameters<typeof encodePng>[0]): void =>
 
 mkdirSync(folder, { recursive: true });
 save("icon", [drawIcon()]);
-execFileSync(process.execPath, [path.join(root, "test/editor/run.ts"), "pictures", "changes"], { stdio: "inherit" });
+const runnerArgs = ["pictures", "changes", ...process.argv.slice(2)];
+execFileSync(process.execPath, [path.join(root, "test/editor/run.ts"), ...runnerArgs], { stdio: "inherit" });
 for (const name of steps.flatMap((step) => [`${step}-light`, `${step}-dark`])) save(name, [shot(name)]);
 save("changes-light", [shot("changes-light", changesArea)]);
 save("review-light", [shot("review-light", reviewArea)]);

@@ -60,7 +60,8 @@ jobs:
           path: ~/.cache/kubernetes-field-ownership/kube-*
           key: kube-${{ hashFiles('test/cluster/build.sh') }}
       - run: npm ci
-      - run: xvfb-run --auto-servernum npm run test:editor -- --vscode=${{ matrix.vscode }}
+      # GitHub's Ubuntu may refuse a network namespace to a user other than root.
+      - run: xvfb-run --auto-servernum npm run test:editor -- --vscode=${{ matrix.vscode }} --allow-network
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:

@@ -74,14 +74,22 @@ export function findKubernetes(): string {
 /** Carries the programs into the network namespace, where nothing can be installed. */
 export const programsVariable = "TEST_CONTROLLERS_PROGRAMS";
 
+/** The arguments with which `unshare` runs a command in a network namespace that has only loopback. */
+function toUnshareArguments(command: readonly string[]): readonly string[] {
+  const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
+  return [...flags, "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...command];
+}
+
+export function canCreateNetworkNamespace(): boolean {
+  return spawnSync("unshare", toUnshareArguments(["true"])).status === 0;
+}
+
 /** Runs this script again in a network namespace that has only loopback, and returns its exit code. */
 export function rerunOnLoopback(programs: object): number {
-  const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
   const script = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  const command = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...script];
   // Collecting garbage less often makes the API server and the tools faster.
   const env = { GOGC: "400", ...process.env, [programsVariable]: JSON.stringify(programs) };
-  const { status, error } = spawnSync("unshare", [...flags, ...command], { stdio: "inherit", env });
+  const { status, error } = spawnSync("unshare", toUnshareArguments(script), { stdio: "inherit", env });
   if (error !== undefined) console.error(`This suite needs Linux with unshare and ip: ${error.message}`);
   return status ?? 1;
 }

@@ -14,10 +14,16 @@ interface TestElectron {
   resolveCliPathFromVSCodeExecutablePath(executable: string): string;
 }
 
-/** A version is "1.105.0", "stable" or "insiders". */
-export async function desktop(harness: string, version: string): Promise<Editor> {
-  const vscode = createRequire(`${harness}/`)("@vscode/test-electron") as TestElectron;
-  const executable = await vscode.downloadAndUnzipVSCode({ version, cachePath: path.join(harness, "versions") });
+function loadTestElectron(harness: string): TestElectron {
+  return createRequire(`${harness}/`)("@vscode/test-electron") as TestElectron;
+}
+
+/** Returns the path of the executable. A version is "1.105.0", "stable" or "insiders". */
+export function downloadDesktop(harness: string, version: string): Promise<string> {
+  return loadTestElectron(harness).downloadAndUnzipVSCode({ version, cachePath: path.join(harness, "versions") });
+}
+
+export function desktop(harness: string, executable: string): Editor {
   const folders = (data: string, extensions: string): string[] => [
     "--user-data-dir",
     data,
@@ -26,7 +32,7 @@ export async function desktop(harness: string, version: string): Promise<Editor>
   ];
   return {
     install: (vsix, data, extensions) => {
-      const commandLine = vscode.resolveCliPathFromVSCodeExecutablePath(executable);
+      const commandLine = loadTestElectron(harness).resolveCliPathFromVSCodeExecutablePath(executable);
       execFileSync(commandLine, [...folders(data, extensions), "--install-extension", vsix, "--force"], {
         stdio: ["ignore", "ignore", "inherit"],
       });

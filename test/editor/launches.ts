@@ -9,7 +9,7 @@ import { homedir } from "node:os";
 import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
 import { deployment } from "../cluster/scenarios/deployments.ts";
-import { startServer, type TestServer } from "../cluster/server.ts";
+import { buildKubernetes, startServer, type TestServer } from "../cluster/server.ts";
 import type { Actions } from "./bridge.ts";
 import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareDay } from "./dayWorkspace.ts";
@@ -22,6 +22,8 @@ const repository = path.resolve(import.meta.dirname, "../..");
 export interface Launch {
   readonly suite: string;
   readonly trusted: boolean;
+  /** Each installs a program that `prepare` uses. They are called beforehand, since `prepare` has no network. */
+  readonly installers?: readonly (() => unknown)[];
   /** Fills the workspace folder. Returns the editor's environment and a cleanup function. */
   prepare(place: Place): Promise<Prepared>;
 }
@@ -89,6 +91,7 @@ const restricted: Launch = {
 const withCluster = (suite: string): Launch => ({
   suite,
   trusted: true,
+  installers: [buildKubernetes],
   prepare: async ({ workspace }) => {
     cpSync(path.join(import.meta.dirname, "workspaces/cluster"), workspace, { recursive: true });
     const server = await startServer();
@@ -120,6 +123,7 @@ const withCluster = (suite: string): Launch => ({
 const moves: Launch = {
   suite: "moves",
   trusted: true,
+  installers: [buildKubernetes, buildDeployers],
   prepare: async ({ workspace, aside }) => {
     const server = await startServer();
     const { must } = programsIn(aside, server, buildDeployers());
@@ -158,6 +162,7 @@ const moves: Launch = {
 const kustomize: Launch = {
   suite: "kustomize",
   trusted: true,
+  installers: [buildKubernetes],
   prepare: async ({ workspace }) => {
     cpSync(path.join(repository, "test/data/kustomize"), workspace, { recursive: true });
     cpSync(path.join(import.meta.dirname, "workspaces/flux"), workspace, { recursive: true });
@@ -200,6 +205,7 @@ const kustomize: Launch = {
 const withTools = (suite: string, fill: typeof prepareViews): Launch => ({
   suite,
   trusted: true,
+  installers: [buildKubernetes, buildDeployers],
   prepare: async ({ workspace, aside }) => {
     const server = await startServer();
     const helmFolder = await fill(workspace, aside, server).catch(async (error: unknown) => {
@@ -266,6 +272,7 @@ const start: Launch = {
 const neighbours: Launch = {
   suite: "neighbours",
   trusted: true,
+  installers: [yamlServer],
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "examples"), workspace, { recursive: true });
     commitAll(workspace);
@@ -332,7 +339,7 @@ export const launches: readonly Launch[] = [
   withCluster("verify"),
   kustomize,
   moves,
-  { suite: "remote", trusted: true, prepare: prepareRemote },
+  { suite: "remote", trusted: true, installers: [buildKubernetes, buildDeployers], prepare: prepareRemote },
   withTools("views", prepareViews),
   withTools("charts", prepareCharts),
   withTools("day", prepareDay),

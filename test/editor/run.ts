@@ -5,6 +5,9 @@
  * version ("oldest" is the oldest that the extension supports, "stable" the newest); without a version in code-server,
  * which needs no download but npm's. Pictures are kept in out/screenshots. `EDITOR_TEST_STEPS=REGEXP` runs only the
  * steps whose names match; a step may need earlier ones, such as connecting.
+ *
+ * The editor looks up outside addresses even with telemetry off. So this script installs everything, and then runs
+ * again in a network namespace that has only loopback. Where the system has none, it needs `--allow-network`.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,13 +15,23 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
+import { canCreateNetworkNamespace, programsVariable, rerunOnLoopback } from "../controllers/processes.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { type Actions, startBridge } from "./bridge.ts";
 import { codeServer } from "./codeServer.ts";
-import { desktop } from "./desktop.ts";
+import { desktop, downloadDesktop } from "./desktop.ts";
 import type { Editor } from "./editor.ts";
 import { type Launch, launches } from "./launches.ts";
 import type { Page } from "./playwright.ts";
+
+interface Installed {
+  readonly suites: readonly string[];
+  /** The folder that setup.sh has filled. */
+  readonly harness: string;
+  readonly vsix: string;
+  /** Without it, the editor is code-server. */
+  readonly desktopExecutable?: string;
+}
 
 const repository = path.resolve(import.meta.dirname, "../..");
 const screenshots = path.join(repository, "out/screenshots");
@@ -48,17 +61,16 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => 
 
 const counts = { passed: 0, failed: 0 };
 try {
-  const { values, positionals } = parseArgs({ allowPositionals: true, options: { vscode: { type: "string" } } });
-  const wanted =
-    positionals.length === 0 ? sampleInShortRun("editor suites", launches, 8) : positionals.map(findLaunch);
-  const editor = await chosenEditor(values.vscode);
-  const extensions = path.join(folder, "extensions");
-  editor.install(packageExtension(), path.join(folder, "install"), extensions);
-  rmSync(screenshots, { recursive: true, force: true });
-  mkdirSync(screenshots, { recursive: true });
-  for (const launch of wanted) {
-    await run(launch, editor, extensions).catch((error: unknown) => fail(`${launch.suite}: ${error}`));
-  }
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { vscode: { type: "string" }, "allow-network": { type: "boolean" } },
+  });
+  const installedText = process.env[programsVariable];
+  if (installedText !== undefined) await runSuites(JSON.parse(installedText));
+  else if (canCreateNetworkNamespace()) process.exit(rerunOnLoopback(await install(positionals, values.vscode)));
+  else if (values["allow-network"]) await runSuites(await install(positionals, values.vscode));
+  else
+    fail("this system allows no network namespace (unshare, ip). Pass --allow-network to run the editor without one");
 } catch (error) {
   fail(String(error));
 }
@@ -76,9 +88,26 @@ function findLaunch(name: string): Launch {
   return launch;
 }
 
-async function chosenEditor(version: string | undefined): Promise<Editor> {
-  if (version === undefined) return codeServer(setUp("code-server"));
-  return desktop(setUp("desktop"), version === "oldest" ? oldestSupported() : version);
+/** Does all that needs the network. Without names, it chooses all suites or the short run's sample. */
+async function install(names: readonly string[], version: string | undefined): Promise<Installed> {
+  const wanted = names.length === 0 ? sampleInShortRun("editor suites", launches, 8) : names.map(findLaunch);
+  for (const installProgram of new Set(wanted.flatMap(({ installers = [] }) => installers))) installProgram();
+  const harness = setUp(version === undefined ? "code-server" : "desktop");
+  const installed = { suites: wanted.map(({ suite }) => suite), harness, vsix: packageExtension() };
+  if (version === undefined) return installed;
+  const desktopExecutable = await downloadDesktop(harness, version === "oldest" ? oldestSupported() : version);
+  return { ...installed, desktopExecutable };
+}
+
+async function runSuites({ suites, harness, vsix, desktopExecutable }: Installed): Promise<void> {
+  const editor = desktopExecutable === undefined ? codeServer(harness) : desktop(harness, desktopExecutable);
+  const extensions = path.join(folder, "extensions");
+  editor.install(vsix, path.join(folder, "install"), extensions);
+  rmSync(screenshots, { recursive: true, force: true });
+  mkdirSync(screenshots, { recursive: true });
+  for (const launch of suites.map(findLaunch)) {
+    await run(launch, editor, extensions).catch((error: unknown) => fail(`${launch.suite}: ${error}`));
+  }
 }
 
 /** Returns the folder where setup.sh installed what an editor needs. */
