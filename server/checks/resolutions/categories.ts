@@ -9,6 +9,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { isRetentionKey } from "../../../shared/ownership/consequences/data/retention.ts";
 import { isStorageKey } from "../../../shared/ownership/consequences/data/storageRequests.ts";
+import { findAccessTopic } from "../../../shared/ownership/model/accessRules.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import {
   isBookkeepingField,
@@ -103,7 +104,7 @@ export function categorizeField(snapshot: DataSubject, path: FieldPath): Consequ
       (!isMetadata && kinds.test(object.kind)) ||
       path.some((step) => step.kind === "field" && keys.includes(step.name)),
   );
-  return rule?.category ?? "value";
+  return rule?.category ?? (isMetadata ? undefined : findAccessTopic(object.value)) ?? "value";
 }
 
 /**

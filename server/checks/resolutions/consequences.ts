@@ -46,6 +46,7 @@ import { readReplicas } from "../rules/advice/dataLoss.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
 import { describeDifference, nameField } from "./differenceText.ts";
+import { describeLiftedRestrictions } from "./liftedRestrictions.ts";
 
 export interface Consequence {
   readonly category: ConsequenceCategory;
@@ -86,6 +87,7 @@ export function listConsequences(
   ];
   const effects = [
     ...findDeletedClaims(liveObject, objectAfter),
+    ...differences.flatMap((difference) => findWidenedAccess(snapshot, difference)),
     ...findRestart(objectAfter, changes),
     ...findAllocatedNodePorts(snapshot, liveObject, objectAfter),
     ...findTemplateGenerationChange(snapshot, [liveObject, objectAfterCommands ?? liveObject, objectAfter]),
@@ -156,6 +158,15 @@ function listReorderedLists(
   const keysAfter = [...childrenAfter.keys()].filter((key) => childrenBefore.has(key));
   const isReordered = isList(before) && commonChildren.some(([key], index) => key !== keysAfter[index]);
   return isReordered ? [{ path, before, after }, ...nestedLists] : nestedLists;
+}
+
+function findWidenedAccess(snapshot: Snapshot, difference: DifferingField): readonly Consequence[] {
+  const { path } = difference;
+  return describeLiftedRestrictions(snapshot.object.value, difference).map((reason) => ({
+    category: categorizeField(snapshot, path),
+    path,
+    text: `widens access: ${reason}`,
+  }));
 }
 
 function findRestart(objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {

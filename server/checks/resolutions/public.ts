@@ -35,7 +35,7 @@ export { findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { listProposals } from "./proposals.ts";
-export { orderIntents } from "./recommendation.ts";
+export { mayWidenAccess, orderIntents } from "./recommendation.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
 export type { OptionText } from "./steps.ts";

@@ -1,14 +1,15 @@
 /**
  * Orders a dispute's resolutions by who changed the field and by the other manager's habit.
  * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's,
- * overwrites a Secret's value or deletes a claim.
+ * overwrites a Secret's value, deletes a claim, merges access rules or takes a restriction out of the file.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { hasChildren, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isCollection, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
+import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
 import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { isCurrentEntry } from "../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -18,6 +19,7 @@ import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { onlyAddsTo } from "./dispute.ts";
+import { describeLiftedRestrictions } from "./liftedRestrictions.ts";
 import type { Dispute } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
@@ -26,7 +28,29 @@ import { findForceObstacle, findFormerManagerName, listProposals } from "./propo
  * evidence does not decide, so that the user must choose.
  */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
-  return listDecidedIntents(dispute).find((intent) => !doesDamage(dispute, intent) && isAvailable(intent));
+  return listDecidedIntents(dispute).find(
+    (intent) => !doesDamage(dispute, intent) && isAvailable(intent) && !mayWidenAccess(dispute, intent),
+  );
+}
+
+/**
+ * Whether a resolution may leave the file with access rules that allow more than their author meant. Only the user can
+ * choose such a resolution.
+ */
+export function mayWidenAccess(dispute: Dispute, intent: Intent): boolean {
+  const { snapshot, field, habit } = dispute;
+  const { path, sent, live } = field;
+  const object = snapshot.object.value;
+  if (intent === "keep-mine" || intent === "take-over") return false;
+  if (!differsInAccessRules(object, path, sent, live)) return false;
+  if (intent === "merge") return true;
+  const [proposal] = listProposals(dispute, intent);
+  if (proposal?.leaving === "ignore-rule" || isInjectedValue(snapshot, field)) return false;
+  const written = proposal?.leaving === "removal" ? undefined : live;
+  if (describeLiftedRestrictions(object, { path, before: sent, after: written }).length > 0) return true;
+  // A new cluster gets the object without the removed field, and only a manager that rewrites it is known to fill it in.
+  const isSet = isCollection(sent) ? hasChildren(sent) : (sent ?? "") !== "";
+  return written === undefined && isSet && habit !== "rewrites";
 }
 
 function doesDamage({ snapshot, kind, field }: Dispute, intent: Intent): boolean {
@@ -58,10 +82,11 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
     case "them":
       return listIntentsForTheirChange(dispute);
     case "both-apart":
+      if (authorship.merged === undefined) return [];
       // If there is no merge proposal, one side already contains both changes. That side is the live object if its
       // value equals the merged value, and otherwise the file.
       if (listProposals(dispute, "merge").length > 0) return ["merge"];
-      return [equalValues(authorship.merged ?? null, field.live ?? null) ? "take-theirs" : "keep-mine"];
+      return [equalValues(authorship.merged, field.live ?? null) ? "take-theirs" : "keep-mine"];
     case "both-same":
       return [];
     case "unknown":

@@ -3,6 +3,7 @@
  */
 
 import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
+import { sortKeysRecursively } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { isList, isMap, listScalars, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
 import { memoize } from "../../util/collections.ts";
@@ -242,7 +243,9 @@ function describeChangedItem(live: Value, sent: Value): string {
 
 /** A key that is equal for the old and new version of an atomic list's item, such as `--log=info` and `--log=debug`. */
 export function getItemIdentity(item: Value): string {
-  return (typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined) ?? getItemDisplayName(item);
+  // An item without a name goes by its first value, and the server orders an item's keys differently from the file.
+  const flag = typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined;
+  return flag ?? getItemDisplayName(sortKeysRecursively(item));
 }
 
 /** A message suffix that names the changed keys: " (its schema and served)". */

@@ -105,7 +105,15 @@ function expectForBoth(mine: readonly Cell[], editors: readonly Writer[]): Verdi
   // Only within an atomic value do two edits meet. A field that groups separate ones has no single answer.
   if (!mine.every(({ place }) => place.isAtomic && editors.every(({ cell }) => findCell(cell).place === place)))
     return { situation: "both changed separate fields" };
+  if (mine.some(isAccessRule)) return { situation: "both changed one access rule", author: "both-apart", intents: [] };
   return { situation: "both changed different places", author: "both-apart", intents: ["merge"] };
+}
+
+/** Permissions, admission rules and selectors, whose merge only the user may choose. */
+function isAccessRule({ place }: Cell): boolean {
+  return (
+    ["role", "clusterRole", "roleBinding", "webhook"].includes(place.subject.name) || /selector$/i.test(place.name)
+  );
 }
 
 /** Saying nothing is never a failure here: the share of fields with a recommendation is a figure of its own. */

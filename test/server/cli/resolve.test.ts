@@ -332,10 +332,21 @@ describe("fix follows the resolutions", () => {
 
   test("--keep-live merges a list in which the user has changed another item", async () => {
     const spec = "spec:\n  ports:\n  - port: 80";
-    const liveText = `${lastApplied('{"spec":{"selector":{"app":"web"}}}')}${spec} # @kubectl\n    protocol: TCP\n  selector: {app: web, zone: a} # @kubectl-edit=Update\n`;
-    const { root, read } = setUp(`kind: Service\n${spec}\n  selector:\n    app: web\n    tier: front\n`, liveText);
+    const liveText = `${lastApplied('{"spec":{"externalIPs":["192.0.2.1"]}}')}${spec} # @kubectl\n    protocol: TCP\n  externalIPs: [192.0.2.1, 192.0.2.3] # @kubectl-edit=Update\n`;
+    const { root, read } = setUp(`kind: Service\n${spec}\n  externalIPs:\n  - 192.0.2.1\n  - 192.0.2.2\n`, liveText);
     await fixAsKubectl(root, "--keep-live");
-    expect(read()).toContain("    app: web\n    tier: front\n    zone: a\n");
+    expect(read()).toContain("  - 192.0.2.1\n  - 192.0.2.2\n  - 192.0.2.3\n");
+  });
+
+  test("--keep-live does not merge a selector", async () => {
+    const spec = "spec:\n  ports:\n  - port: 80";
+    const liveText = `${lastApplied('{"spec":{"selector":{"app":"web"}}}')}${spec} # @kubectl\n    protocol: TCP\n  selector: {app: web, zone: a} # @kubectl-edit=Update\n`;
+    const { root, read, text } = setUp(
+      `kind: Service\n${spec}\n  selector:\n    app: web\n    tier: front\n`,
+      liveText,
+    );
+    await fixAsKubectl(root, "--keep-live");
+    expect(read()).toBe(text);
   });
 });
 

@@ -8,6 +8,7 @@ import { type Intent, intents } from "../../../../shared/intents.ts";
 import {
   identifyDispute,
   listProposals,
+  mayWidenAccess,
   onlyAddsTo,
   selectAdvisedIntents,
 } from "../../../checks/resolutions/public.ts";
@@ -98,6 +99,6 @@ function chooseWithoutReview({ dispute }: UnitDispute, row: LocatedUnownedField 
   if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || habit === "hand") return undefined;
   return (["merge", "take-theirs"] as const).find((intent) => {
     const value = listProposals(dispute, intent)[0]?.writes?.[0]?.value;
-    return isCollection(value) && onlyAddsTo(field.sent, value);
+    return isCollection(value) && onlyAddsTo(field.sent, value) && !mayWidenAccess(dispute, intent);
   });
 }

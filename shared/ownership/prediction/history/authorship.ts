@@ -34,7 +34,7 @@ export interface Authorship {
   /**
    * For a list or map, the three-way merge of the file's value and the live value. The file wins where both changed the
    * same value. If the last applied value is unknown, this is the union of the two, without the items that the user has
-   * removed since an earlier version of the file.
+   * removed since an earlier version of the file. Undefined if the merge has a `MergeHazard`.
    */
   readonly merged: Value | undefined;
 }
@@ -45,7 +45,7 @@ export const findAuthorship: (snapshot: Snapshot, change: FieldValueChange) => A
 function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
   const { path } = change;
   const merge = mergeChange(snapshot, change);
-  const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.value };
+  const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.hazard ? undefined : merge?.value };
   const fieldBase = findFieldBase(snapshot, path);
   const written = readStoredValue(snapshot, snapshot.object.value, path);
   // A value that the deployer adds or fills in appears in no version of the file, so the file's history cannot show who

@@ -116,8 +116,8 @@ function computeMerge(snapshot: Snapshot, change: FieldValueChange): MergeResult
   if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
   if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return undefined;
   const { base, proof } = findMergeBase(snapshot, change);
-  const { value, hasConflict } = mergeThreeWays(snapshot, { path, base, file: sent, live }, proof);
-  return { value, hasConflict: hasConflict || proof !== "applied" };
+  const result = mergeThreeWays(snapshot, { path, base, file: sent, live }, proof);
+  return { ...result, hasConflict: result.hasConflict || proof !== "applied" };
 }
 
 export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {

@@ -6,10 +6,20 @@
 
 import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
-import { asMap, isList, isMap, listAt, type Value, type ValueList, type ValueMap } from "../../../fieldpath/value.ts";
+import {
+  asMap,
+  hasChildren,
+  isList,
+  isMap,
+  listAt,
+  type Value,
+  type ValueList,
+  type ValueMap,
+} from "../../../fieldpath/value.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import type { DefaultsContext } from "../../model/defaults.ts";
 import { getItemIdentity } from "../../wording/changeText.ts";
+import { grantsTooMuch } from "./mergedGrants.ts";
 
 /**
  * How reliable the base of a three-way merge is. `applied`: the base is what the deployer last applied. `likely`: the
@@ -29,18 +39,32 @@ export interface MergeResult {
   readonly value: Value;
   /** Whether the merge drops or may undo a change of the live value. Meaningful only for a base that was applied. */
   readonly hasConflict: boolean;
+  /** Set if the value must not be written. */
+  readonly hazard?: MergeHazard | undefined;
 }
+
+/**
+ * `empties`: each side removed another part of a list or map, and nothing is left of it. Empty often means "all".
+ * `grants`: the merged rules allow something that neither side allowed, or that one side has revoked.
+ */
+export type MergeHazard = { readonly kind: "empties"; readonly path: FieldPath } | { readonly kind: "grants" };
 
 interface Merge {
   readonly context: DefaultsContext;
   readonly proof: BaseProof;
   hasConflict: boolean;
+  hazard?: MergeHazard;
 }
 
 export function mergeThreeWays(context: DefaultsContext, inputs: MergeInputs, proof: BaseProof): MergeResult {
   const merge: Merge = { context, proof, hasConflict: false };
   const value = mergeValues(merge, inputs);
-  return { value, hasConflict: merge.hasConflict };
+  if (
+    !equalValues(value, inputs.file) &&
+    grantsTooMuch(context.object.kind, { ...inputs, merged: value }, proof === "applied")
+  )
+    merge.hazard ??= { kind: "grants" };
+  return { value, hasConflict: merge.hasConflict, hazard: merge.hazard };
 }
 
 /** Whether the server stores `written` as `stored`: they differ at most in defaults and notation. */
@@ -54,13 +78,19 @@ function mergeValues(merge: Merge, { path, base, file, live }: MergeInputs): Val
   const isFileUnchanged = base !== undefined && equalValues(base, file);
   if (proof === "applied" && base !== undefined && isStoredAs(context, path, base, live)) return file;
   if (proof === "applied" && isFileUnchanged) return live;
-  if (isMap(file) && isMap(live)) return mergeMaps(merge, { path, base: asMap(base), file, live });
-  const mergedList =
-    isList(file) && isList(live) ? mergeLists(merge, { path, base: listAt(base), file, live }) : undefined;
-  if (mergedList !== undefined) return mergedList;
+  const merged = mergeCollections(merge, { path, base, file, live });
+  if (merged !== undefined) {
+    if (!hasChildren(merged) && hasChildren(file) && hasChildren(live)) merge.hazard ??= { kind: "empties", path };
+    return merged;
+  }
   if (proof === "likely" && isFileUnchanged) return live;
   merge.hasConflict ||= !isStoredAs(context, path, file, live);
   return file;
+}
+
+function mergeCollections(merge: Merge, { path, base, file, live }: MergeInputs): Value | undefined {
+  if (isMap(file) && isMap(live)) return mergeMaps(merge, { path, base: asMap(base), file, live });
+  return isList(file) && isList(live) ? mergeLists(merge, { path, base: listAt(base), file, live }) : undefined;
 }
 
 /**

@@ -321,16 +321,16 @@ describe("somebody has revoked the rule for secrets", () => {
     expect(readAuthorship()).toMatchObject({ changedBy: "both-apart", merged: "pods services" });
   });
 
-  test("fix --keep-live takes the rule out of an unchanged file, and keeps a committed edit of another rule", async () => {
+  test("fix --keep-live takes the rule out of an unchanged file, and leaves a committed edit of another rule to the user", async () => {
     const repository = revoked();
     const keepLive = () =>
       cli("fix --keep-live -f role.yaml --live live --field-manager ci --server-side", { cwd: repository.root });
     repository.commit(-minute, applied);
     expect(Object.values(await keepLive()).join()).toMatch(/^- +- secrets$/m);
     repository.commit(2 * day, edited);
-    const { stdout } = await keepLive();
-    expect(stdout).toMatch(/^- +- secrets$/m);
-    expect(stdout).not.toMatch(/^-.*services/m);
+    const { stdout, stderr } = await keepLive();
+    expect(stdout).toBe("");
+    expect(stderr).toContain("that may undo your own edit of this field");
   });
 
   describe("in an overlay", () => {
