@@ -18,11 +18,32 @@ import type { PatchResult } from "../../clientside/patching.ts";
 import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
-import { difference, emptySet, fieldSetFromPaths, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
-import { asMap, isList, isMap, mapValues, type Value, type ValueMap, withEntry } from "../../fieldpath/value.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import {
+  difference,
+  emptySet,
+  type FieldSet,
+  fieldSetFromPaths,
+  isEmpty,
+  iteratePaths,
+  leaves,
+  recursiveDifference,
+  union,
+} from "../../fieldpath/set.ts";
+import {
+  asMap,
+  hasChildren,
+  isList,
+  isMap,
+  mapValues,
+  type Value,
+  type ValueMap,
+  withEntry,
+} from "../../fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
+import { valueAtPath } from "../../typed/atPath.ts";
 import { extractItems, removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
@@ -187,11 +208,17 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   // If the applier has no managedFields entry, a Helm client with another manager name made the release. A custom
   // resource still needs an estimate, since Helm computes its patch from the last manifest.
   if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
+  // The server records some empty maps, such as a container's `resources`, for a creator that never sent them. Taking
+  // one for part of the release would predict the deletion of what others have since put into it.
+  const mayBeEmptyInRelease = (path: FieldPath): boolean =>
+    !hasChildren(valueAtPath(liveValue, path, kind.type) ?? null) ||
+    valueAtPath(manifest, path, kind.type) !== undefined;
   const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
     (path) =>
       isMetadataAddedByManager(getTrackingLabelManager(applier), path) ||
-      wasSentEmpty(snapshot, path) ||
-      compareLiveValueWithDefault(snapshot, path) === "other",
+      (wasSentEmpty(snapshot, path)
+        ? mayBeEmptyInRelease(path)
+        : compareLiveValueWithDefault(snapshot, path) === "other"),
   );
   // A field that another manager has taken is gone from Helm's entry but is still in the release. Restore such fields
   // from `likelyReleased`, if it is available.
@@ -199,13 +226,26 @@ export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined 
   const takenFields =
     likelyReleased === undefined
       ? emptySet
-      : difference(leaves(computeFieldSet(storedManifest, kind.type)), helmEntry.fields);
-  const liveValues = extractItems(liveValue, union(fieldSetFromPaths(likelySentPaths), takenFields), kind.type, true);
+      : recursiveDifference(
+          difference(leaves(computeFieldSet(storedManifest, kind.type)), helmEntry.fields),
+          findDuplicatedItems(helmEntry.fields),
+        );
+  // If another manager has duplicated an item, the copies in the live object are not the release's.
+  const takenLiveFields = isEmpty(takenFields)
+    ? takenFields
+    : recursiveDifference(takenFields, findDuplicatedItems(computeFieldSet(liveValue, kind.type)));
+  const sentFields = union(fieldSetFromPaths(likelySentPaths), takenLiveFields);
+  const liveValues = extractItems(liveValue, sentFields, kind.type, true);
   const likelySentValues = asMap(copyFieldsFromLive(liveValues, storedManifest, takenFields, kind.type));
   return isBuiltIn
     ? withoutKeysOfStringData(likelySentValues, manifest)
     : estimate(likelySentValues, extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
 });
+
+/** Finds the list items whose key occurs more than once. A field set records such an item without its fields. */
+function findDuplicatedItems(fields: FieldSet): FieldSet {
+  return fieldSetFromPaths([...iteratePaths(leaves(fields))].filter((path) => path.at(-1)?.kind === "key"));
+}
 
 /**
  * Removes from the estimated release's `data` the keys that the manifest sets in `stringData`. The estimate comes from
