@@ -60,7 +60,7 @@ export default defineConfig(({ mode }) => {
   };
   return {
     test: {
-      globalSetup: ["test/support/temporaryRoot.ts"],
+      globalSetup: ["test/support/temporaryRoot.ts", "test/support/noKuberc.ts"],
       sequence: { sequencer: SlowFirstSequencer },
       reporters: ["minimal", createProgressReporter({ isSampled: TEST_SHORT === "1" })],
       projects: [

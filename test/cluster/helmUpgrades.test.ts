@@ -140,6 +140,16 @@ test("Helm 4 migrates a Helm 3 release to server-side apply, and removes what th
   }
 });
 
+test("a patch under Helm's name conflicts with the next upgrade of a Helm 4 release", async () => {
+  const release = await installRelease("helm4", "patched", configMap("notice") + configMap("same"), "{}\n");
+  await release.kubectl("patch", "configmap/notice", "--field-manager=helm", "-p", '{"data":{"a":"y"}}');
+  release.writeValues("unused: true\n");
+  for (const report of await release.upgrade({ fails: true })) {
+    expect(codesOf(report)).toEqual(["error self-conflict"]);
+    expect(report.objects.map(({ as }) => as.with)).toEqual(["server-side", "server-side"]);
+  }
+});
+
 test("Helm 3 leaves an empty map alone, and deletes what others put below a null", async () => {
   const template = deployment("strategy: {type: RollingUpdate, rollingUpdate: {}}", "annotations:");
   const release = await installRelease("helm3", "nulls", template, "{}\n");

@@ -39,7 +39,7 @@ const common = {
 /** The suites that need a real kube-apiserver. They share one, which is built first if it is missing. */
 const config: ViteUserConfig = defineConfig({
   test: {
-    globalSetup: ["test/support/temporaryRoot.ts", "test/cluster/globalSetup.ts"],
+    globalSetup: ["test/support/temporaryRoot.ts", "test/support/noKuberc.ts", "test/cluster/globalSetup.ts"],
     sequence: { sequencer: SlowFirstSequencer },
     projects: [
       {

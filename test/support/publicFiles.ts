@@ -9,6 +9,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "caching/graph.ts",
     "caching/lruCache.ts",
     "cluster/config/impersonation.ts",
+    "cluster/config/kuberc.ts",
     "cluster/main.ts",
     "cluster/ports.ts",
     "files/processDigest.ts",

@@ -141,7 +141,12 @@ export function composeForcedKubectlApply(file: SavedFile): string | undefined {
   const applier = file.objects[0]?.applier;
   const target = isAppliedWholeByKubectl(file) ? findCommonKubectlTarget(file.objects) : undefined;
   return target && applier?.decided
-    ? composeApplyCommand(target, { manager: applier.manager, force: true, source: file.source })
+    ? composeApplyCommand(target, {
+        manager: applier.manager,
+        force: true,
+        source: file.source,
+        defaults: file.objects[0]?.kubectlDefaults,
+      })
     : undefined;
 }
 

@@ -48,6 +48,8 @@ export interface CheckOptions extends ClusterFlags {
   readonly readRelease: boolean;
   readonly upgradeFlags?: UpgradeFlags;
   readonly forceConflicts: boolean;
+  /** Set by `--force-conflicts=false`, which overrides a default in the kuberc. */
+  readonly isForceOff?: true;
   /** Also verifies predictions with server-side dry runs. */
   readonly verify: boolean;
   /** Treats an object that could not be checked as a failure. */

@@ -190,7 +190,7 @@ export const selectorFlags: FlagGroup<{ readonly selector: string | undefined }>
 };
 
 /** The flags for the request's field manager and whether it forces conflicts. */
-export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceConflicts">> = {
+export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceConflicts" | "isForceOff">> = {
   flags: putInSection("apply", [
     { name: "field-manager", value: "NAME", description: "the field manager of the request (default: detected)" },
     { name: "force-conflicts", description: "the apply uses --force-conflicts" },
@@ -198,6 +198,7 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
   read: (parsedFlags) => ({
     fieldManager: parsedFlags.getString("field-manager"),
     forceConflicts: parsedFlags.getBoolean("force-conflicts"),
+    ...(parsedFlags.getString("force-conflicts") === "false" && { isForceOff: true }),
   }),
 };
 

@@ -3,6 +3,7 @@
 import path from "node:path";
 import { defaultSettings, settings } from "../../../shared/settings.ts";
 import type { WorkspaceOptions } from "../../commit/planner/public.ts";
+import { readKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import {
   createRepositoryRootFinder,
@@ -39,7 +40,7 @@ export function toWorkspaceOptions(
       ...defaultSettings,
       "apply.manager": options.fieldManager ?? settings["apply.manager"].default,
       "apply.with": options.applyWith ?? settings["apply.with"].default,
-      "apply.force": options.forceConflicts ? "on" : settings["apply.force"].default,
+      "apply.force": options.forceConflicts ? "on" : options.isForceOff ? "off" : settings["apply.force"].default,
       "live.files": filesOptions.liveGlobs,
       // Running the CLI counts as consent to contact the cluster.
       "cluster.connect": options.live === undefined ? "auto" : "off",
@@ -49,6 +50,7 @@ export function toWorkspaceOptions(
       "owners.inline": "off",
     },
     flags: true,
+    readKubectlDefaults: () => readKubectlDefaults(env),
     upgradeFlags: options.upgradeFlags,
     capabilities: options.capabilities,
     applySetMode: options.recursive ? "found" : "applied",

@@ -61,7 +61,13 @@ export function composeMigrationCommands(
     return [...new Set(snapshots.flatMap((snapshot) => composeHelmUpgrade(snapshot, force, chart)))];
   const target = findCommonKubectlTarget(snapshots);
   const command =
-    target && composeApplyCommand(target, { manager, force, source: "chart" in source ? ["-f", "-"] : source });
+    target &&
+    composeApplyCommand(target, {
+      manager,
+      force,
+      source: "chart" in source ? ["-f", "-"] : source,
+      defaults: snapshots[0]?.kubectlDefaults,
+    });
   if (command === undefined) return [];
   if (chart === undefined) return [command];
   return ['# Pipe the output of your usual "helm template" command into this', command];
@@ -89,7 +95,7 @@ function composeHelmUpgrade({ live }: Snapshot, force: boolean, source: ChartSou
 export function describeRollbackSteps(objects: readonly { readonly as?: string }[]): readonly string[] {
   const managers = objects.flatMap(({ as }) => (as === undefined || as === kubectlManager ? [] : as));
   const defaultStep =
-    'Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.';
+    'Then run "kubectl apply --server-side=false" once before you change the files, or it won\'t notice what you remove from them.';
   return [...new Set(managers.map((manager) => findMigrationAdvice(manager)?.rollbackStep ?? defaultStep))];
 }
 

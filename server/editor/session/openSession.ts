@@ -1,6 +1,7 @@
 /** Wires the disk, the catalog, the analysis and the editor's queries together. */
 
 import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../commit/planner/public.ts";
+import { readKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import { createSharedKustomizeOutputs } from "../../repository/render/public.ts";
 import { createUnitSession } from "../../unit/session/session.ts";
@@ -49,6 +50,7 @@ export function openSession(options: EditorOptions): Session {
     ...options,
     ...(liveReads && loadCluster && { cluster: () => loadCluster().then(liveReads.observe) }),
     files,
+    readKubectlDefaults: () => readKubectlDefaults(env),
     renderings: catalog,
     openService: (serviceOptions) => openOwnershipService(toWorkspaceOptions(serviceOptions, blockingResolver)),
   });

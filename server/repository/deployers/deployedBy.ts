@@ -114,7 +114,9 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
     (["controller", "lastRelease", "settings", "parameters", "project", "workload"] as const).every(
       (key) => a[key] === b[key],
     ) &&
-    (["release", "upgradeFlags", "helmMajor", "decision"] as const).every((key) => isSameJson(a[key], b[key])) &&
+    (["release", "releaseMethod", "upgradeFlags", "helmMajor", "decision"] as const).every((key) =>
+      isSameJson(a[key], b[key]),
+    ) &&
     isSameJson(findAppliedRevisions(a), findAppliedRevisions(b)) &&
     liveControllerParts.every((keys) =>
       equalValues(valueAt(a.liveController, ...keys) ?? null, valueAt(b.liveController, ...keys) ?? null),

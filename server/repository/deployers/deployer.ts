@@ -7,6 +7,7 @@ import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { AppliedRevisions } from "../../../shared/ownership/model/history.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import type { ReleaseMethod } from "../../../shared/ownership/owners/appliers/releaseMethod.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView, DeployerObject, GitOpsObject } from "../../io/files/public.ts";
 import type { UpgradeFlags } from "../render/helm/release.ts";
@@ -324,6 +325,8 @@ export interface DeployerConfig {
   /** The Helm release, if the unit is a chart. */
   readonly release?: TrackingOwner | undefined;
   readonly lastRelease?: LastHelmRelease | undefined;
+  /** How the release was last applied: as it records, or else as all its live objects and its revisions show. */
+  readonly releaseMethod?: ReleaseMethod | undefined;
   readonly upgradeFlags?: UpgradeFlags | undefined;
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number | undefined;

@@ -7,7 +7,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
-import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
+import type { Applier, DecidedApplier } from "../../../shared/ownership/model/snapshot.ts";
 import type { MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
 import {
@@ -69,24 +69,28 @@ export function adjustApplierForDeployer(
 ): Applier {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return applier;
-  const deployerRequest = restrictRequestToDeployer(deployer, request);
+  const deployerRequest = restrictRequestToDeployer(deployer, applier, request);
   const choice = deployer.chooseApply(deployerRequest, applier.with);
   if (choice.skipReason !== undefined)
     return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
   const method = isMethodConfigured ? applier.with : choice.method;
   const isForced = method === "server-side" && choice.isForced === true;
-  if (method === applier.with) return isForced ? { ...applier, force: true } : applier;
+  const isClientSideRequested =
+    method === "helm3" && (isMethodConfigured || request.upgradeFlags?.serverSide === false);
+  const isMethodInDoubt = deployerRequest.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
+  const judgedApplier = isMethodInDoubt ? { ...applier, isMethodInDoubt } : applier;
+  if (method === applier.with) return isForced ? { ...applier, force: true } : judgedApplier;
   // A server-side apply uses the deployer's fixed field manager name. An inferred name may differ from it, since the
   // deployer's other writes are named after its user agent.
   const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;
-  return { ...applier, manager, with: method, force: isForced || forcesConflicts(manager, method) };
+  return { ...judgedApplier, manager, with: method, force: isForced || forcesConflicts(manager, method) };
 }
 
 /** Returns the apply policy of the deployer that applies the object; undefined if no known deployer does. */
 export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return undefined;
-  return deployer.policy(restrictRequestToDeployer(deployer, request), applier.with);
+  return deployer.policy(restrictRequestToDeployer(deployer, applier, request), applier.with);
 }
 
 /**
@@ -128,7 +132,15 @@ export function resolvePrunedObjects(
 }
 
 /** Removes the unit's deployer configuration from the request if the user named a different tool as the applier. */
-function restrictRequestToDeployer(deployer: Deployer, request: ApplyRequest): ApplyRequest {
+function restrictRequestToDeployer(
+  deployer: Deployer,
+  { manager }: DecidedApplier,
+  request: ApplyRequest,
+): ApplyRequest {
   const { manifest, live, release, lastRelease } = request;
-  return findDeployer(request) === deployer ? request : { manifest, live, release, lastRelease };
+  // The entries of the helm command say nothing about a program that embeds Helm under another name.
+  const releaseMethod = manager === helmCliDeployer.manager ? request.releaseMethod : undefined;
+  return findDeployer(request) === deployer
+    ? { ...request, releaseMethod }
+    : { manifest, live, release, lastRelease, releaseMethod };
 }

@@ -17,6 +17,7 @@ import {
   type MajorityApplier,
 } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
+import { applyKubectlDefaults } from "../../../shared/ownership/owners/appliers/kubectlDefaults.ts";
 import {
   inferFromNeighbours,
   mayVote,
@@ -184,10 +185,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
       const deployer = findDeployer(file, answer);
       const applierFromEntries = inferFromManagedFields(file, summary);
       const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
-      const config = releases.complete(readDeployerConfig(live, file, deployer), {
-        target: file.target,
-        key: summary.key,
-      });
+      const config = releases.complete(readDeployerConfig(live, file, deployer), file, summary.key, applierFromEntries);
       const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };
       // Helm has no kubectl-style client-side apply, so a file configured as client-side means
       // `helm template | kubectl apply`.
@@ -219,8 +217,9 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         deployer === undefined &&
         config.lastRelease === undefined;
       const chosenApplier = chooseApplier(directives, file.applier, inferredApplier, isPlainFile);
+      const applier = applyKubectlDefaults(directives, file.applier, chosenApplier);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
-      return adjustApplierForDeployer(chosenApplier, request, isMethodConfigured);
+      return adjustApplierForDeployer(applier, request, isMethodConfigured);
     },
     countApplierVotes(file) {
       if (!closedFiles.has(file)) replaceVotes(file, deriveApplierVotes(file).get());

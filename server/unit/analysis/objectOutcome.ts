@@ -34,6 +34,7 @@ import {
   isRecreatedByDeployer,
   listRefusedFields,
   pendingCrdAdvice,
+  unknownMethodCaveat,
 } from "../../../shared/ownership/refusals/outcome.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -283,6 +284,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
       unknownLastReleaseCaveat,
       unknownRemovalCaveat,
       unknownMembershipCaveat,
+      unknownMethodCaveat,
       findGuessedValuesCaveat(snapshot),
     ].includes(reason)
   )

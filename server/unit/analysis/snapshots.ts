@@ -212,10 +212,12 @@ export function collectSnapshotFacts(
     namespaces.findProblem({ target: file.target, key }, () => false) === "missing";
   const isKindDefined = (): boolean =>
     provided.has(toKindId(key.apiVersion, key.kind)) || crds.hasCrdForKind(key.apiVersion, key.kind) !== false;
-  const config = sources.releases.complete(readDeployerConfig(live, file, file.deployers[deployerIndex]), {
-    target: file.target,
+  const config = sources.releases.complete(
+    readDeployerConfig(live, file, file.deployers[deployerIndex]),
+    file,
     key,
-  });
+    applier,
+  );
   const isPatchedFromUnreadRelease = applier.decided && applier.with === "helm3" && config.lastRelease === undefined;
   return {
     applier,
@@ -372,6 +374,7 @@ export function buildSnapshot(
     ignores,
     names,
     dataKinds: file.dataKinds,
+    ...(file.applier.kubectlDefaults && { kubectlDefaults: file.applier.kubectlDefaults }),
     now,
     ...facts.plainInputs,
     ...(facts.isHook && { formerHook: getUpToDateLiveObject(ownAnswer) }),

@@ -35,17 +35,16 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
         sources.crds.findCustomKind(key.apiVersion, key.kind)?.isUnserved === true
       : sources.live.answer(file.target, key).state === "noSuchKind";
   const [key] = listRenderedKeys(build, sources);
-  const { upgradeFlags, lastRelease } =
-    key === undefined ? config : sources.releases.complete(config, { target: file.target, key });
+  const { upgradeFlags, releaseMethod } = key === undefined ? config : sources.releases.complete(config, file, key);
   const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
+  // For a program that embeds Helm, any object that was applied client-side decides, because a client-side upgrade
+  // leaves no managedFields entry on the objects that it does not change.
+  const methodOfOtherClient = liveMethods.find((method) => method === "helm3") ?? liveMethods[0];
   return preflight({
     managerNames: file.names,
     dataKinds: file.dataKinds,
     passedFlags: upgradeFlags?.passed ?? [],
-    // Decide whether Helm last applied client-side or server-side. Prefer the method that the release records.
-    // Otherwise any object that was applied client-side decides, because a client-side upgrade leaves no managedFields
-    // entry on the objects that it does not change.
-    lastMethod: lastRelease?.method ?? liveMethods.find((method) => method === "helm3") ?? liveMethods[0],
+    lastMethod: releaseMethod === "unknown" ? undefined : (releaseMethod ?? methodOfOtherClient),
     release,
     rendering,
     source,

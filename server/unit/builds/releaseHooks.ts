@@ -38,7 +38,7 @@ export function predictReleaseHooks(build: UnitBuild, sources: SessionSources): 
     const { value: manifest, unknownInputs = [] } = rendering.objects[index] ?? {};
     if (summary === undefined || manifest === undefined || !isHook(sources, file, summary)) return [];
     const { key } = summary;
-    const config = releases.complete(unitConfig, { target: file.target, key });
+    const config = releases.complete(unitConfig, file, key);
     const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, releaseMethod);
     const isNameKnown =
       summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));

@@ -48,7 +48,7 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
   const config = graph.input<SessionConfig>({ settings, folders, trusted, contexts });
   const getSessionConfig = () => config.get();
   const clock = () => time.get();
-  const targets = createTargetResolver(graph, getSessionConfig, clock, flags);
+  const targets = createTargetResolver(graph, getSessionConfig, clock, flags, options.readKubectlDefaults);
   return {
     files,
     now,

@@ -15,7 +15,7 @@ import {
 } from "../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
@@ -32,12 +32,14 @@ import {
   type TrackingOwner,
 } from "../../repository/deployers/public.ts";
 import { maskDocumentSecrets } from "../openFiles/documentCache.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectId, type ClusterObjectKey, getClusterObjectId, getTargetId } from "../openFiles/targets.ts";
 import type { HelmReleaseStatus, ReadableHelmRelease } from "../types/plannedObject.ts";
 import { connectOffMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 import { type ReleaseHistory, summarizeRevisions } from "./releaseHistory.ts";
+import { createReleaseMethodLookup } from "./releaseMethods.ts";
 
 export interface HelmReleaseStore {
   /**
@@ -50,8 +52,11 @@ export interface HelmReleaseStore {
    * on the live objects that it lists decide.
    */
   isManifestOf(target: ClusterTarget, release: TrackingOwner | undefined, manifest: LastHelmRelease): boolean;
-  /** Returns the deployer configuration with the upgrade flags and the last release of the object added. */
-  complete(config: DeployerConfig, object: ClusterObjectKey): DeployerConfig;
+  /**
+   * Adds to the deployer configuration the upgrade flags, and what is known of the object's last release. `applier`
+   * shows whether the helm command applies a file that is not rendered from a chart.
+   */
+  complete(config: DeployerConfig, file: OpenFile, key: ObjectKey, applier?: Applier): DeployerConfig;
   /**
    * Reads a release's Secret, unless the caller passes `knownAnswer`. Returns an error message if it cannot be read.
    */
@@ -117,6 +122,8 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
   }
 
+  const findMethod = createReleaseMethodLookup(environment, live, getRevisions);
+
   return {
     findLast,
     isManifestOf(target, release, { method, objectKeys }) {
@@ -126,15 +133,23 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         owners.length > 0 && 2 * owners.filter((owner) => isSameTrackingOwner(owner, release)).length >= owners.length
       );
     },
-    complete(baseConfig, object) {
+    complete(baseConfig, file, key, applier) {
+      const { target } = file;
       const config =
         upgradeFlags === undefined
           ? baseConfig
           : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
+      const isCommand =
+        config.controller === undefined &&
+        (config.release !== undefined || (applier?.decided === true && applier.manager === helmCliDeployer.manager));
       // Return early in the usual case of no known release, to avoid decoding the live object.
-      if (givenRelease === undefined && loadedReleases.get().length === 0) return config;
-      const release = config.release ?? readReleaseAnnotations(findLiveObject(object)?.object);
-      return { ...config, lastRelease: findLast(object.target, release) };
+      if (!isCommand && givenRelease === undefined && loadedReleases.get().length === 0) return config;
+      const release = config.release ?? readReleaseAnnotations(findLiveObject({ target, key })?.object);
+      const lastRelease = findLast(target, release);
+      const releaseMethod = lastRelease?.method ?? (isCommand && release ? findMethod(file, release) : undefined);
+      return lastRelease === undefined && releaseMethod === undefined
+        ? config
+        : { ...config, lastRelease, releaseMethod };
     },
     async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };

@@ -4,11 +4,16 @@
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 
-import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/model/snapshot.ts";
+import type {
+  KubectlDefaults,
+  RuleSuppression,
+  SeverityByRuleCode,
+  SeverityOrOff,
+} from "../../../shared/ownership/model/snapshot.ts";
 import type { ConfiguredApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import type { IncrementalGraph } from "../../io/caching/graph.ts";
+import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig } from "../../io/files/public.ts";
@@ -47,7 +52,13 @@ export function createTargetResolver(
   getSessionConfig: () => SessionConfig,
   clock: () => number,
   isFromCliFlags: boolean,
+  readKubectlDefaults?: () => KubectlDefaults | undefined,
 ): TargetResolver {
+  const kubectlDefaults = graph.derived(() => {
+    // Nothing watches the kuberc, so it is read again as the clock advances.
+    clock();
+    return getSessionConfig().trusted ? readKubectlDefaults?.() : undefined;
+  }, isSameJson);
   const today = graph.derived(() => new Date(clock()).toISOString().slice(0, 10));
 
   function findFolder(path: string | undefined): FolderSettings | undefined {
@@ -111,6 +122,8 @@ export function createTargetResolver(
         configSourceText: isManagerFromRules
           ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`
           : "as configured",
+        isManagerFromFlag: isFromCliFlags && manager !== "auto",
+        kubectlDefaults: kubectlDefaults.get(),
       };
     },
     resolveSeverities(path, rules) {

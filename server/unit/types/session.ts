@@ -6,7 +6,7 @@ import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
 import type { WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
-import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { KubectlDefaults, LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";
@@ -65,6 +65,8 @@ export interface SessionOptions {
   readonly released?: string;
   /** Flags that apply to every release, in addition to its own. */
   readonly upgradeFlags?: UpgradeFlags | undefined;
+  /** Reads the defaults of `kubectl apply` in the user's kuberc. It is called only in a trusted workspace. */
+  readonly readKubectlDefaults?: () => KubectlDefaults | undefined;
   /** Overrides the capabilities that charts would get from the cluster. */
   readonly capabilities?: HelmCapabilities | undefined;
   /** Whether the workspace is trusted. Until it is, the `cluster` loader is not called. */

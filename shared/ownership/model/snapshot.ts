@@ -58,6 +58,8 @@ export interface Snapshot {
   readonly committed?: () => CommitHistory | undefined;
   /** The commits that were last applied, according to the status of the live Kustomization or Application. */
   readonly appliedRevisions?: AppliedRevisions | undefined;
+  /** What the user's kubectl adds to a printed `kubectl apply`. */
+  readonly kubectlDefaults?: KubectlDefaults | undefined;
   /** The object as it appears in the last Helm release, if known. */
   readonly released?: Value;
   /**
@@ -339,6 +341,15 @@ export interface ConnectableContext {
   readonly identity: string;
 }
 
+/** The defaults of `kubectl apply` in the user's kuberc. */
+export interface KubectlDefaults {
+  /** The path of the kuberc. */
+  readonly file: string;
+  readonly manager: string | undefined;
+  readonly isServerSide: boolean;
+  readonly forcesConflicts: boolean;
+}
+
 /** `replace`: the manifest overwrites the whole object, as Argo CD does with `Replace=true`. */
 export type ApplyMethod = "server-side" | "client-side" | "helm3" | "replace";
 
@@ -359,6 +370,11 @@ export type Applier =
        * do not show how Helm applies.
        */
       readonly isMethodAssumed?: true;
+      /**
+       * Set if an Update entry under Helm's name may come from an upgrade by Helm 3 or from a patch. The prediction
+       * assumes Helm 3, and is undecided if the entry would conflict otherwise.
+       */
+      readonly isMethodInDoubt?: true;
       /**
        * Set if this manager may not be the real applier. None of its values match the file, so it may only have taken
        * the fields from the real applier. The appliers of neighbouring files are then used to decide.

@@ -178,11 +178,27 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
     (prediction.verdict === "unchanged" || computeOutcome(withNewValues).verdict === "refused")
   )
     reasons.push(unknownLastReleaseCaveat);
+  if (failsIfReleaseIsServerSide(snapshot)) reasons.push(unknownMethodCaveat);
   if (isReleaseMembershipInDoubt(snapshot)) reasons.push(unknownMembershipCaveat);
   if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
   return reasons.length === 0
     ? prediction
     : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };
+}
+
+export const unknownMethodCaveat = "the upgrade fails if Helm 4 last applied the release server-side";
+
+/** Whether the method of the last Helm release is in doubt, and the upgrade of a server-side release would fail. */
+function failsIfReleaseIsServerSide(snapshot: Snapshot): boolean {
+  const { applier, policy } = snapshot;
+  if (!applier.decided || !applier.isMethodInDoubt) return false;
+  const { isMethodInDoubt, ...certainApplier } = applier;
+  const { verdict } = computeOutcome({
+    ...snapshot,
+    applier: { ...certainApplier, with: "server-side", force: applier.force ?? false },
+    policy: policy && { ...policy, managerAdoption: undefined },
+  });
+  return verdict === "conflict" || verdict === "refused";
 }
 
 /**

@@ -16,7 +16,7 @@ import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
 import { quoteShellWord } from "../../util/shellQuoting.ts";
 import type { CommandEffect } from "../model/commandEffect.ts";
 import type { AdvisedCommand, PatchCommand } from "../model/finding.ts";
-import type { LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
+import type { KubectlDefaults, LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
 
 /** The cluster and namespace that a command targets. */
 export interface KubectlTarget {
@@ -91,18 +91,24 @@ export function toAdvisedCommand(
     : { line, purpose, effect, lacksContext: getCommandContext(source).context === undefined };
 }
 
-/** Builds the server-side apply command for a field manager. `source`: kubectl's input flag and its argument. */
+interface ServerSideApply {
+  readonly manager: string;
+  readonly force: boolean;
+  /** kubectl's input flag and its argument. */
+  readonly source: readonly ["-f" | "-k", ...string[]];
+  /** The command overrides those that would make it do something else. */
+  readonly defaults: KubectlDefaults | undefined;
+}
+
+/** Builds the server-side apply command for a field manager. */
 export function composeApplyCommand(
   target: KubectlTarget,
-  {
-    manager,
-    force,
-    source,
-  }: { readonly manager: string; readonly force: boolean; readonly source: readonly ["-f" | "-k", ...string[]] },
+  { manager, force, source, defaults }: ServerSideApply,
 ): string | undefined {
   const args = ["apply", "--server-side"];
   if (force) args.push("--force-conflicts");
-  if (manager !== kubectlManager) args.push(`--field-manager=${manager}`);
+  else if (defaults?.forcesConflicts) args.push("--force-conflicts=false");
+  if (manager !== kubectlManager || defaults?.manager !== undefined) args.push(`--field-manager=${manager}`);
   return composeKubectlCommand(target, [...args, ...source]);
 }
 

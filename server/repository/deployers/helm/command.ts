@@ -8,6 +8,7 @@ import type {
   PrunePolicy,
 } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { ApplyMethod, LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { listHelmWrites } from "../../../../shared/ownership/owners/appliers/releaseMethod.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 import { helmHooks } from "./hooks.ts";
@@ -56,25 +57,34 @@ function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: 
 }
 
 function chooseApplyMethod(
-  { live, lastRelease, upgradeFlags, helmMajor }: ApplyRequest,
+  { live, lastRelease, releaseMethod, upgradeFlags, helmMajor }: ApplyRequest,
   inferredMethod: ApplyMethod | undefined,
 ): ApplyMethod {
   if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
   const installMethod = helmMajor === 3 ? "helm3" : "server-side";
   return (
     lastRelease?.method ??
+    // Helm 3 has no conflicts, so assuming it gives no false error. `isMethodInDoubt` prevents a false all-clear.
+    (releaseMethod === "unknown" ? "helm3" : releaseMethod) ??
     inferredMethod ??
     findLastHelmApplyMethod(live) ??
     (lastRelease === undefined ? installMethod : "helm3")
   );
 }
 
-function createApplyPolicy(
-  { release, lastRelease, upgradeFlags, live }: ApplyRequest,
-  method: ApplyMethod,
-): ApplyPolicy {
-  const migratesToServerSide =
-    method === "server-side" && (lastRelease?.method ?? findLastHelmApplyMethod(live)) === "helm3";
+/** Whether Helm last applied the object client-side, or may have. */
+function wasAppliedClientSide({ lastRelease, releaseMethod, live }: ApplyRequest): boolean {
+  if (lastRelease?.method !== undefined) return lastRelease.method === "helm3";
+  if (releaseMethod === undefined) return findLastHelmApplyMethod(live) === "helm3";
+  // A move to server-side apply that has failed leaves some objects as Helm 3 wrote them, and is repeated.
+  const writes = live === undefined ? [] : listHelmWrites(live);
+  const isLeftOver = writes.some(({ operation, ownsChartMetadata }) => operation === "Update" && ownsChartMetadata);
+  return releaseMethod !== "server-side" || (isLeftOver && writes.every(({ operation }) => operation === "Update"));
+}
+
+function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
+  const { release, upgradeFlags, live } = request;
+  const migratesToServerSide = method === "server-side" && wasAppliedClientSide(request);
   const clientSideCause =
     upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
@@ -114,8 +124,8 @@ const serverSideMigration: ManagerAdoptionPolicy = {
 };
 
 /**
- * Infers the apply method from Helm's newest managedFields entry. By default, an upgrade keeps the method of the last
- * release.
+ * Infers the apply method from Helm's newest managedFields entry, for a release whose `releaseMethod` is not known, such
+ * as that of a program that embeds Helm. By default, an upgrade keeps the method of the last release.
  */
 export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMethod | undefined {
   const helmEntries = (live?.managedFields ?? []).filter(

@@ -5,7 +5,7 @@
 import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManifestObject } from "../../../manifest/model.ts";
 import { applyMethods } from "../../../manifest/pathRules.ts";
-import type { Applier, ApplyMethod, DecidedApplier } from "../../model/snapshot.ts";
+import type { Applier, ApplyMethod, DecidedApplier, KubectlDefaults } from "../../model/snapshot.ts";
 import { forcesConflicts, getApplyMethod, isHelmManager } from "../managers.ts";
 import { kubectlClientSideManager } from "../managerTable.ts";
 
@@ -27,7 +27,12 @@ export function chooseApplier(
   // object's former deployer.
   const leavesHelm =
     isPlainFile && configuredMethod === "server-side" && recordedApplier.decided && isHelm(recordedApplier);
-  const inferredApplier = leavesHelm && explicitManager === undefined ? plainFileApplier : recordedApplier;
+  const assumedApplier = leavesHelm
+    ? plainFileApplier
+    : configuredMethod === "server-side" && mayBeAppliedByKubectl(recordedApplier)
+      ? defaultServerSideApplier
+      : recordedApplier;
+  const inferredApplier = explicitManager === undefined ? assumedApplier : recordedApplier;
   const manager =
     explicitManager ??
     getDefaultFieldManager(configuredMethod, inferredApplier.decided ? inferredApplier.manager : undefined);
@@ -72,10 +77,31 @@ const plainFileApplier: DecidedApplier = {
   evidence: "because it is a plain file, which Helm does not apply",
 };
 
+/** It is in doubt, so that the appliers of neighbouring files are still consulted. */
+const defaultServerSideApplier: DecidedApplier = {
+  decided: true,
+  manager: kubectlManager,
+  with: "server-side",
+  force: false,
+  inferred: true,
+  isInDoubt: true,
+  evidence: "because that is the default of a server-side apply, and the object shows no other deployer",
+};
+
+export function isKubectlApplyManager(manager: string): boolean {
+  return manager === kubectlManager || manager === kubectlClientSideManager;
+}
+
+/** Whether no tool has left a trace on the object, and the nearest objects do not speak against kubectl. */
+export function mayBeAppliedByKubectl(applier: Applier): boolean {
+  if (applier.decided || !applier.hasNoPastApplier) return false;
+  return applier.possible?.some(({ manager }) => isKubectlApplyManager(manager)) === true;
+}
+
 /**
  * Returns the field manager name to use if none is configured. kubectl has a different name for each apply method. A
  * client-side apply ignores ownership, so it can be predicted with a default name. Predicting a server-side apply needs
- * the real name.
+ * the real name, if the object shows several past appliers.
  */
 function getDefaultFieldManager(
   method: ApplyMethod | undefined,
@@ -98,4 +124,7 @@ export interface ConfiguredApplier {
   readonly partial: boolean | undefined;
   /** Where the manager name was configured. */
   readonly configSourceText: string;
+  /** Whether `manager` comes from `--field-manager`, which may describe the user's own `kubectl apply`. */
+  readonly isManagerFromFlag?: boolean;
+  readonly kubectlDefaults?: KubectlDefaults | undefined;
 }

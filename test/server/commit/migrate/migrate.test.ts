@@ -132,7 +132,9 @@ test.each([
   ["kubectl", []],
   [
     "ci",
-    ['Then run plain "kubectl apply" once before you change the files, or it won\'t notice what you remove from them.'],
+    [
+      'Then run "kubectl apply --server-side=false" once before you change the files, or it won\'t notice what you remove from them.',
+    ],
   ],
   ["kustomize-controller", ["Suspend Flux for these objects first: it migrates them again at its next run."]],
   ["argocd-controller", ["Remove ServerSideApply=true first, and sync once."]],

@@ -1,0 +1,71 @@
+/** Reads the user's preferences for kubectl. Counterpart in Go: kubectl pkg/kuberc. */
+
+import path from "node:path";
+import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
+import type { KubectlDefaults } from "../../../../shared/ownership/model/snapshot.ts";
+import { readTextSync } from "./fileContents.ts";
+import { findHomeFolder } from "./homeFolder.ts";
+
+export interface Kuberc {
+  readonly file: string;
+  /** The Preference documents of the versions that kubectl knows; "broken" if the file is unreadable or invalid. */
+  readonly preferences: readonly Value[] | "broken";
+}
+
+export const betaVersion = "kubectl.config.k8s.io/v1beta1";
+
+/** The keys of the list of commands, and of each command's list of flags. */
+const keysByVersion: ReadonlyMap<string | undefined, { readonly commands: string; readonly flags: string }> = new Map([
+  [betaVersion, { commands: "defaults", flags: "options" }],
+  ["kubectl.config.k8s.io/v1alpha1", { commands: "overrides", flags: "flags" }],
+]);
+
+/** Returns undefined if the environment turns the kuberc off. A missing file has no preferences. */
+export function readKuberc(env: NodeJS.ProcessEnv): Kuberc | undefined {
+  if (env.KUBERC === "off" || env.KUBECTL_KUBERC?.toLowerCase() === "false") return undefined;
+  const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
+  const text = readTextSync(file);
+  if ("problem" in text) return { file, preferences: "broken" };
+  const { documents, error } = readDocumentsAsKubectl(text.value ?? "");
+  const preferences = documents.filter(
+    (item) => stringAt(item, "kind") === "Preference" && keysByVersion.has(stringAt(item, "apiVersion")),
+  );
+  return { file, preferences: preferences.length === 0 && error !== undefined ? "broken" : preferences };
+}
+
+/** Reads the defaults of `kubectl apply` that decide who owns a field; undefined if the kuberc sets none. */
+export function readKubectlDefaults(env: NodeJS.ProcessEnv): KubectlDefaults | undefined {
+  const kuberc = readKuberc(env);
+  if (kuberc === undefined || kuberc.preferences === "broken") return undefined;
+  const flags = kuberc.preferences.map(readApplyFlags).find((candidate) => candidate !== undefined);
+  const manager = flags?.get("field-manager") || undefined;
+  const isServerSide = isTrue(flags?.get("server-side"));
+  const forcesConflicts = isTrue(flags?.get("force-conflicts"));
+  return manager !== undefined || isServerSide || forcesConflicts
+    ? { file: kuberc.file, manager, isServerSide, forcesConflicts }
+    : undefined;
+}
+
+/**
+ * Returns the default of each flag of `apply`. The last one wins. Undefined if a default is not a string, such as an
+ * unquoted `true`: kubectl then skips the whole document.
+ */
+function readApplyFlags(preference: Value): ReadonlyMap<string, string> | undefined {
+  const keys = keysByVersion.get(stringAt(preference, "apiVersion"));
+  if (keys === undefined) return undefined;
+  const applyFlags = new Map<string, string>();
+  for (const command of listAt(preference, keys.commands)) {
+    for (const flag of listAt(command, keys.flags)) {
+      const value = valueAt(flag, "default") ?? "";
+      if (typeof value !== "string") return undefined;
+      if (stringAt(command, "command")?.trim() === "apply") applyFlags.set(stringAt(flag, "name") ?? "", value);
+    }
+  }
+  return applyFlags;
+}
+
+/** The spellings of true in a boolean flag. Counterpart in Go: `strconv.ParseBool`. */
+function isTrue(text: string | undefined): boolean {
+  return ["1", "t", "T", "true", "True", "TRUE"].includes(text ?? "");
+}
