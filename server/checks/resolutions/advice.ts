@@ -10,7 +10,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import type { Advice } from "../../../shared/ownership/model/finding.ts";
+import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
 import { attributeCollectionChanges } from "../../../shared/ownership/prediction/history/mergeBase.ts";
@@ -98,15 +98,18 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   // If forcing is the only remaining choice, first say why the others are unavailable, so that force does not read like
   // a recommendation.
   const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
-  const joinSentences = (selected: readonly Advice[]): string => {
-    const sentences = selected.flatMap(({ advice }) => advice ?? []);
+  const joinSentences = (selected: readonly Advice[]): AdviceText => {
+    // A harmful choice is listed last in menus, but the warning against it is read first.
+    const sentences = selected.toSorted((a, b) => Number(a.warnings === undefined) - Number(b.warnings === undefined));
     const orderedSentences = isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles];
-    return [...mentionFormerName(dispute), ...orderedSentences].join(". ");
+    return composeAdvice(...mentionFormerName(dispute), ...orderedSentences);
   };
   const choices = describeChoices(true);
+  const { advice, warnings } = joinSentences(choices);
   return {
-    advice: joinSentences(choices) || describeDoingNothing(dispute),
-    adviceWithoutForce: proposals.some(needsForce) ? joinSentences(describeChoices(false)) : undefined,
+    advice: advice ?? describeDoingNothing(dispute),
+    warnings,
+    adviceWithoutForce: proposals.some(needsForce) ? joinSentences(describeChoices(false)).advice : undefined,
     removalResult: speech.isRecommended ? choices[0]?.removalResult : undefined,
     command: choices.find(({ command }) => command !== undefined)?.command,
     ...origin,
@@ -158,7 +161,7 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
 function describeProposal(speech: Speech, proposal: Proposal): Advice {
   switch (proposal.intent) {
     case "keep-mine":
-      return { advice: describeKeepingMine(speech, proposal) };
+      return composeAdvice(describeKeepingMine(speech, proposal));
     case "take-theirs":
       return { advice: describeTakingTheirs(speech, proposal) };
     case "merge":
@@ -177,7 +180,7 @@ function nameOptions({ dispute, namesForceOption }: Speech, { options = [] }: Pr
 }
 
 /** Words the `keep-mine` proposal. Undefined if the apply keeps the file's value without any step. */
-function describeKeepingMine(speech: Speech, proposal: Proposal): string | undefined {
+function describeKeepingMine(speech: Speech, proposal: Proposal): string | AdviceText | undefined {
   const { dispute } = speech;
   const { snapshot, kind, field, authorship, habit } = dispute;
   const optionText = nameOptions(speech, proposal);
@@ -186,7 +189,7 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | undef
   if (optOut !== undefined || kind === "overwrite")
     return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
   const damage = describeForceDamage(snapshot, field);
-  if (damage !== undefined) return `Don't force it: that would ${damage}`;
+  if (damage !== undefined) return warn(`Don't force it: that would ${damage}`);
   if (authorship.changedBy === "me" && habit !== "rewrites")
     return `To keep your change, apply once with ${optionText}`;
   if (habit === "rewrites")

@@ -6,7 +6,7 @@
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import type { Advice } from "../../../shared/ownership/model/finding.ts";
+import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
@@ -45,12 +45,11 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   }
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);
-  const harmSentences = describeWithheldFields(dispute, retirement);
-  if (cure === undefined)
-    return {
-      advice: harmSentences.join(". ") || `${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit`,
-    };
-  return { advice: [...adviseRollback(dispute), cure.advice, ...harmSentences].join(". "), command: cure.command };
+  const warnings = describeWithheldFields(dispute, retirement);
+  if (cure !== undefined)
+    return { ...composeAdvice(...adviseRollback(dispute), cure, ...warnings), command: cure.command };
+  if (warnings.length > 0) return composeAdvice(...warnings);
+  return { advice: `${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit` };
 }
 
 function describeWritingDefault(snapshot: Snapshot, { path, value }: FieldValueWrite): string {
@@ -60,7 +59,7 @@ function describeWritingDefault(snapshot: Snapshot, { path, value }: FieldValueW
     : `To undo it, write ${line} into the file`;
 }
 
-function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Retirement): readonly string[] {
+function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Retirement): readonly AdviceText[] {
   const withheld = retirement.withheld.filter(({ path }) =>
     leftovers.some((leftover) => pathsOverlap(leftover.path, path)),
   );
@@ -69,7 +68,7 @@ function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Re
     const remedy = isSecretData(snapshot, fields[0].path)
       ? `${instruction}, or remove it with kubectl edit`
       : instruction;
-    return `Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`;
+    return warn(`Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`);
   });
 }
 

@@ -8,7 +8,13 @@
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
-import { composeFindingMessage, type Finding, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
+import {
+  composeAdvice,
+  composeFindingMessage,
+  type Finding,
+  type FindingStatement,
+  warn,
+} from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -195,6 +201,7 @@ function downgradeIfVersionDependent(
   if (crdCaveat !== undefined) {
     const crdAdvice = {
       advice: pendingCrdAdvice,
+      warnings: undefined,
       adviceWithoutForce: undefined,
       command: undefined,
       isFromResolutions: undefined,
@@ -240,9 +247,8 @@ function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
 function withoutHarmfulCommand(draft: Draft, snapshot: Snapshot | undefined): Draft {
   const harm = draft.command && findCommandHarm(draft.command.effect, snapshot);
   if (harm === undefined) return draft;
-  const advice = draft.adviceWithoutCommand ?? draft.advice;
-  const explanation = `No command is offered, because it would ${harm}`;
-  return { ...draft, command: undefined, advice: advice === undefined ? explanation : `${advice}. ${explanation}` };
+  const explanation = warn(`No command is offered, because it would ${harm}`);
+  return { ...draft, ...composeAdvice(draft.adviceWithoutCommand ?? draft, explanation), command: undefined };
 }
 
 function draftUnlessSuppressed(config: RuleConfig, rule: UnitRule, partialFinding: PartialFinding): Draft | undefined {

@@ -111,6 +111,8 @@ export interface JsonFinding {
   readonly advice: string | undefined;
   readonly command: string | undefined;
   readonly dataLoss: boolean;
+  /** The sentences of `message` that warn of harm. */
+  readonly warnings?: readonly string[];
   /** The id of the unit. */
   readonly unit: string;
   readonly file: string;
@@ -261,6 +263,7 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFindin
     severity: finding.severity,
     message: finding.message,
     advice: composeAdviceWithCommand(finding),
+    ...(finding.warnings?.length ? { warnings: finding.warnings } : {}),
     command: finding.command?.line,
     dataLoss: finding.dataLoss === true,
     unit: plan.unit.id,

@@ -82,13 +82,14 @@ function foldLoss(
   const namedObjects = new Set(listLostObjects(plans, [first]).map(formatObjectKey));
   const furtherNames = lostObjects.map(formatObjectKey).filter((name) => !namedObjects.has(name));
   const verb = otherLosses.every(isCertainLoss) ? "is" : "may be";
-  const notes = [...(first.notes ?? [])];
-  if (furtherNames.length > 0) notes.push(`The data of ${formatList(furtherNames)} ${verb} lost too`);
+  const furtherLosses = furtherNames.length === 0 ? [] : [`The data of ${formatList(furtherNames)} ${verb} lost too`];
+  const notes = [...(first.notes ?? []), ...furtherLosses];
+  const warnings = [...(first.warnings ?? []), ...furtherLosses];
   const related =
     output === "editor"
       ? summarizeDeletions(first, deletions, plans)
       : [...otherLosses, ...deletions].map((other) => toRelated(first, other, plan));
-  return { ...rewordFinding(first, { notes, lostObjects }), related: [...first.related, ...related] };
+  return { ...rewordFinding(first, { notes, warnings, lostObjects }), related: [...first.related, ...related] };
 }
 
 function summarizeDeletions(

@@ -2,7 +2,13 @@
  * Turns a unit's run into its plan. This is the only place that words a predicted finding by what becomes of its object
  * or unit.
  */
-import { type Finding, type FindingVerdict, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import {
+  composeAdvice,
+  type Finding,
+  type FindingVerdict,
+  rewordFinding,
+  warn,
+} from "../../../shared/ownership/model/finding.ts";
 import { ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan, PredictedUnit, RuleSettings } from "../types/plan.ts";
@@ -46,8 +52,8 @@ export function withSafeAdvice<F extends Finding>(finding: F, damage: string | u
   const { contested, isFromResolutions } = finding;
   const offers =
     contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
-  const advice = `${adviceWithoutForce}. Don't force yet: that would also ${damage}`;
-  return rewordFinding(finding, { advice, isFromResolutions, contested: contested && { ...contested, offers } });
+  const advice = composeAdvice(adviceWithoutForce, warn(`Don't force yet: that would also ${damage}`));
+  return rewordFinding(finding, { ...advice, isFromResolutions, contested: contested && { ...contested, offers } });
 }
 
 /** Rewords a finding for its object's fate, such as a deferred apply. Undefined if the fate makes it irrelevant. */

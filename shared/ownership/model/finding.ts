@@ -59,6 +59,11 @@ export interface FindingStatement {
    */
   readonly advice?: string | undefined;
   /**
+   * The sentences of the advice and the notes that warn of harm: "Don't force it: that would cut replicas". An output
+   * that replaces the advice or leaves out the notes must still print them. `composeAdvice` sets this with `advice`.
+   */
+  readonly warnings?: readonly string[] | undefined;
+  /**
    * The command that carries out the advice. It is not part of the message: the editor offers to copy it, and `help:`
    * prints it.
    */
@@ -153,8 +158,33 @@ export interface PatchCommand {
 
 export type Advice = Pick<
   FindingStatement,
-  "advice" | "adviceWithoutForce" | "removalResult" | "command" | "isFromResolutions" | "contested" | "unknownManagers"
+  | "advice"
+  | "warnings"
+  | "adviceWithoutForce"
+  | "removalResult"
+  | "command"
+  | "isFromResolutions"
+  | "contested"
+  | "unknownManagers"
 >;
+
+export type AdviceText = Pick<FindingStatement, "advice" | "warnings">;
+
+/** States a warning of harm, as a part for `composeAdvice`. */
+export function warn(sentence: string): AdviceText {
+  return { advice: sentence, warnings: [sentence] };
+}
+
+/** Joins sentences, warnings and other advice in the given order, and collects their warnings. */
+export function composeAdvice(...parts: readonly (string | AdviceText | undefined)[]): AdviceText {
+  const texts = parts.map((part): AdviceText => (typeof part === "object" ? part : { advice: part }));
+  const sentences = texts.flatMap(({ advice }) => advice ?? []);
+  const warnings = texts.flatMap((text) => text.warnings ?? []);
+  return {
+    advice: sentences.length === 0 ? undefined : sentences.join(". "),
+    warnings: warnings.length === 0 ? undefined : warnings,
+  };
+}
 
 /** The sentence that gives a command where there is no copy action. */
 export function describeAdvisedCommand({ line, purpose, lacksContext }: AdvisedCommand): string {
@@ -224,13 +254,18 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 }
 
 /**
- * Replaces parts of a finding's statement and composes its message again. Overriding `advice` also clears `command`,
- * `adviceWithoutForce` and `isFromResolutions`.
+ * Replaces parts of a finding's statement and composes its message again. Overriding `advice` also clears what
+ * belongs to the old advice: its `warnings`, `command`, `adviceWithoutForce` and `isFromResolutions`.
  */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {
     ...finding,
-    ...("advice" in overrides && { command: undefined, adviceWithoutForce: undefined, isFromResolutions: undefined }),
+    ...("advice" in overrides && {
+      warnings: finding.warnings?.filter((warning) => finding.notes?.includes(warning)),
+      command: undefined,
+      adviceWithoutForce: undefined,
+      isFromResolutions: undefined,
+    }),
     ...overrides,
     message: composeFindingMessage({ ...finding, ...overrides }),
   };

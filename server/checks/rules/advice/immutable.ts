@@ -5,7 +5,13 @@
 
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import type { Advice, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import {
+  type Advice,
+  type AdviceText,
+  composeAdvice,
+  type FindingStatement,
+  warn,
+} from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import type { ImmutableFieldChange } from "../../../../shared/ownership/refusals/validation/immutable.ts";
@@ -23,13 +29,11 @@ export function adviseOnImmutableChange(
   // The advice says to add the new object "beside" the old one, because after a rename a deployer that prunes would
   // delete the old one.
   if (deletionRisk !== undefined)
-    return {
-      advice: `Keep the live value, or add a new ${kind} beside it: deleting or renaming this one ${deletionRisk}`,
-    };
+    return warn(`Keep the live value, or add a new ${kind} beside it: deleting or renaming this one ${deletionRisk}`);
   const abandonedClaims = findAbandonedClaims(getUpToDateLiveObject(snapshot.live), value);
   if (abandonedClaims !== undefined)
     return {
-      advice: `Data loss: ${abandonedClaims.consequence} if you recreate it. ${abandonedClaims.advice}`,
+      ...composeAdvice(warn(`Data loss: ${abandonedClaims.consequence} if you recreate it`), abandonedClaims.advice),
       dataLoss: true,
     };
   if (workloadKinds.includes(kind)) return adviseOnWorkloadRecreation(snapshot, change);
@@ -77,16 +81,16 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
   const liveReplicas = readReplicas(liveObject) ?? 0;
   const newReplicas = readReplicas(manifest) ?? liveReplicas;
   if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))
-    return {
-      advice: `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes claims`,
-    };
+    return warn(
+      `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes claims`,
+    );
   // A deployer recreates an object without `--cascade=orphan`, so with `whenDeleted: Delete` its option would delete
   // the claims.
   const recreateAdvice = deletesClaims(liveObject, "whenDeleted") ? undefined : snapshot.policy?.advice?.recreate;
-  const sentences = [
+  const sentences: (string | AdviceText)[] = [
     `To recreate it and keep the pods running, delete it with --cascade=orphan and ${describeNextApply(snapshot)}`,
   ];
-  if (newReplicas < liveReplicas) sentences.push(`That cuts replicas from ${liveReplicas} to ${newReplicas}`);
+  if (newReplicas < liveReplicas) sentences.push(warn(`That cuts replicas from ${liveReplicas} to ${newReplicas}`));
   if (change.immutablePath === ".spec.volumeClaimTemplates") sentences.push("Existing claims don't change");
   if (label !== undefined) {
     const dependents = snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods";
@@ -94,7 +98,7 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
   }
   if (recreateAdvice !== undefined) sentences.push(`${recreateAdvice} (this stops the pods)`);
   return {
-    advice: sentences.join(". "),
+    ...composeAdvice(...sentences),
     command: buildKubectlPipeline(
       snapshot,
       "delete it and keep its pods",

@@ -2,6 +2,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, readHookEvents, readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import {
   findHelmOwnershipMismatches,
   type HelmReleaseMetadataEntry,
@@ -66,11 +67,16 @@ export const releaseOwnership: Rule = {
       new Map(),
     );
     const command = toAdvisedCommand(live.source, "adopt it into this release", line, { kind: "mergePatch", patch });
-    const moveAdvice = `Rename it. To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`;
+    const moveAdvice = composeAdvice(
+      "Rename it",
+      warn(
+        `To move it here instead, first upgrade release ${otherRelease?.name} with "helm.sh/resource-policy: keep" on the object, then without the object, or that release will delete it`,
+      ),
+    );
     report({
       ...finding,
       command,
-      advice: otherRelease === undefined ? adoptionAdvice : `${moveAdvice}. ${adoptionAdvice}`,
+      ...composeAdvice(otherRelease && moveAdvice, adoptionAdvice),
     });
   },
 };

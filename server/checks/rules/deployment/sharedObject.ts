@@ -1,4 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import {
   type CompetingUnit,
   getUpToDateLiveObject,
@@ -34,8 +35,10 @@ export const sharedObject: Rule = {
       return report({
         ...note,
         detail: `${upgradingHelmRelease} also upgrades this release, and Flux will undo an upgrade with the helm command`,
-        advice:
-          "Make the change in the HelmRelease, or suspend it first. Don't delete it while it is active: that uninstalls the release",
+        ...composeAdvice(
+          "Make the change in the HelmRelease, or suspend it first",
+          warn("Don't delete it while it is active: that uninstalls the release"),
+        ),
       });
     const sharedWith = snapshot.sharedWith ?? findListingRelease(snapshot);
     if (sharedWith === undefined || findHelmOwnershipMismatches(snapshot).length > 0) return;
@@ -51,7 +54,10 @@ export const sharedObject: Rule = {
       ...(release === "other" && {
         detail: `This ${object.kind} is also applied by ${name}: each upgrade takes it back, and dropping it from either release deletes it for both`,
       }),
-      advice: `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files and apply this one again. Don't uninstall or delete ${name} for this`,
+      ...composeAdvice(
+        `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files and apply this one again`,
+        warn(`Don't uninstall or delete ${name} for this`),
+      ),
     });
   },
 };

@@ -1,7 +1,7 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import { type Advice, composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
@@ -147,7 +147,12 @@ function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFind
     detail: `${finding.detail}. ${subject} if only ${revision} set ${pronoun}`,
     ...(failedRevision && {
       severity: "warning",
-      advice: `Pass --read-release to find out. To undo revision ${failedRevision.number}, run helm rollback before this upgrade: that also deletes the objects that it added`,
+      ...composeAdvice(
+        "Pass --read-release to find out",
+        warn(
+          `To undo revision ${failedRevision.number}, run helm rollback before this upgrade: that also deletes the objects that it added`,
+        ),
+      ),
     }),
   };
 }

@@ -4,6 +4,7 @@ import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation, isKeptByResourcePolicy, readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
 import type { DataKindSettings } from "../../../../shared/manifest/pathRules.ts";
 import type { PrunePolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
+import { composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import { findOwningHelmRelease } from "../../../../shared/ownership/owners/owningRelease.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { describeDataLostByDeletion, existingHook } from "../../../checks/rules/public.ts";
@@ -84,10 +85,10 @@ function predictHelmHook({ key, manifest, liveObject, method, release, dataKinds
   if (!isDeletedFirst && method !== "server-side") {
     const advice =
       lostData !== undefined
-        ? "It holds data, so do not delete it. Keep it out of the upgrade's hooks"
-        : `Delete that object first, or add before-hook-creation to its ${policyAnnotation}`;
+        ? composeAdvice(warn("It holds data, so do not delete it"), "Keep it out of the upgrade's hooks")
+        : { advice: `Delete that object first, or add before-hook-creation to its ${policyAnnotation}` };
     const detail = `the hook ${formatObjectKey(key)} already exists, and Helm does not delete it first`;
-    return { action: "fail", finding: { ...finding, severity: "error", verdict: "fails", detail, advice } };
+    return { action: "fail", finding: { ...finding, severity: "error", verdict: "fails", detail, ...advice } };
   }
   const action = isDeletedFirst ? "replace" : isDeletedAfter ? "delete" : "update";
   if (action === "update" || lostData === undefined) return { action };

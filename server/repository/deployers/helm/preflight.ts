@@ -4,7 +4,7 @@
  */
 
 import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
-import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { type AdvisedCommand, composeAdvice } from "../../../../shared/ownership/model/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
@@ -41,8 +41,8 @@ function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding
     const objects = listRolledBackObjects(request, lastRevision, rollbackNumber);
     const effect = { kind: "rollBackRelease", objects, dataKinds: request.dataKinds } as const;
     const command = buildHelmCommand(request, purpose, effect, ["rollback", release.name, String(rollbackNumber)]);
-    const fullAdvice = `${advice}${describeUnknownRollbackEffects(objects, number, rollbackNumber)}`;
-    return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, advice: fullAdvice, command }];
+    const fullAdvice = composeAdvice(advice, describeUnknownRollbackEffects(objects, number, rollbackNumber));
+    return [{ rule: releaseBlocked, verdict: "fails", operation: "Upgrade", detail, ...fullAdvice, command }];
   };
   if (["pending-install", "pending-upgrade", "pending-rollback"].includes(status)) {
     // Without a deployed revision, roll back to the pending revision itself, which also clears the pending status. An

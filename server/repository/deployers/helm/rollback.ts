@@ -6,6 +6,7 @@
 import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ReleaseRevision } from "../../../../shared/manifest/helmMetadata.ts";
 import type { RolledBackObject } from "../../../../shared/ownership/model/commandEffect.ts";
+import { type AdviceText, warn } from "../../../../shared/ownership/model/finding.ts";
 import { findOwningHelmRelease } from "../../../../shared/ownership/owners/owningRelease.ts";
 import { isSameTrackingOwner } from "../deployer.ts";
 import type { PreflightRequest } from "../preflight.ts";
@@ -25,20 +26,19 @@ export function listRolledBackObjects(
   });
 }
 
-/**
- * Returns the sentence that warns of a rollback's unknown effects, starting with ". " so that it can be appended to the
- * advice. Empty if there are none.
- */
+/** Warns of a rollback's unknown effects. Undefined if there are none. */
 export function describeUnknownRollbackEffects(
   objects: readonly RolledBackObject[],
   number: number,
   targetNumber: number,
-): string {
+): AdviceText | undefined {
   const mayResetReplicas = objects.some(
     ({ live, target }) => target === "unread" && valueAt(live, "spec", "replicas") !== undefined,
   );
   const effects: string[] = [];
   if (targetNumber !== number) effects.push(`deletes whatever revision ${number} added`);
   if (mayResetReplicas) effects.push("resets replicas");
-  return effects.length === 0 ? "" : `. That ${effects.join(" and ")}: check first with helm get manifest --revision`;
+  return effects.length === 0
+    ? undefined
+    : warn(`That ${effects.join(" and ")}: check first with helm get manifest --revision`);
 }

@@ -1,13 +1,21 @@
-/** A squiggle is one sentence and its recommendation, and the rest of its finding is related information. */
+/** A squiggle has its finding's warnings of harm, and the other notes are related information. */
+
 import { expect, test } from "vitest";
+import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { composeSquiggle } from "../../../../server/editor/lsp/squiggles.ts";
+import { withSafeAdvice } from "../../../../server/unit/plan/toPlan.ts";
 import type { Offer } from "../../../../shared/intents.ts";
 import {
+  composeAdvice,
+  composeFindingHeadline,
   composeFindingMessage,
   type Finding,
   type FindingStatement,
+  rewordFinding,
+  warn,
 } from "../../../../shared/ownership/model/finding.ts";
 import { unitProblemsRequest } from "../../../../shared/protocol/units.ts";
+import { readFixture } from "../../../support/fixture.ts";
 import { overlayFiles, startWorkspace } from "../../../support/workspace.ts";
 
 function toFinding(statement: FindingStatement): Finding {
@@ -25,34 +33,49 @@ function toFinding(statement: FindingStatement): Finding {
   };
 }
 
-test("further sentences of the detail and the advice, and the notes, become remarks", () => {
+test("the notes become remarks, unless they are warnings", () => {
+  const warning = "The data of claim uploads is lost too";
   const finding = toFinding({
     verdict: "changes",
-    detail: 'delete data.motd (live "Hi. Bye"), if kubectl applies it. Other tools leave it',
-    advice: "To keep it, add it to the file. To confirm, do nothing. That is all",
-    notes: ["This file also serves staging"],
+    detail: "delete claim data. Other tools leave it",
+    ...composeAdvice("Recreate it", warn("That cuts replicas from 5 to 3")),
+    notes: ["This file also serves staging", warning],
   });
-  expect(composeSquiggle(finding, [])).toEqual({
-    message: 'Apply will delete data.motd (live "Hi. Bye"), if kubectl applies it. To keep it, add it to the file',
-    remarks: ["Other tools leave it", "To confirm, do nothing. That is all", "This file also serves staging"],
+  expect(composeSquiggle({ ...finding, warnings: [...(finding.warnings ?? []), warning] }, [])).toEqual({
+    message: `Apply will delete claim data. Other tools leave it. Recreate it. That cuts replicas from 5 to 3. ${warning}`,
+    remarks: ["This file also serves staging"],
   });
 });
 
-test.each<Partial<FindingStatement>>([
-  { detail: "remove the finalizer. The object disappears with its last finalizer" },
-  { advice: "Recreate it. That cuts replicas from 5 to 3" },
-  { advice: "Recreate it. No command is offered, because it would delete a claim" },
-  { advice: "Suspend it first. Don't delete it while it is active: that uninstalls the release" },
-  { advice: "Roll it back. That deletes claim data: check first" },
-  { advice: "Roll it back. That resets replicas: check first with helm get manifest --revision" },
-  { advice: "Data loss: the pods start on empty claims if you recreate it. Keep the name" },
-  { notes: ["The data of claim uploads is lost too"] },
-])("a warning of harm stays in the message: %j", (parts) => {
-  const finding = toFinding({ verdict: "changes", detail: "change it", advice: "Undo it", ...parts });
-  expect(composeSquiggle(finding, [])).toEqual({ message: finding.message, remarks: [] });
+function checkScaledDatabase(): Finding {
+  const [snapshot] = readFixture(`//- manifest manager=ci
+kind: StatefulSet
+spec:
+  replicas: 2
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}
+  volumeClaimTemplates: [{metadata: {name: data}}]
+//- live
+spec:
+  replicas: 5 # @kubectl=Update/scale
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}
+  volumeClaimTemplates: [{metadata: {name: data}}]
+`).snapshots;
+  const conflict = snapshot && checkSnapshot(snapshot).find(({ code }) => code === "apply-conflict");
+  if (conflict === undefined) throw new Error("the fixture has no conflict");
+  return conflict;
+}
+
+test("offers replace the advice, but not its warning against force", () => {
+  const finding = checkScaledDatabase();
+  const warning = "Don't force it: that would cut replicas and delete claims";
+  expect(finding).toMatchObject({ advice: `${warning}. To keep it, use the live value`, warnings: [warning] });
+  expect(composeSquiggle(finding, finding.contested?.offers ?? [])).toEqual({
+    message: `${composeFindingHeadline(finding)}. ${warning}. Choose: take theirs, leave it to them or keep mine`,
+    remarks: [],
+  });
 });
 
-test("offers replace the advice, apart from its warnings", () => {
+test("a warning against forcing another field of the same apply is in the message", () => {
   const offer: Offer = {
     intent: "keep-mine",
     title: "",
@@ -64,13 +87,18 @@ test("offers replace the advice, apart from its warnings", () => {
   const finding = toFinding({
     verdict: "fails",
     detail: "Helm sets it",
-    advice: "To overwrite it, apply once with force. Don't force yet: that would also delete a claim",
+    advice: "To overwrite it, apply once with --force-conflicts",
+    adviceWithoutForce: "To overwrite it, apply once with force",
     isFromResolutions: true,
   });
-  expect(composeSquiggle(finding, [offer])).toEqual({
-    message: "Apply will fail: Helm sets it. Possible: keep mine",
-    remarks: ["Don't force yet: that would also delete a claim"],
+  expect(composeSquiggle(withSafeAdvice(finding, "delete a claim"), [offer])).toEqual({
+    message: "Apply will fail: Helm sets it. Don't force yet: that would also delete a claim. Possible: keep mine",
+    remarks: [],
   });
+});
+
+test("new advice drops the warnings of the old", () => {
+  expect(rewordFinding(checkScaledDatabase(), { advice: "Undo it" }).warnings).toEqual([]);
 });
 
 test("the remarks are related information at the squiggle, whether its file is open or closed", async () => {
