@@ -17,6 +17,7 @@ import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
+import { certificateHarm } from "../rules/retirement/protectedFields.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { planCommands } from "./steps.ts";
@@ -65,9 +66,9 @@ function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Re
   );
   return [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
     const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
-    const remedy = isSecretData(snapshot, fields[0].path)
-      ? `${instruction}, or remove it with kubectl edit`
-      : instruction;
+    let remedy = instruction;
+    if (harm === certificateHarm) remedy = "if nothing uses it any more, remove it with kubectl edit";
+    else if (isSecretData(snapshot, fields[0].path)) remedy = `${instruction}, or remove it with kubectl edit`;
     return warn(`Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`);
   });
 }

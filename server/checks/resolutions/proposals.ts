@@ -20,6 +20,7 @@ import {
   isPartialManifest,
   keepsLiveValueIfOmitted,
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
@@ -64,7 +65,9 @@ const valueProposers: Proposers = {
 const extraFieldProposers: Proposers = {
   "keep-mine": proposeRemovingExtraFields,
   "take-theirs": ({ snapshot, leftovers }) =>
-    snapshot.object.kind === "Secret" ? [] : [{ writes: leftovers.map(({ path, live }) => ({ path, value: live })) }],
+    snapshot.object.kind === "Secret" || leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))
+      ? []
+      : [{ writes: leftovers.map(({ path, live }) => ({ path, value: live })) }],
   leave: proposeLeavingExtraFields,
   "take-over": proposeRetiringHolders,
 };
@@ -141,6 +144,7 @@ function proposeServerSideApply({ snapshot }: Dispute): readonly Steps[] {
 function proposeTakingTheirs({ snapshot, field }: Dispute): readonly Steps[] {
   const { path, live, sent, managers } = field;
   if (isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"))) return [];
+  if (isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || snapshot.object.kind === "Secret" || equalValues(live, sent)) return [];
   return [{ writes: [{ path, value: live }] }];

@@ -63,6 +63,7 @@ export {
   removesObject,
 } from "./removals/removesObject.ts";
 export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
+export { certificateHarm } from "./retirement/protectedFields.ts";
 export {
   allManagers,
   composeRetireCommand,

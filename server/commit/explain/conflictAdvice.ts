@@ -11,6 +11,7 @@ export function adviseOnConflict(
   owner: ManagerIdentity,
   { options, isHelm }: FailedCommand,
   objectKind: string | undefined,
+  path: string | undefined,
 ): string {
   // A chart's crds/ are no part of its release, so there is nothing to retire or migrate.
   if (options.skipCrds !== undefined && objectKind === "CustomResourceDefinition")
@@ -23,6 +24,9 @@ export function adviseOnConflict(
     return "Leave the field to that controller: remove it from the manifest, unless it is a list with items of yours. After a forced apply it would be written again";
   if (role === "controller" || hasPlatformOptOut(owner.manager))
     return "That program may write the field again, or may only have filled it in once. Run kubectl ownership resolve with your inputs to see the choices";
+  // A Job may have injected the certificate with any tool, and nothing would write it again.
+  if (path?.endsWith(".caBundle"))
+    return "Don't force it if the live certificate was injected, as by an install Job: remove the field from the manifest instead";
   const retireCommand = composeRetireCommand([owner]);
   // kubectl takes over the managedFields entry of a client-side apply by itself, and plain `migrate` previews that.
   // Helm does not take over kubectl's entry, so it needs `migrate --retire`.

@@ -88,9 +88,9 @@ function describeOwner(owner: ManagerIdentity): string {
   return `is owned by ${name}${name.includes(`"${owner.manager}"`) ? "" : ` (field manager "${owner.manager}")`}`;
 }
 
-function adviseFromText({ object, cause, command }: ApplyError): string {
+function adviseFromText({ object, path, cause, command }: ApplyError): string {
   const isAboutExistingObject = "manager" in cause || cause.ruleCodes?.includes(existingHook.code) === true;
   if (command.hookEvent !== undefined && isAboutExistingObject) return adviseOnExistingHook(command, object.kind);
-  if ("manager" in cause) return adviseOnConflict(cause, command, object.kind);
+  if ("manager" in cause) return adviseOnConflict(cause, command, object.kind, path);
   return typeof cause.advice === "string" ? cause.advice : cause.advice(command.options);
 }

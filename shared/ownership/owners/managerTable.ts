@@ -60,13 +60,14 @@ export type ForceConflictsOption =
  * A special behaviour of a field manager. `only-adds-keys`: the manager changes no existing key without `--overwrite`.
  * `copies-secrets`: what the manager writes into a Secret exists elsewhere too. `used-to-apply`: older versions of the
  * tool applied client-side under this name. `reconciles-own-kinds`: the manager also writes to the custom resources
- * that configure it.
+ * that configure it. `used-by-jobs`: scripts in the cluster write with this hand tool too.
  *
  * Each of the other traits identifies a platform component whose writes the user can opt out of.
  */
 export type ManagerTrait =
   | "only-adds-keys"
   | "used-to-apply"
+  | "used-by-jobs"
   | "copies-secrets"
   | "reconciles-own-kinds"
   | "aks-enforcer"
@@ -147,21 +148,23 @@ const handTools: readonly ManagerProfile[] = [
       displayName: "kubectl apply",
       forceConflictsOption: { tool: "kubectl" },
     },
-    { name: kubectlManager, displayName: "kubectl", traits: ["used-to-apply"] },
+    { name: kubectlManager, displayName: "kubectl", traits: ["used-to-apply", "used-by-jobs"] },
     // Old versions of kubectl used the executable's name as the field manager of a client-side apply.
     { name: "kubectl.exe", displayName: "kubectl", applies: true },
     { name: kubectlClientSideManager, kind: "clientSide", displayName: "kubectl apply", applyMethod: "client-side" },
     { name: "kubectl-last-applied", kind: "clientSide", displayName: "kubectl apply", applies: false },
-    ...["edit", "patch", "set", "scale", "taint", "rollout"].map((command) => describeKubectlCommand(command)),
+    describeKubectlCommand("patch", { traits: ["used-by-jobs"] }),
+    describeKubectlCommand("replace", { traits: ["used-by-jobs"], writesWholeObjects: true }),
+    ...["edit", "set", "scale", "taint", "rollout"].map((command) => describeKubectlCommand(command)),
     ...["label", "annotate"].map((command) => describeKubectlCommand(command, { traits: ["only-adds-keys"] })),
-    ...["create", "replace", "run", "expose", "autoscale"].map((command) =>
+    ...["create", "run", "expose", "autoscale"].map((command) =>
       describeKubectlCommand(command, { writesWholeObjects: true }),
     ),
   ),
   // Flux's documentation gives this name to edits that Flux is to keep.
   ...listRows("fluxcd/website", { kind: "hand", displayName: quotedName }, "flux-client-side-apply"),
   ...listRows("derailed/k9s", { kind: "hand", displayName: "k9s" }, "k9s"),
-  ...listRows("curl/curl", { ...library, kind: "hand" }, "curl"),
+  ...listRows("curl/curl", { ...library, kind: "hand", traits: ["used-by-jobs"] }, "curl"),
   // Every browser's user agent starts like this.
   ...listRows("convention", dashboard, "Mozilla"),
   ...listRows("kubernetes/dashboard", dashboard, "dashboard", "dashboard-api", "kubernetes-dashboard"),
@@ -196,10 +199,16 @@ const deployers: readonly ManagerProfile[] = [
   ),
   ...listRows(
     "GoogleContainerTools/config-sync",
-    { kind: "deployer", displayName: "Config Sync", alwaysForcesConflicts: true },
-    "configsync",
+    { kind: "deployer", displayName: "Config Sync", alwaysForcesConflicts: true, traits: ["reconciles-own-kinds"] },
+    "configsync.gke.io",
   ),
-  ...listRows("carvel-dev/kapp", { kind: "release", displayName: "kapp" }, "kapp-server-side-fieldmanager"),
+  // kapp's releases name no field manager and send only updates, so the server records the executable's name.
+  ...listRows(
+    "carvel-dev/kapp",
+    { kind: "release", displayName: "kapp" },
+    { name: "kapp", applies: false },
+    "kapp-server-side-fieldmanager",
+  ),
   // The Operator SDK runs Helm releases under this name.
   ...listRows("operator-framework/operator-sdk", { kind: "program" }, "helm-operator"),
   // If the release was last applied client-side, Helm accepts --force-conflicts only with --server-side=true.
@@ -267,6 +276,12 @@ const controllers: readonly ManagerProfile[] = [
     { kind: "controller", displayName: "External Secrets", tool: "external-secrets", traits: ["copies-secrets"] },
     "external-secrets",
     `${externalSecretManagerPrefix}*`,
+  ),
+  ...listRows(
+    "GoogleContainerTools/config-sync",
+    { kind: "controller", displayName: "Config Sync" },
+    "configsync.gke.io/reconciler-manager",
+    "configsync.gke.io/resource-group-controller",
   ),
   ...listRows("stakater/Reloader", { kind: "controller", displayName: "Reloader" }, "Reloader"),
   ...listRows("kyverno/kyverno", { kind: "controller", displayName: "Kyverno" }, "kyverno"),

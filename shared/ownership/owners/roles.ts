@@ -227,15 +227,15 @@ function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): Conf
 }
 
 /**
- * Whether the entry comes from Flux or Argo CD reconciling one of its own custom resources, as by adding a finalizer,
- * rather than from deploying it.
+ * Whether the entry comes from Flux, Argo CD or Config Sync reconciling one of its own custom resources, as by adding a
+ * finalizer, rather than from deploying it.
  */
 function isReconcilingItsOwnKind(entry: ManagerEntry): boolean {
   const { manager, operation, apiVersion, fields } = entry;
   if (
     operation !== "Update" ||
     !hasManagerTrait(manager, "reconciles-own-kinds") ||
-    !/(?:fluxcd|argoproj)\.io\//.test(apiVersion)
+    !/(?:(?:fluxcd|argoproj|configsync\.gke)\.io|^kpt\.dev)\//.test(apiVersion)
   )
     return false;
   return fields === undefined || findDeploymentRecord({ operation, fields }) === undefined;

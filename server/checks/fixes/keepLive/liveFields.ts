@@ -21,6 +21,7 @@ import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stri
 import { isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
+import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { findManualEdits } from "../../../../shared/ownership/prediction/fields/manualEdits.ts";
 import {
   type DifferingField,
@@ -236,10 +237,12 @@ function toLiveField(
 }
 
 /** Returns the reason why a live value must not be written to the file even on request; undefined if there is none. */
-function findObstacle({ object, kind }: Snapshot, { path, live }: LiveField): string | undefined {
+function findObstacle(snapshot: Snapshot, { path, live }: LiveField): string | undefined {
+  const { object, kind } = snapshot;
   const mayBeSecret = hasSecretValues(object) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
   if (mayBeSecret || containsMaskToken(live))
     return "the values of a Secret are never written to files. Copy it yourself";
+  if (isInjectedCertificate(snapshot, path)) return "it is an injected certificate, which fits only this cluster";
   if (hasPlaceholderAtOrBelow(object, path, kind.type))
     return "the file has a placeholder there. Change the value that fills it in";
   return serverWrittenPattern.test(printPath(path))

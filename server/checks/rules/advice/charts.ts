@@ -1,6 +1,7 @@
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Advice } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 
 /**
@@ -14,6 +15,8 @@ export function isFromChart({ rendered, policy }: Snapshot): boolean {
 /** How to keep a field that the apply does not send, such as "add it to the file". */
 export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: FieldPath): string {
   if (isSecretData(snapshot, path)) return separateSecretInstruction;
+  if (isInjectedCertificate(snapshot, path))
+    return "inject the certificate again after the apply, under a field manager of its own";
   return isFromChart(snapshot) ? `set ${pronoun} in your values if the chart allows` : `add ${pronoun} to the file`;
 }
 

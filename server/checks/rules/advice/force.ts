@@ -9,6 +9,7 @@ import { deletesClaims } from "../../../../shared/ownership/consequences/data/ju
 import type { Advice, Finding } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
+import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import {
   findInjectedPlaceholders,
   isFilledByClusterIfOmitted,
@@ -23,6 +24,7 @@ const maxSettingLength = 40;
 /** Whether the cluster filled in the live value, and the file has a placeholder or an outdated copy. */
 export function isInjectedValue(snapshot: Snapshot, { path, managers, live }: FieldConflict): boolean {
   return (
+    isInjectedCertificate(snapshot, path) ||
     isFilledByClusterIfOmitted(snapshot, path, managers) ||
     findInjectedPlaceholders(snapshot).some((placeholder) => equalPaths(placeholder.path, path)) ||
     (typeof live === "string" &&

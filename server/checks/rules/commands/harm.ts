@@ -1,7 +1,7 @@
 /**
  * Checks whether an advised command is harmful, by simulating it and running all rules on the deployer's next apply.
- * Invariant: no command is offered after which that apply loses data, cuts replicas or drops a finalizer, unless it
- * would do so anyway. The user's severities and suppressions do not affect this check.
+ * Invariant: no command is offered after which that apply loses data, cuts replicas, or drops a finalizer or an injected
+ * certificate, unless it would do so anyway. The user's severities and suppressions do not affect this check.
  */
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -15,11 +15,14 @@ import {
 } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { listInjectedCertificates } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { describeDataLostByDeletion, getDataEvidence, readReplicas } from "../advice/dataLoss.ts";
+import { certificateHarm } from "../retirement/protectedFields.ts";
 import type { RuleFinding } from "../rule.ts";
 import { rules } from "../rules.ts";
 import { findCrdApplyHarm } from "./crdApplyHarm.ts";
@@ -85,8 +88,13 @@ export function findNextRunHarm(before: Snapshot, after: Snapshot): string | und
   if (loss !== undefined) return `lose data (${loss.detail})`;
   const live = getUpToDateLiveObject(before.live);
   const result = after.live.state === "absent" ? after.object.value : predictObjectAfterApply(after);
-  if (live === undefined || result === undefined) return undefined;
-  return compareResults(after, live, result, () => predictObjectAfterApply(before) ?? live);
+  if (live === undefined) return undefined;
+  const predictBaseline = (): Value => predictObjectAfterApply(before) ?? live;
+  return (
+    (result === undefined ? undefined : compareResults(after, live, result, predictBaseline)) ??
+    describeLostCertificate(before, getUpToDateLiveObject(after.live) ?? result, () => live) ??
+    describeLostCertificate(before, result, predictBaseline)
+  );
 }
 
 /**
@@ -97,7 +105,11 @@ export function findMigrationHarm(snapshot: Snapshot, applier: DecidedApplier, r
   const live = getUpToDateLiveObject(snapshot.live);
   const firstApply = { ...snapshot, applier: { ...applier, force: true } };
   if (live === undefined) return undefined;
-  return compareResults(firstApply, live, result, () => live) ?? findNextRunHarm(snapshot, firstApply);
+  return (
+    compareResults(firstApply, live, result, () => live) ??
+    describeLostCertificate(snapshot, result, () => live) ??
+    findNextRunHarm(snapshot, firstApply)
+  );
 }
 
 function compareResults(after: Snapshot, live: Value, result: Value, predictBaseline: () => Value): string | undefined {
@@ -138,6 +150,23 @@ function describeLostSecretKeys(live: Value, result: Value, predictBaseline: () 
   const baselineKeys = new Set(listKeys(predictBaseline()));
   const lostKeys = listKeys(live).filter((key) => !keptKeys.has(key) && baselineKeys.has(key));
   return lostKeys.length === 0 ? undefined : `delete ${formatList(lostKeys)} from the Secret`;
+}
+
+/** Compares values, so it also notices a certificate that goes with its parent, or that a placeholder overwrites. */
+function describeLostCertificate(
+  before: Snapshot,
+  result: Value | undefined,
+  predictBaseline: () => Value,
+): string | undefined {
+  if (result === undefined) return undefined;
+  const { live, kind } = before;
+  const isLost = listInjectedCertificates(before).some((path) => {
+    const certificate = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
+    const isIn = (object: Value): boolean =>
+      valueAtPath(mergeStringDataIntoData(object), path, kind.type) === certificate;
+    return !isIn(result) && isIn(predictBaseline());
+  });
+  return isLost ? certificateHarm : undefined;
 }
 
 function describeDroppedFinalizers(live: Value, result: Value, predictBaseline: () => Value): string | undefined {

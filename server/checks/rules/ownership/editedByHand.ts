@@ -28,6 +28,9 @@ import { describeChangedKey, findChangedKeys } from "../validity/changedKeys.ts"
  * of the file. Flux removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge`
  * tells it not to. Restarts are not reported. Scaling is reported only where the file sets `replicas`.
  *
+ * A `caBundle` that the file lacks is not reported, nor is a certificate that `kubectl patch`, `kubectl replace` or curl
+ * added to a Secret or ConfigMap: install Jobs inject them that way. No command removes an injected certificate.
+ *
  * What to do: to keep the edit, write the live value into the file, or run `kubectl ownership fix --keep-live`. To undo
  * a changed value, apply. To undo a field that the file lacks, write its default into the file, or remove it with the
  * finding's command.

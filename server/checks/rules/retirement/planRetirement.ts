@@ -41,6 +41,7 @@ import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stri
 import { isMetadataAddedByManager } from "../../../../shared/ownership/owners/deployers.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
 import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { listInjectedCertificates } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import {
   findDeployerLeftovers,
   findDeprecatedAlias,
@@ -61,7 +62,7 @@ import { describeForceDamage } from "../advice/force.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import { simulatePatch } from "../commands/simulateCommand.ts";
 import { buildEntryPatch, buildRemovalPatch, type EntryChange, type ReversiblePatch } from "./patches.ts";
-import { describeRemovalHarm } from "./protectedFields.ts";
+import { certificateHarm, describeRemovalHarm } from "./protectedFields.ts";
 import { predictStepEffects, type StepEffects } from "./stepEffects.ts";
 
 export interface Retirement {
@@ -209,6 +210,7 @@ function findHarmfulFields(
       .filter((removal) => paths.some((path) => pathsOverlap(removal.path, path)))
       .map(({ path }) => ({ path, harm }));
   return [
+    ...blameRemovals(listInjectedCertificates(snapshot), certificateHarm),
     ...blameRemovals(refusedPaths, "be refused by the API server"),
     ...blameRemovals(
       listRefusedFields(after).filter((path) => !knownRefusals.has(printPath(path))),

@@ -13,6 +13,7 @@ import { listValueChildren, typeAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { classifyManager } from "../../owners/roles.ts";
+import { maxDummyCertificateLength } from "./injectedCertificates.ts";
 
 /** A manifest field whose value the cluster supplies. `filledBy` names the component that supplies it. */
 export interface InjectedField {
@@ -126,7 +127,7 @@ function findCaBundle(
       filledBy: nameCaInjector(annotation),
       isEmptyValue: bundle === "",
       isInjectionRequested,
-      isPlaceholder: isInjectionRequested || bundle.length <= maxDummyCaBundleLength,
+      isPlaceholder: isInjectionRequested || bundle.length <= maxDummyCertificateLength,
     },
   ];
 }
@@ -138,8 +139,6 @@ function nameCaInjector(annotation: string | undefined): string {
 
 /** Annotations that ask for a certificate authority: cert-manager's and OpenShift's. */
 const caInjectionAnnotation = /^cert-manager\.io\/inject-|^service\.(?:beta|alpha)\.openshift\.io\/inject-cabundle$/;
-/** A caBundle of up to this length is a dummy value, because every real base64 certificate is longer. */
-const maxDummyCaBundleLength = 40;
 
 /**
  * Lists the items of the list at `fieldNames`, each with its field path. Items that can only be addressed by index are

@@ -27,13 +27,16 @@ import {
 import { getForceConflictsOption, getManagerTool } from "../../owners/managers.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
+import { withoutFields } from "../predict.ts";
 import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
+import { isCertificateInjection, listInjectedCertificates } from "./injectedCertificates.ts";
 
 /**
  * A live field, map or list item that the manifest lacks, and that is owned by a deployer or was set by a manual edit.
  */
 export interface Leftover {
   readonly path: FieldPath;
+  /** The live value, without the injected certificates inside it, so that they are not copied into a file. */
   readonly live: Value;
   /**
    * Who left the field behind. `own` means this file's deployer, in an earlier apply under another manager name or
@@ -158,6 +161,8 @@ function findLeftoverAt(
   const value = valueAtPath(live.object, path, type);
   if (value === undefined || value === null || endsInMergeKey(path)) return undefined;
   const fate = getEntryFate(snapshot, owner);
+  const isInjection = isCertificateInjection(snapshot.object.kind, owner, leaf, valueAtPath(live.object, leaf, type));
+  if (role === "hand" && fate === "stays" && isInjection) return undefined;
   const objectAfter = predictObjectAfterApply(snapshot);
   const isInResult =
     objectAfter === undefined || valueAtPath(mergeStringDataIntoData(objectAfter), path, type) !== undefined;
@@ -171,7 +176,7 @@ function findLeftoverAt(
   if (fate !== "stays" && keepers.length > 0) return undefined;
   return {
     path,
-    live: value,
+    live: valueAtPath(withoutFields(live.object, listInjectedCertificates(snapshot, path), type), path, type) ?? value,
     role,
     owner,
     otherHolders: keepers.filter((other) => holders.get(other) !== "hand"),

@@ -80,7 +80,7 @@ describe("the apply method and force of known deployers", () => {
     ["kustomize-controller", ofItself],
     ["helm-controller", ofItself],
     ["argocd-controller", ofItself],
-    ["configsync", ofItself],
+    ["configsync.gke.io", ofItself],
     ["argocd-application-controller", { ...applier, way: "client-side", forces: null }],
     ["kubectl-client-side-apply", { ...applier, way: "client-side", forces: null }],
     ["kubectl", { ...applier, toldBy: "kubectl" }],

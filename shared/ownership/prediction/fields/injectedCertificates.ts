@@ -1,0 +1,108 @@
+/**
+ * Finds the certificates that were put into a live object after its apply: a `caBundle` of a webhook, a CRD or an
+ * APIService, and a certificate key of a Secret or ConfigMap. A Job may have written one once, with plain kubectl, so
+ * nothing is known to write it again. It also fits only one cluster, and so belongs in no file.
+ *
+ * Invariant: whether a certificate is injected does not depend on its manager's name.
+ */
+
+import type { ManagerIdentity } from "../../../apply/model.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
+import { has } from "../../../fieldpath/set.ts";
+import { asMap, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { readMaskedByteLength } from "../../../masking/tokens.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { memoize } from "../../../util/collections.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
+import { hasManagerTrait } from "../../owners/managers.ts";
+import { isEntryOfApplier } from "../../owners/owners.ts";
+
+const webhookKinds: readonly string[] = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"];
+const webhookBundlePath = fieldPath("clientConfig", "caBundle");
+const bundlePathsByKind: ReadonlyMap<string, FieldPath> = new Map([
+  ["CustomResourceDefinition", fieldPath("spec", "conversion", "webhook", "clientConfig", "caBundle")],
+  ["APIService", fieldPath("spec", "caBundle")],
+]);
+
+const dataKinds: readonly string[] = ["Secret", "ConfigMap"];
+const dataFieldNames: readonly string[] = ["data", "binaryData"];
+/** The usual names of keys that hold a certificate, or the private key that goes with it. */
+const certificateKeyPattern = /\.(?:crt|cer|cert|pem)$|^(?:tls|ca)\.key$|^(?:ca|cert)$|ca[-_.]?bundle$/i;
+const pemHeader = "-----BEGIN CERTIFICATE-----";
+
+/** A value of up to this length is a dummy, because every real certificate is longer. */
+export const maxDummyCertificateLength = 40;
+
+function isCaBundle(kind: string, path: FieldPath): boolean {
+  if (webhookKinds.includes(kind)) return equalPaths(path.slice(2), webhookBundlePath);
+  const bundlePath = bundlePathsByKind.get(kind);
+  return bundlePath !== undefined && equalPaths(path, bundlePath);
+}
+
+/** Whether a field holds a certificate. Without `value`, as in an audit, only the field's name tells. */
+function isCertificateField(kind: string, path: FieldPath, value?: Value): boolean {
+  if (!dataKinds.includes(kind)) return isCaBundle(kind, path);
+  const [parent, key] = path;
+  if (parent?.kind !== "field" || !dataFieldNames.includes(parent.name) || key?.kind !== "field") return false;
+  return certificateKeyPattern.test(key.name) || (typeof value === "string" && value.includes(pemHeader));
+}
+
+/**
+ * Whether a write with a hand tool counts as the injection of a certificate, and not as an edit. That is so for every
+ * `caBundle`. A certificate in a Secret or ConfigMap counts only if Jobs use that tool, unlike an editor or a dashboard.
+ */
+export function isCertificateInjection(
+  kind: string,
+  { manager }: ManagerIdentity,
+  path: FieldPath,
+  value?: Value,
+): boolean {
+  return isCaBundle(kind, path) || (hasManagerTrait(manager, "used-by-jobs") && isCertificateField(kind, path, value));
+}
+
+/** Lists the injected certificates at or below a path. */
+export function listInjectedCertificates(snapshot: Snapshot, path: FieldPath = []): readonly FieldPath[] {
+  return findInjectedCertificates(snapshot).filter((certificatePath) => isAtOrBelow(certificatePath, path));
+}
+
+export function isInjectedCertificate(snapshot: Snapshot, path: FieldPath): boolean {
+  return findInjectedCertificates(snapshot).some((certificatePath) => equalPaths(certificatePath, path));
+}
+
+/** The live certificates for which the manifest has at most a dummy, unless only this file's deployer set them. */
+const findInjectedCertificates = memoize((snapshot: Snapshot): readonly FieldPath[] => {
+  const { object, kind, live } = snapshot;
+  const liveObject = getUpToDateLiveObject(live);
+  if (liveObject === undefined || live.state !== "live") return [];
+  const candidates = listCandidatePaths(snapshot, liveObject);
+  if (candidates.length === 0) return [];
+  const manifest = mergeStringDataIntoData(object.value);
+  return candidates.filter((path) => {
+    const value = valueAtPath(liveObject, path, kind.type);
+    const sent = valueAtPath(manifest, path, kind.type);
+    if (measureText(value) === 0 || !isCertificateField(object.kind, path, value)) return false;
+    if (sent === value || measureText(sent) > maxDummyCertificateLength) return false;
+    const owners = live.live.managedFields.filter(({ fields }) => has(fields, path));
+    return owners.length === 0 ? sent === undefined : !owners.every((owner) => isEntryOfApplier(snapshot, owner));
+  });
+});
+
+function listCandidatePaths({ object, kind }: Snapshot, liveObject: Value): readonly FieldPath[] {
+  if (dataKinds.includes(object.kind))
+    return dataFieldNames.flatMap((name) =>
+      [...asMap(valueAt(liveObject, name)).keys()].map((key) => fieldPath(name, key)),
+    );
+  if (webhookKinds.includes(object.kind)) {
+    const listPath = fieldPath("webhooks");
+    const webhooks = listValueChildren(valueAt(liveObject, "webhooks"), typeAtPath(kind.type, listPath));
+    return webhooks.map(({ element }) => [...listPath, element, ...webhookBundlePath]);
+  }
+  const bundlePath = bundlePathsByKind.get(object.kind);
+  return bundlePath === undefined ? [] : [bundlePath];
+}
+
+/** The length of a string, or of the Secret's value that it masks. Zero for anything else. */
+function measureText(value: Value | undefined): number {
+  return typeof value === "string" ? (readMaskedByteLength(value) ?? value.length) : 0;
+}
