@@ -77,13 +77,12 @@ export function createAuditCollector(
       const { example = formatObjectName(object), count = 0 } = unreadableByKind.get(kind) ?? {};
       unreadableByKind.set(kind, { example, count: count + 1 });
     } else if (managedFields.length === 0) untrackedCount++;
-    const entries = classifyEntries(
-      { state: "live", live: { object: value, managedFields, problems }, source, readAt },
-      names,
-    );
+    const live = { object: value, managedFields, problems };
+    const entries = classifyEntries({ state: "live", live, source, readAt }, names);
+    const subject = { object, live, entries };
     managers.addObject(kind.kind, entries);
-    for (const edit of findHandEdits(object, entries)) addHandEdit(edit);
-    sharedDeployments.push(...findSharedDeployments(object, entries, names));
+    for (const edit of findHandEdits(subject)) addHandEdit(edit);
+    sharedDeployments.push(...findSharedDeployments(subject, names));
     for (const goneVersion of findGoneVersions(object, managedFields, apis)) goneVersions.push(goneVersion);
   }
 

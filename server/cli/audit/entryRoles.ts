@@ -10,7 +10,7 @@ export interface ClassifiedEntry extends ManagerClassification {
 
 /**
  * Determines the role of each managedFields entry of an object. In an audit, `live` holds only the object's metadata,
- * and its annotations have no values.
+ * and of its annotations only last-applied may have a value.
  */
 export function classifyEntries(
   live: Extract<LiveLookupResult, { readonly state: "live" }>,

@@ -1,14 +1,9 @@
 /** Finds what deserves a look in one object's managedFields. */
+
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { equalPaths, type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import type { ManagerNameSettings } from "../../../shared/ownership/model/snapshot.ts";
-import {
-  isBookkeepingField,
-  isDeletionProtection,
-  isTrackingLabel,
-} from "../../../shared/ownership/owners/deployers.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { readEntryTime } from "../../../shared/ownership/prediction/history/lastWrite.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
@@ -16,10 +11,9 @@ import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { truncate } from "../../../shared/util/text.ts";
 import type { ServedApis, ServedKind } from "../../io/cluster/ports.ts";
-import type { ClassifiedEntry } from "./entryRoles.ts";
 import type { AuditedObject, EditedField, GoneVersion, HandEdit, ManagerWrite, SharedDeployment } from "./model.ts";
+import { type AuditSubject, holdsDeployedFields, listEditedPaths } from "./significantFields.ts";
 
-const annotationsPath = fieldPath("metadata", "annotations");
 const maxFieldsPerEdit = 20;
 /** The length limit for names that the audit stores. An API server accepts no longer name. */
 const maxNameLength = 320;
@@ -41,9 +35,10 @@ export function compareNewestFirst(a: ManagerWrite, b: ManagerWrite): number {
   return (b.time ?? 0) - (a.time ?? 0);
 }
 
-export function findHandEdits(object: AuditedObject, entries: readonly ClassifiedEntry[]): readonly HandEdit[] {
+export function findHandEdits(subject: AuditSubject): readonly HandEdit[] {
+  const { object, entries } = subject;
   return entries.flatMap(({ role, entry }) => {
-    const paths = role === "hand" ? listSignificantPaths(entry) : [];
+    const paths = role === "hand" ? listEditedPaths(subject, entry) : [];
     if (paths.length === 0) return [];
     return {
       object,
@@ -58,15 +53,12 @@ export function findHandEdits(object: AuditedObject, entries: readonly Classifie
  * Reports an object that two different deployment tools have written. Managers are compared by tool, since one tool may
  * write under several names. Flux's two controllers count as two tools.
  */
-export function findSharedDeployments(
-  object: AuditedObject,
-  entries: readonly ClassifiedEntry[],
-  names: ManagerNameSettings,
-): readonly SharedDeployment[] {
+export function findSharedDeployments(subject: AuditSubject, names: ManagerNameSettings): readonly SharedDeployment[] {
+  const { object, entries } = subject;
   const candidates = entries.filter(({ role, entry }) => role === "deployer" && entry.subresource === "");
   if (candidates.length < 2) return [];
   const deployers = candidates
-    .filter(({ entry }) => listSignificantPaths(entry).length > 0)
+    .filter(({ entry }) => holdsDeployedFields(subject, entry))
     .map(({ entry, kind }) => ({
       write: toManagerWrite(entry),
       tool: `${kind} ${getManagerDisplayName(entry, names)}`,
@@ -100,19 +92,6 @@ function isVersionGone(
   // A missing kind proves that the version is gone only within the object's own API group. An aggregated API may serve
   // the objects of another group under a kind of its own.
   return getApiGroup(apiVersion) === getApiGroup(kind.apiVersion) && !kindNames.has(kind.kind);
-}
-
-function listSignificantPaths({ fields }: ManagedFieldsEntry): readonly FieldPath[] {
-  return [...iteratePaths(leaves(fields))].filter((path) => !isRoutineField(path));
-}
-
-/**
- * Whether a manual edit of this field is too routine to report, such as the annotation for a restart or a change cause.
- * An annotation that tells a deployer to leave the object alone is not routine.
- */
-function isRoutineField(path: FieldPath): boolean {
-  const isEmptyAnnotationMap = equalPaths(path.slice(-2), annotationsPath);
-  return isEmptyAnnotationMap || (isBookkeepingField(path) && !isTrackingLabel(path) && !isDeletionProtection(path));
 }
 
 /** Formats an edited field's path. It is cut before a set item, whose path element would reveal the item's value. */

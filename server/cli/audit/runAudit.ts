@@ -88,7 +88,7 @@ async function listKinds(
   const showProgress = (): void => progress.showListing(doneCount, kinds.length, collector.countObjects());
 
   async function listKind(kind: ServedKind): Promise<readonly AuditGap[]> {
-    const query = { kind, namespace: kind.namespaced ? namespace : undefined, labelSelector };
+    const query = { kind, namespace: kind.namespaced ? namespace : undefined, labelSelector, keepsLastApplied: true };
     const onPage: MetadataPageHandler = (objects) => {
       const failure = collector.addPage(kind, objects);
       showProgress();

@@ -245,6 +245,8 @@ export interface MetadataQuery {
   /** Undefined for all namespaces, and for a cluster-scoped kind. */
   readonly namespace: string | undefined;
   readonly labelSelector: string | undefined;
+  /** Keeps the value of kubectl's last-applied annotation, except on a Secret. */
+  readonly keepsLastApplied?: boolean;
 }
 
 /**

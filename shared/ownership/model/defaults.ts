@@ -18,7 +18,7 @@ import {
   valueAt,
   withEntry,
 } from "../../fieldpath/value.ts";
-import { getOwnProperty, isBuiltInKind } from "../../schema/bundled.ts";
+import { findBundledKind, getOwnProperty, isBuiltInKind } from "../../schema/bundled.ts";
 import data from "../../schema/defaults.json" with { type: "json" };
 import { getGoSerializationRules } from "../../schema/goFields.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -332,7 +332,10 @@ function getDefaultsKeyForType(type: SchemaType, path: FieldPath, root: SchemaTy
     : "";
 }
 
-function getKindSpecificDefaults({ object }: DefaultsContext, defaultsKey: string): DefaultRulesByField {
+function getKindSpecificDefaults(
+  { object }: Pick<DefaultsContext, "object">,
+  defaultsKey: string,
+): DefaultRulesByField {
   return getOwnProperty(getKindSpecificDefaultsByType(object), defaultsKey) ?? noDefaultRules;
 }
 
@@ -400,4 +403,34 @@ function getLiveSiblings({ live, kind }: Snapshot, path: FieldPath): ValueMap | 
   if (live.state !== "live") return undefined;
   const siblings = valueAtPath(live.live.object, path.slice(0, -1), kind.type);
   return isMap(siblings) ? siblings : undefined;
+}
+
+/** Why the server may have set a field. */
+export interface DefaultOrigin {
+  /** The field is a label that the server sets on every object of the kind. */
+  readonly isServerLabel: boolean;
+  /** The siblings whose being set brings the default about. Empty if the field has a default without them. */
+  readonly causes: readonly string[];
+}
+
+/** Says whether the server can fill in a field of a built-in kind, where no values are known. Undefined if not. */
+export function findDefaultOrigin(object: DefaultsContext["object"], path: FieldPath): DefaultOrigin | undefined {
+  const type = findBundledKind(object.apiVersion, object.kind)?.type;
+  const key = path.at(-1);
+  const parentType = type && typeAtPath(type, path.slice(0, -1));
+  if (type === undefined || parentType === undefined || key?.kind !== "field") return undefined;
+  const defaultsKey = getDefaultsKeyForType(parentType, path.slice(0, -1), type);
+  const kindRule = getOwnProperty(getKindSpecificDefaults({ object }, defaultsKey), key.name);
+  if (defaultsKey.endsWith(".ObjectMeta.labels")) return kindRule && { isServerLabel: true, causes: [] };
+  const rule = kindRule ?? getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key.name);
+  if (rule !== undefined && rule !== "unknown") return { isServerLabel: false, causes: listCausingSiblings(rule) };
+  // Go writes some fields even if they are empty, such as a container's `resources`.
+  const isAlwaysWritten = isMap(getGoSerializationRules(parentType.type).zeroValuesByField.get(key.name));
+  return isAlwaysWritten ? { isServerLabel: false, causes: [] } : undefined;
+}
+
+function listCausingSiblings(rule: DefaultRule): readonly string[] {
+  if (rule === "unknown" || evaluateDefaultRule(rule, new Map()) !== "none") return [];
+  if ("as" in rule) return [rule.as];
+  return "by" in rule ? [rule.by, ...Object.values(rule.cases).flatMap(listCausingSiblings)] : [];
 }

@@ -1,9 +1,11 @@
 /**
  * Lists the metadata of all objects of a kind, page by page.
- * Invariants: no annotation's value leaves this file, since last-applied holds a whole Secret. A list counts as
- * complete only if its last page says so.
+ * Invariants: no annotation's value leaves this file, except last-applied on request. That of a Secret never does, since
+ * it holds the whole Secret. A list counts as complete only if its last page says so.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
 import {
   asMap,
   isList,
@@ -17,7 +19,7 @@ import {
 import { isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { type ApiAnswer, describeSecretFailure, type UnsuccessfulAnswer } from "../model.ts";
-import type { MetadataListFailure, MetadataPageHandler, MetadataQuery, ServedKind } from "../ports.ts";
+import type { MetadataListFailure, MetadataPageHandler, MetadataQuery } from "../ports.ts";
 import { metadataOnlyAccept } from "../releases/releaseObjects.ts";
 
 type Connection = Pick<ApiServerConnection, "send">;
@@ -51,7 +53,7 @@ export async function listMetadata(
     const nextToken = readContinueToken(answer);
     if (answer.state === "ok") {
       if (!isMetadataList(answer.body)) return { cause: "unreachable", message: "the server sent no list of metadata" };
-      const failure = onPage(listAt(answer.body, "items").map((item) => toMetadataObject(query.kind, item)));
+      const failure = onPage(listAt(answer.body, "items").map((item) => toMetadataObject(query, item)));
       if (failure !== undefined || nextToken === "") return failure;
     } else if (nextToken === "") return toListFailure(answer, query, continueToken === "");
     if (nextToken === continueToken) return { cause: "unreachable", message: "the server repeats a page" };
@@ -113,9 +115,13 @@ function isMetadataList(body: Value): boolean {
   );
 }
 
-function toMetadataObject({ apiVersion, kind }: ServedKind, item: Value): Value {
+function toMetadataObject({ kind: { apiVersion, kind }, keepsLastApplied }: MetadataQuery, item: Value): Value {
+  const dropValue = (value: Value, key: string): Value =>
+    keepsLastApplied && kind !== "Secret" && key === lastAppliedAnnotation ? value : "";
   const metadata = asMap(valueAt(item, "metadata"));
-  const annotations = metadata.has("annotations") ? mapValues(asMap(metadata.get("annotations")), () => "") : undefined;
+  const annotations = metadata.has("annotations")
+    ? mapValues(asMap(metadata.get("annotations")), dropValue)
+    : undefined;
   return new Map<string, Value>([
     ["apiVersion", apiVersion],
     ["kind", kind],

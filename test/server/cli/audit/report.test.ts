@@ -173,7 +173,11 @@ test.each([
 });
 
 test("long lists are shortened, and say so", async () => {
-  const entries = [createEntry("helm", 3), createEntry("argocd-controller", 2, apply), createEntry("kubectl-edit", 1)];
+  const entries = [
+    createEntry("helm", 3),
+    createEntry("argocd-controller", 2, apply),
+    createEntry("kubectl-edit", 1, { fieldsV1: { "f:data": { "f:size": {} } } }),
+  ];
   const server = await serveConfigMaps(...["a", "b", "c"].map((name) => createItem(name, entries)));
   const { stdout } = await server.audit("--limit 1");
   expect(stdout).toContain("  and 2 more: --limit 0 shows all\n");
