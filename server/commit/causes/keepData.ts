@@ -2,6 +2,7 @@
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 import type { Protection } from "../../../shared/ownership/model/applyPolicy.ts";
@@ -38,9 +39,11 @@ export function createProtectionStep(
 
 /**
  * Finds an object's document, although an overlay may have changed its namespace or added a prefix or suffix to its
- * name. Undefined for a document that SOPS has encrypted, since an edit would break its checksum.
+ * name. Undefined for a document that SOPS has encrypted, since an edit would break its checksum, and for a
+ * generated file.
  */
 function findManifest(file: string, text: string, { kind, namespace, name }: ObjectName): LocatedValue | undefined {
+  if (isGeneratedFile(text)) return undefined;
   const readMetadata = ({ value }: LocatedValue, key: string): string | undefined => stringAt(value, "metadata", key);
   const documents = parseDocuments(file, text)?.filter(({ value }) => stringAt(value, "kind") === kind) ?? [];
   const namesakes = documents.filter((document) => readMetadata(document, "name") === name);
@@ -68,7 +71,7 @@ export function retainScaledClaims({ file, range }: SourceLocation, text: string
   const line = { start: startOfLine(text, range.start), end: endOfLine(text, range.start) };
   const written = text.slice(line.start, line.end);
   const retaining = written.replace(/(whenScaled: ["']?)Delete\b/, "$1Retain");
-  if (retaining === written) return undefined;
+  if (retaining === written || isGeneratedFile(text)) return undefined;
   const newText = applyEdits(text, [{ range: line, newText: retaining }]);
   const step: FixStep = (changes) => (changes.has(file) ? undefined : new Map(changes).set(file, { text, newText }));
   return { title: "Keep the claims: set whenScaled to Retain", needsUndo: false, steps: [step] };

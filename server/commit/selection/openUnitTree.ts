@@ -94,6 +94,10 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
           return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
         }),
         runsHere,
+        async renderKustomization(file) {
+          const [unit, otherUnit] = catalog.findUnitsUsing(file);
+          return unit === undefined || otherUnit !== undefined ? undefined : catalog.render(unit, { open: inputTexts });
+        },
         ...(baseAnswers && {
           confirmDataKinds: (file, settings) => baseAnswers.confirmDataKinds(rendered?.unit, file, settings),
         }),

@@ -83,7 +83,7 @@ export function createUnitRenderer(
     const unitsByName = groupBy(units, ({ name }) => name);
     const { repositoryRoots } = files.getWorkspaceScope();
     return units.map((unit) => ({
-      id: unit.id,
+      unit,
       name: unitsByName.get(unit.name)?.length === 1 ? unit.name : formatUnitNameWithFolder(unit, repositoryRoots),
     }));
   });
@@ -342,22 +342,38 @@ export function createUnitRenderer(
         texts.size === 0
           ? rendering
           : { ...rendering, files: new Map([...texts, ...rendering.files]), outside: outsideFiles },
-      listOtherUnitNamesUsing(file) {
-        // If exactly one unit applies this unit's deployer object, treat that unit as the parent and do not list it as
-        // another user of the file. This holds even if it does not change the deployer object.
-        const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
-        const ownIds = new Set(
-          [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
-        );
-        const otherUnits = nameUnitsApart(finder.findAllUnitsUsing(file)).filter(({ id }) => !ownIds.has(id));
-        return [...new Set(otherUnits.map(({ name }) => name))];
-      },
+      listOtherUnitNamesUsing: (file) => [...new Set(findOtherUnitsUsing(unit, file).map(({ name }) => name))],
+      listOtherUnitsUsing: (file) =>
+        [...findOtherUnitsUsing(unit, file), ...findGeneratedSiblings(unit, file)].map((other) => ({
+          name: other.name,
+          renderEdited: (edits) => renderEdited(other.unit, context, edits),
+        })),
       isUsedByUndeployedOverlay: (file) =>
         unit.declaration !== undefined &&
         files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),
       renderEdited: (edits) => renderEdited(requestedUnit, context, edits),
       folders: [],
     };
+  }
+
+  function findOtherUnitsUsing(unit: ApplyUnit, file: string): ReturnType<typeof nameUnitsApart> {
+    // If exactly one unit applies this unit's deployer object, treat that unit as the parent and do not list it as
+    // another user of the file. This holds even if it does not change the deployer object.
+    const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
+    const ownIds = new Set(
+      [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
+    );
+    return nameUnitsApart(finder.findAllUnitsUsing(file)).filter((other) => !ownIds.has(other.unit.id));
+  }
+
+  /** Finds the other units that the generator in `file`, such as an ApplicationSet, makes from the same template. */
+  function findGeneratedSiblings(unit: ApplyUnit, file: string): ReturnType<typeof nameUnitsApart> {
+    if (unit.deployer?.generatedBy === undefined || file !== unit.declaredAt.file) return [];
+    const declared = [...files.index.findDeclaredIn(file), ...files.index.findDeclarationsRenderedFrom(file)];
+    const siblings = declared
+      .filter(({ objectKey, deployer }) => deployer?.generatedBy && objectKey === unit.declaration?.objectKey)
+      .flatMap(finder.findUnitsOfDeclaration);
+    return nameUnitsApart(siblings).filter((other) => other.unit.id !== unit.id);
   }
 
   /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from the caches. */

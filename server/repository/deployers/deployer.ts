@@ -14,7 +14,7 @@ import type { UpgradeFlags } from "../render/helm/release.ts";
 import type { ChartIdentity } from "../render/model.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
-import type { FieldHandover, FieldOfObject, SettlingEdits } from "./fieldHandover.ts";
+import type { FieldHandover, FieldOfObject, SettlingEdits, TargetObject } from "./fieldHandover.ts";
 import type { HookRequest, HookRun, PreflightRequest } from "./preflight.ts";
 import type { UnitGeneration } from "./unitGeneration.ts";
 import type { InputHandling } from "./unitInputs.ts";
@@ -108,7 +108,7 @@ export interface Deployer {
    * Returns the edits of a controller object that stop it from permanently reporting these fields of `object` as out of
    * sync.
    */
-  listSettlingEdits?(controller: Value, object: Value, fields: readonly KeyPath[]): SettlingEdits;
+  listSettlingEdits?(controller: Value, target: TargetObject, fields: readonly KeyPath[]): SettlingEdits;
   readonly migrationAdvice: MigrationAdvice;
 }
 
@@ -273,6 +273,8 @@ export interface IgnoreList {
   readonly targetKeys: readonly string[];
   /** The parts of the object's identity that certainly differ from what the entry names. */
   listMismatches(entry: Value, request: ApplyRequest): readonly (keyof ReturnType<typeof identifyObject>)[];
+  /** Whether the entries keep live values, for a deployer whose entries may only hide a difference. */
+  keepsLiveValues?(controller: ControllerObject): boolean;
 }
 
 export interface CascadingDeletion {

@@ -2,14 +2,32 @@
  * Describes the edits to a deployer object, such as a HelmRelease or an Application, that make the deployer leave a
  * field of a deployed object to another field manager.
  */
+
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+
+export interface ObjectIdentity {
+  readonly group: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace: string | undefined;
+}
+
+/** A rendered object, with what a rule or a patch needs to select it and no other. */
+export interface TargetObject {
+  readonly object: Value;
+  /** The object's identity in the cluster. It may have a namespace that the manifest lacks, or the other way round. */
+  readonly identity: ObjectIdentity;
+  /** Selects the object in a patch, which runs before kustomize sets a namespace or a name prefix. */
+  readonly patchTarget: ObjectSelector;
+  readonly unitObjects: readonly Value[];
+}
 
 /** A field of a rendered object. */
-export interface FieldOfObject {
-  readonly object: Value;
+export interface FieldOfObject extends TargetObject {
   readonly keys: KeyPath;
 }
 
@@ -41,20 +59,55 @@ export interface SettlingEdits {
   readonly hide?: readonly ListAddition[];
 }
 
-type PatchTarget = Readonly<Record<"kind" | "name", string>>;
+/** Selects objects in kustomize and Flux. Each part is a regular expression, and an absent part matches everything. */
+export interface ObjectSelector {
+  readonly group?: string;
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace?: string;
+}
 
-export function toPatchTarget(object: Value): PatchTarget {
-  return { kind: stringAt(object, "kind") ?? "", name: stringAt(object, "metadata", "name") ?? "" };
+/**
+ * Builds the selector for one object. The core group has no name, so it gets a pattern only if `unitObjects` has an
+ * object of the same kind and name in another group, such as a Knative Service.
+ */
+export function toObjectSelector(
+  { group, kind, name, namespace }: ObjectIdentity,
+  unitObjects: readonly Value[],
+): ObjectSelector {
+  const hasNamesakeInOtherGroup = unitObjects
+    .map(readIdentity)
+    .some((other) => other.kind === kind && other.name === name && other.group !== group);
+  const groupPattern = group === "" && hasNamesakeInOtherGroup ? "^$" : group;
+  return {
+    ...(groupPattern !== "" && { group: groupPattern }),
+    kind,
+    name: name.replace(/[\\.+*?()|[\]{}^$]/g, "\\$&"),
+    ...(namespace && { namespace }),
+  };
+}
+
+export function readIdentity(object: Value | undefined): ObjectIdentity {
+  return {
+    group: getApiGroup(stringAt(object, "apiVersion") ?? ""),
+    kind: stringAt(object, "kind") ?? "",
+    name: stringAt(object, "metadata", "name") ?? "",
+    namespace: stringAt(object, "metadata", "namespace"),
+  };
+}
+
+/** Words the target of an ignore rule for advice: "group: apps, kind: Deployment, name: web, namespace: shop". */
+export function formatRuleTarget({ group, kind, name, namespace }: ObjectSelector): string {
+  return Object.entries({ group, kind, name, namespace })
+    .flatMap(([key, text]) => (text ? `${key}: ${text}` : []))
+    .join(", ");
 }
 
 /**
  * Builds an entry of kustomize's `patches` that removes the field. For each named list item on the way, a `test`
  * operation checks the name, so that the build fails after a reordering instead of removing another item's field.
  */
-export function createRemovalPatch(
-  { object, keys }: FieldOfObject,
-  target: PatchTarget = toPatchTarget(object),
-): Value {
+export function createRemovalPatch(object: Value, keys: KeyPath, target: ObjectSelector): Value {
   const tests: Value[] = [];
   for (const [depth, key] of keys.entries()) {
     if (typeof key !== "number") continue;

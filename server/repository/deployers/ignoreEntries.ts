@@ -52,6 +52,14 @@ function listEntries({ keys }: IgnoreList, controller: LocatedValue): readonly L
   return itemsAt(controller, ...keys).slice(0, maxFieldSelectors);
 }
 
+/** Lists the entries that may match an object, and whether they keep its live values. Empty if none matches. */
+export function readIgnoring(list: IgnoreList, controller: ControllerObject, manifest: Value): readonly Value[] {
+  const entries = listAt(controller.value, ...list.keys).filter(
+    (entry) => list.listMismatches(entry, { controller, manifest, live: undefined }).length === 0,
+  );
+  return entries.length === 0 ? [] : [...entries, list.keepsLiveValues?.(controller) ?? true];
+}
+
 /** Reports the ignore entries that match none of the unit's objects. `rendering` must be the whole unit. */
 export function checkIgnoreEntries(
   list: IgnoreList,

@@ -40,13 +40,22 @@ export {
   type UnitRun,
 } from "./deployer.ts";
 export { adviseOnOtherCluster, type Destination, type OtherCluster, type Placement } from "./destination.ts";
-export { createRemovalPatch, type FieldHandover, type ListAddition, toPatchTarget } from "./fieldHandover.ts";
+export {
+  createRemovalPatch,
+  type FieldHandover,
+  type ListAddition,
+  type ObjectSelector,
+  readIdentity,
+  type TargetObject,
+  toObjectSelector,
+} from "./fieldHandover.ts";
 export { parseSlashMatchingGlob } from "./globs.ts";
 export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
 export { helmfileDiscovery } from "./helmfile/discovery.ts";
 export { findDeployersHelm } from "./helmMajor.ts";
+export { readIgnoring } from "./ignoreEntries.ts";
 export {
   diffInventory,
   getIdentityWithoutHash,

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -49,6 +50,7 @@ export function listFixesInRange(
   listFixOffers: typeof listSimulatedFixes = listSimulatedFixes,
 ): readonly FileFix[] {
   const fixesByKey = new Map<string, FileFix>();
+  const isGenerated = isGeneratedFile(file.text);
   const documentAnalyses = analysis.getFileAnalysis(file);
   const getSavedFile = memoize((_: OpenFile) => describeFileForCommand(analysis, file, savedSource));
   const listConflictSnapshots = (): readonly Snapshot[] =>
@@ -72,6 +74,7 @@ export function listFixesInRange(
     if (findingsInRange.length === 0) continue;
     for (const target of listFixTargets(analysis, file, document, findingsInRange)) {
       for (const offer of listFixOffers({ ...target, ...context })) {
+        if (isGenerated && offer.edits.length > 0) continue;
         const fix = locateFix(file, document, offer, findingsByKey);
         fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
       }
@@ -104,7 +107,7 @@ export function findSafeFix(
   isExplicit: boolean,
 ): FileFix | undefined {
   const yamlDocument = file.parts[documentIndex];
-  if (yamlDocument === undefined || findings.length === 0) return undefined;
+  if (yamlDocument === undefined || findings.length === 0 || isGeneratedFile(file.text)) return undefined;
   const fix = fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
   return (
     fix && locateFix(file, yamlDocument, { ...fix, id: "fix-all", title: "", preferred: true }, indexFindings(findings))

@@ -338,7 +338,10 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     },
     async renderListing({ role }) {
       if (role.kind !== "manifest" || role.listedBy === undefined) return undefined;
-      const lookup = (await renderings?.findUnitsByFile(getOpenTexts(), [role.listedBy]))?.get(role.listedBy);
+      const lookup =
+        renderings === undefined
+          ? await sources.options.renderKustomization?.(role.listedBy)
+          : (await renderings.findUnitsByFile(getOpenTexts(), [role.listedBy])).get(role.listedBy);
       return lookup === undefined || "problem" in lookup || lookup.rendering.refusal !== undefined ? undefined : lookup;
     },
     isStaleBuildKeptWhileTyping: (buildFile) => staleBuildFiles.has(buildFile),

@@ -31,6 +31,7 @@ import {
 import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
 import type { UnitBuild } from "./builds.ts";
+import { toTargetObject } from "./fixes/targets.ts";
 
 /** A finding of a rendered object, with the source of its field. */
 export interface TracedFinding {
@@ -150,7 +151,8 @@ function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): 
   if (cause === "kept") return "Correct it in the cluster";
   const target =
     build.unit.deployer?.generatedBy === undefined ? `the ${deployer?.kind}` : `the template of this ${deployer?.kind}`;
-  const annotation = controller && deployer?.listSettlingEdits?.(controller.value, object.value, []).dryRun;
+  const annotation =
+    controller && deployer?.listSettlingEdits?.(controller.value, toTargetObject(build, object, snapshot), []).dryRun;
   if (annotation !== undefined && isSettledByDryRun(snapshot, finding.path))
     return `Annotate ${target} with "${annotation.keys.at(-1)}: ${annotation.value}", or ignore the field there`;
   const admissionAdvice = cause === "mutated" ? snapshot.policy?.comparison?.admissionAdvice : undefined;

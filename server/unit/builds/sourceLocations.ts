@@ -1,6 +1,7 @@
 import { pathToFileURL } from "node:url";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { clipToFirstLine, type ManifestObject, type Range, shiftRange } from "../../../shared/manifest/model.ts";
@@ -342,6 +343,8 @@ function adaptAdvice(traced: TracedFinding): Advice {
  */
 function describeSourceEdits(traced: TracedFinding): AdviceContext {
   const { build, object, source } = traced;
+  if (build.release === undefined && isGeneratedFile(build.rendering.files.get(source.file)))
+    return { removal: "remove the field with a patch", writing: "set it with a patch" };
   if (isInFileDeclaringObject(object, source)) return describeChartEdits(traced);
   return {
     ...describeChartEdits(traced),

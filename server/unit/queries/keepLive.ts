@@ -3,6 +3,7 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findManualEdits } from "../../../shared/ownership/prediction/fields/manualEdits.ts";
@@ -25,11 +26,12 @@ import {
 } from "../../checks/fixes/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
-import { type FieldToKeep, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
+import { type FieldToKeep, type KeptValues, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
+import { explainUnpatchedManifest, type FixScope, patchGeneratedManifest } from "./leaveFields.ts";
 
 interface Target extends FieldToKeep {
   readonly document: YamlDocument;
@@ -37,11 +39,12 @@ interface Target extends FieldToKeep {
 
 /** `file` is a plain manifest, or the rendered text of `build`. */
 export async function planKeepLiveRewrites(
-  { analysis, fileAt }: QueryContext & Pick<PlanContext, "fileAt">,
+  context: QueryContext & Pick<PlanContext, "fileAt">,
   file: OpenFile,
   build: UnitBuild | undefined,
   pathTexts: readonly string[],
 ): Promise<readonly FileRewrite[]> {
+  const { analysis, fileAt } = context;
   // Use `findManualEdits` and not the findings: suppressing a finding does not make a manual edit safe to overwrite.
   const editedObjects = listObjectsOfFile(analysis, file).filter((object) => {
     const snapshot = analysis.getSnapshot(object);
@@ -66,9 +69,7 @@ export async function planKeepLiveRewrites(
     outcomes.push(...[...omitted, ...unsafeFields].map((field) => describeOmitted(snapshot, field)));
     matchedPaths.push(...matchedTexts);
   }
-  let rewrites: readonly FileRewrite[] = [];
-  if (targets.length > 0)
-    rewrites = build === undefined ? [keepInFile(file, targets)] : await keepInUnit(analysis, fileAt, build, targets);
+  const rewrites = targets.length === 0 ? [] : await keepTargets({ context, file, build }, fileAt, targets);
   return [...rewrites, { ...toRewrite(noFile, "", [], []), keptLive: { outcomes, matchedPaths } }];
 }
 
@@ -122,16 +123,26 @@ function keepInFile(file: OpenFile, targets: readonly Target[]): FileRewrite {
   return toRewrite(getPlanFileName(file), file.text, edits, outcomes);
 }
 
-async function keepInUnit(
-  analysis: QueryContext["analysis"],
+async function keepTargets(
+  scope: FixScope,
   fileAt: PlanContext["fileAt"],
-  build: UnitBuild,
   targets: readonly Target[],
 ): Promise<readonly FileRewrite[]> {
-  const { results, texts, textsBefore } = await keepLiveValues(
-    { analysis, build, fileAt, earlierTexts: new Map() },
-    targets,
-  );
+  const { context, file, build } = scope;
+  if (build === undefined && !isGeneratedFile(file.text)) return [keepInFile(file, targets)];
+  const earlierTexts = new Map<string, string>();
+  const kept = await (build === undefined
+    ? patchGeneratedManifest(scope, targets, earlierTexts)
+    : keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets));
+  if (kept !== undefined) return toUnitRewrites(kept, targets);
+  const refusals = targets.map((target) => describeRefused(target, explainUnpatchedManifest(file)));
+  return [toRewrite(noFile, "", [], refusals)];
+}
+
+function toUnitRewrites(
+  { results, texts, textsBefore }: KeptValues,
+  targets: readonly Target[],
+): readonly FileRewrite[] {
   const outcomes = results.flatMap((result, index) => {
     const target = targets[index];
     if (target === undefined) return [];

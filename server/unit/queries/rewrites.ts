@@ -1,6 +1,7 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { computeTextEdits, listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
@@ -102,6 +103,7 @@ function addOverlayOrValuesRewrites(
     if (override === undefined || (override.otherAffectedUnits ?? []).length > 0) continue;
     const { file } = override;
     const text = build.rendering.files.get(file) ?? "";
+    if (isGeneratedFile(text)) continue;
     editedTextsByFile.set(file, override.text);
     const resolvedFindings = [...(rewritesByFile.get(file)?.resolved ?? []), renderedFinding];
     rewritesByFile.set(file, {

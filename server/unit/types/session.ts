@@ -78,6 +78,8 @@ export interface SessionOptions {
   readonly files: WorkspaceFiles;
   /** Renders the units that files belong to. If absent, such files are not checked. */
   readonly renderings?: OpenFileUnitQueries & UnitCatalog;
+  /** For a session without `renderings`: renders the unit of a kustomization, if exactly one unit uses it. */
+  readonly renderKustomization?: (file: string) => Promise<RenderedUnit | undefined>;
   /** Makes the service of `SessionHost.createService`, given the session's current options. */
   readonly openService?: (options: SessionOptions) => OwnershipService;
   /** Loads the cluster module on first use. Absent in offline mode. */

@@ -109,12 +109,12 @@ function getSettingsObjectKeys({ namespace, value }: ControllerObject): Settings
 
 /** Whether two Applications deploy from the same repositories to the same place, whatever their paths. */
 function hasSameTarget(a: Value, b: Value): boolean {
-  const describeTarget = (application: Value): string =>
+  const formatRuleTarget = (application: Value): string =>
     JSON.stringify([
       ["server", "name", "namespace"].map((key) => stringAt(application, "spec", "destination", key) ?? ""),
       [...new Set(listSources(application).map((source) => stringAt(source, "repoURL")))],
     ]);
-  return describeTarget(a) === describeTarget(b);
+  return formatRuleTarget(a) === formatRuleTarget(b);
 }
 
 function findCreatedNamespace(config: DeployerConfig): string | undefined {

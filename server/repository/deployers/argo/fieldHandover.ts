@@ -3,19 +3,18 @@ import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";
-import { getApiGroup } from "../../../../shared/schema/kindNames.ts";
-import { type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
+import type { FieldHandover, FieldOfObject, TargetObject } from "../fieldHandover.ts";
 
 export const respectOption = "RespectIgnoreDifferences=true";
 
-export function handOverFromApplication(application: Value, { object, keys }: FieldOfObject): FieldHandover {
+export function handOverFromApplication(application: Value, field: FieldOfObject): FieldHandover {
+  const { object, identity, keys } = field;
   const apiVersion = stringAt(object, "apiVersion") ?? "";
-  const target = toPatchTarget(object);
   const isInList = keys.some((key) => typeof key === "number");
   // With `RespectIgnoreDifferences`, Argo CD keeps a custom resource's whole live list if a field in it is ignored, and
   // so would discard later edits of the list.
-  if (isInList && findBundledKind(apiVersion, target.kind) === undefined) return {};
-  const rule = createIgnoreRule(object, [keys]);
+  if (isInList && findBundledKind(apiVersion, identity.kind) === undefined) return {};
+  const rule = createIgnoreRule(field, [keys]);
   const optionKeys = ["spec", "syncPolicy", "syncOptions"];
   const ignore = [{ keys: ["spec", "ignoreDifferences"], item: rule }];
   if (!stringsAt(application, ...optionKeys).includes(respectOption))
@@ -25,14 +24,14 @@ export function handOverFromApplication(application: Value, { object, keys }: Fi
 
 /**
  * Creates an `ignoreDifferences` entry for these fields. A field inside a list gets the jq path that `selectItems`
- * returns, or else one that selects the items by name. All other fields get JSON pointers.
+ * returns, or else one that selects the items by name. All other fields get JSON pointers. Argo CD compares the name
+ * and the namespace literally, and takes an absent group for the core group.
  */
 export function createIgnoreRule(
-  object: Value,
+  { object, identity: { group, kind, name, namespace } }: TargetObject,
   fields: readonly KeyPath[],
   selectItems: typeof toJqPath = toJqPath,
 ): Value {
-  const group = getApiGroup(stringAt(object, "apiVersion") ?? "");
   const jqPaths = fields.map((keys) =>
     keys.some((key) => typeof key === "number") ? (selectItems(object, keys) ?? toJqPath(object, keys)) : undefined,
   );
@@ -40,7 +39,9 @@ export function createIgnoreRule(
   const jsonPointers = fields.filter((_, index) => jqPaths[index] === undefined).map(toJsonPointer);
   return fromPlainJson({
     ...(group && { group }),
-    ...toPatchTarget(object),
+    kind,
+    name,
+    ...(namespace && { namespace }),
     ...(jsonPointers.length > 0 && { jsonPointers }),
     ...(jqPathExpressions.length > 0 && { jqPathExpressions }),
   });

@@ -1,10 +1,13 @@
 /** `ignoreDifferences` of an Application and of argocd-cm. Counterpart in Go: Argo CD's `normalizeTargetResources`. */
+
 import { listAt, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { IgnoredFieldsPolicy, IgnoredFieldsRule } from "../../../../shared/ownership/model/applyPolicy.ts";
 import { type ApplyRequest, describeController, type IgnoreList, identifyObject } from "../deployer.ts";
+import { formatRuleTarget } from "../fieldHandover.ts";
 import { maxFieldSelectors, parseJqPath, parseJsonPointer } from "../fieldSelectors.ts";
 import { matchesArgoGlob } from "../globs.ts";
 import { describeEntrySource, findCorrection } from "../ignoreEntries.ts";
+import { respectOption } from "./fieldHandover.ts";
 import { readResourceSettings } from "./settings.ts";
 import { readAppSyncOptions } from "./sync/syncOptions.ts";
 
@@ -84,6 +87,7 @@ export const ignoreDifferences: IgnoreList = {
       ...(["name", "namespace"] as const).filter((key) => !["", identity[key]].includes(stringAt(rule, key) ?? "")),
     ];
   },
+  keepsLiveValues: ({ value }) => stringsAt(value, "spec", "syncPolicy", "syncOptions").includes(respectOption),
 };
 
 /** Advises to correct the entry that the user seems to have meant for the object, or else to add one. */
@@ -97,6 +101,6 @@ export function adviseOnIgnoring(request: ApplyRequest): string {
     : ", with RespectIgnoreDifferences=true";
   const edit = correction
     ? `write ${correction.text} in its entry of ignoreDifferences`
-    : "add it to ignoreDifferences of the Application";
+    : `add it to ignoreDifferences of the Application (${formatRuleTarget(identifyObject(request))})`;
   return `To keep the live value, ${edit}${option}`;
 }

@@ -7,13 +7,13 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import { removeSelectedFields } from "../../../../shared/ownership/consequences/comparison/normalize.ts";
-import type { SettlingEdits } from "../fieldHandover.ts";
+import type { SettlingEdits, TargetObject } from "../fieldHandover.ts";
 import { compareOptionsKey, readCompareOptions } from "./comparison.ts";
 import { createIgnoreRule, respectOption } from "./fieldHandover.ts";
 
 export function listApplicationSettlingEdits(
   application: Value,
-  object: Value,
+  target: TargetObject,
   fields: readonly KeyPath[],
 ): SettlingEdits {
   const otherOptions = readCompareOptions(application).filter((option) => !option.startsWith("ServerSideDiff="));
@@ -26,7 +26,7 @@ export function listApplicationSettlingEdits(
   const freezesList =
     stringsAt(application, "spec", "syncPolicy", "syncOptions").includes(respectOption) &&
     fields.flat().some((key) => typeof key === "number");
-  const item = createIgnoreRule(object, fields, toEveryItemPath);
+  const item = createIgnoreRule(target, fields, toEveryItemPath);
   return { dryRun, ...(!freezesList && { hide: [{ keys: ["spec", "ignoreDifferences"], item }] }) };
 }
 

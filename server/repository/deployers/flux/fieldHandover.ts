@@ -1,14 +1,14 @@
 /** The edits of Flux's objects that leave a field to another manager. */
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { fromPlainJson, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { createRemovalPatch, type FieldHandover, type FieldOfObject, toPatchTarget } from "../fieldHandover.ts";
+import { createRemovalPatch, type FieldHandover, type FieldOfObject, toObjectSelector } from "../fieldHandover.ts";
 
 /**
  * Offers a post-renderer patch but no `ignore` edit: `driftDetection.ignore` affects only drift correction, and an
  * upgrade would still apply the field.
  */
 export function handOverFromHelmRelease(helmRelease: Value, field: FieldOfObject): FieldHandover {
-  const postRenderer = new Map([["kustomize", new Map([["patches", [createRemovalPatch(field)]]])]]);
+  const postRenderer = new Map([["kustomize", new Map([["patches", [createPatch(field)]]])]]);
   const detectsDrift = ["enabled", "warn"].includes(stringAt(helmRelease, "spec", "driftDetection", "mode") ?? "");
   return {
     patch: { name: "a post-renderer", additions: [{ keys: ["spec", "postRenderers"], item: postRenderer }] },
@@ -18,11 +18,15 @@ export function handOverFromHelmRelease(helmRelease: Value, field: FieldOfObject
 
 export function handOverFromKustomization(_kustomization: Value, field: FieldOfObject): FieldHandover {
   return {
-    patch: { name: "a patch", additions: [{ keys: ["spec", "patches"], item: createRemovalPatch(field) }] },
+    patch: { name: "a patch", additions: [{ keys: ["spec", "patches"], item: createPatch(field) }] },
     ignore: [{ keys: ["spec", "ignore"], item: createIgnoreRule(field) }],
   };
 }
 
-function createIgnoreRule({ keys, object }: FieldOfObject): Value {
-  return fromPlainJson({ paths: [toJsonPointer(keys)], target: toPatchTarget(object) });
+function createPatch({ object, keys, patchTarget }: FieldOfObject): Value {
+  return createRemovalPatch(object, keys, patchTarget);
+}
+
+function createIgnoreRule({ keys, identity, unitObjects }: FieldOfObject): Value {
+  return fromPlainJson({ paths: [toJsonPointer(keys)], target: toObjectSelector(identity, unitObjects) });
 }

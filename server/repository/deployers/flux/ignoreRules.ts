@@ -2,11 +2,13 @@
  * The ignore rules of a Kustomization and of a HelmRelease's drift detection. Counterpart in Go: `jsondiff.IgnoreRule`
  * of fluxcd/pkg/ssa.
  */
+
 import { listAt, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { matchesSelectorRequirement, splitSelectorRequirements } from "../../../../shared/manifest/labelSelector.ts";
 import type { FieldSelector } from "../../../../shared/ownership/model/fieldSelector.ts";
 import { matchesGoRegexp } from "../../../../shared/schema/pattern.ts";
 import { type ApplyRequest, type IgnoreList, identifyObject } from "../deployer.ts";
+import { formatRuleTarget, toObjectSelector } from "../fieldHandover.ts";
 import { maxFieldSelectors, parseJsonPointer } from "../fieldSelectors.ts";
 import { describeEntrySource } from "../ignoreEntries.ts";
 
@@ -29,6 +31,11 @@ export function createIgnoreList(...keys: readonly string[]): IgnoreList {
       return matchesTarget(rule, key, text) === false && (key !== "namespace" || text !== "");
     });
   return { keys, targetKeys: ["target"], listMismatches };
+}
+
+/** Words the target that selects the object in an ignore rule. */
+export function describeIgnoreTarget(request: ApplyRequest): string {
+  return formatRuleTarget(toObjectSelector(identifyObject(request), []));
 }
 
 function matchesTarget(rule: Value, key: string, text: string): boolean | undefined {

@@ -38,7 +38,7 @@ import {
   resolveReference,
 } from "./controller.ts";
 import { handOverFromKustomization } from "./fieldHandover.ts";
-import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
+import { createIgnoreList, describeIgnoreTarget, selectIgnoredFields } from "./ignoreRules.ts";
 import { fluxInputs } from "./inputs.ts";
 import { kustomizationDiscovery } from "./kustomizationDiscovery.ts";
 import { decideIfSuspended } from "./specAfterApply.ts";
@@ -150,7 +150,7 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
     managerAdoption: usesMergePolicy ? undefined : kubectlFieldAdoption,
     recreation: findRecreationPolicy(request),
     advice: {
-      ignoreField: "To keep the live value, add it to spec.ignore of the Kustomization",
+      ignoreField: `To keep the live value, add it to spec.ignore of the Kustomization (${describeIgnoreTarget(request)})`,
       recreate: `To have Flux delete and recreate it, annotate it with ${apiGroup}/force: enabled, or set force: true in the Kustomization`,
       createOnlyAnnotation: usesMergePolicy
         ? { insteadOf: "ssa: Merge", label: "ssa: IfNotPresent", key: `${apiGroup}/ssa`, value: "IfNotPresent" }

@@ -13,9 +13,8 @@ import {
   type Value,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
-import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
-import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import {
   type KeyPath,
@@ -28,18 +27,20 @@ import { createPatchOperation } from "../../../../shared/ownership/wording/kubec
 import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../../shared/typed/atPath.ts";
 import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { toPatchTarget } from "../../../repository/deployers/public.ts";
+import { readIdentity } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
-import type { YamlLocation } from "./valuesLocation.ts";
+import {
+  findOverlayDocument,
+  hasNamesake,
+  type LocatedYamlValue,
+  readYamlDocuments,
+  toPatchTarget,
+} from "./targets.ts";
 
 type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
 type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
-
-interface LocatedYamlValue extends YamlLocation {
-  readonly value: Value;
-}
 
 /**
  * Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this
@@ -48,7 +49,7 @@ interface LocatedYamlValue extends YamlLocation {
 export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateTexts): OverlayOrValuesEdit | undefined {
   const { build, object, snapshot, fixedObject, changes } = fix;
   const [firstChange] = changes;
-  const overlay = findOverlayDocument(build, texts);
+  const overlay = findOverlayDocument(build, object, texts);
   if (firstChange === undefined || overlay === undefined) return undefined;
   const patchedFile = changes.every((change) => canOverlayPatchSetField(fix, overlay, change))
     ? writeOverlayPatch(fix, texts)
@@ -66,7 +67,7 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
 
 /** Writes the changes as a patch, without checking whether something that runs later overrides it. */
 export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
-  const overlay = findOverlayDocument(fix.build, texts);
+  const overlay = findOverlayDocument(fix.build, fix.object, texts);
   const patchHeader = buildPatchHeader(fix);
   if (overlay === undefined || patchHeader === undefined) return undefined;
   return (
@@ -79,45 +80,16 @@ export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): P
  * and so also serves objects whose written name is unknown, such as those of `helmCharts`.
  */
 export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
-  const overlay = findOverlayDocument(fix.build, texts);
+  const overlay = findOverlayDocument(fix.build, fix.object, texts);
   if (overlay === undefined) return undefined;
   const writtenName = stringAt(buildPatchHeader(fix), "metadata", "name");
-  const { kind, name } = toOverlayPatchTarget(overlay.value, fix.object.value);
-  return appendPatch(overlay, { target: { kind, name: writtenName ?? name }, patch: printJsonPatch(fix) }, texts);
-}
-
-/**
- * Returns the kind and name by which a patch selects a rendered object. Kustomize runs patches before it adds the
- * overlay's `namePrefix` and `nameSuffix`, so these are stripped.
- */
-export function toOverlayPatchTarget(overlay: Value, object: Value): { readonly kind: string; readonly name: string } {
-  const prefix = stringAt(overlay, "namePrefix") ?? "";
-  const suffix = stringAt(overlay, "nameSuffix") ?? "";
-  const { kind, name } = toPatchTarget(object);
-  const isRenamed = name.startsWith(prefix) && name.endsWith(suffix);
-  return { kind, name: isRenamed ? name.slice(prefix.length, name.length - suffix.length) : name };
-}
-
-/** Finds the unit's own kustomization. */
-export function findOverlayDocument(unit: RenderedUnit, texts: CandidateTexts): LocatedYamlValue | undefined {
-  const file = kustomizationNames
-    .map((name) => path.join(path.dirname(unit.path), name))
-    .find((name) => texts.has(name));
-  return file === undefined ? undefined : readYamlDocuments(file, texts).find(({ value }) => isMap(value));
+  const target = toPatchTarget(fix.build, fix.object, fix.snapshot, overlay.value, writtenName);
+  return appendPatch(overlay, { target, patch: printJsonPatch(fix) }, texts);
 }
 
 function formatShortOverlayName(unit: RenderedUnit): string {
   const name = unit.name === "." ? path.basename(path.dirname(unit.path)) : unit.name;
   return name.length > 24 ? `…${name.slice(-23)}` : name;
-}
-
-function readYamlDocuments(file: string, texts: CandidateTexts): readonly LocatedYamlValue[] {
-  return splitDocuments(texts.get(file) ?? "").map(({ start, text }) => ({
-    file,
-    offset: start,
-    keys: [],
-    value: parseYamlDocumentAt(text, 0)?.value ?? null,
-  }));
 }
 
 /**
@@ -137,13 +109,16 @@ function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayCha
   const namespace = stringAt(sourceMetadata, "namespace");
   if (name === undefined) return undefined;
   const similarlyNamedObjects = rendering.objects.filter(
-    ({ value }) => stringAt(value, "kind") === kind && stringAt(value, "metadata", "name")?.includes(name),
+    ({ value }) =>
+      stringAt(value, "apiVersion") === apiVersion &&
+      stringAt(value, "kind") === kind &&
+      stringAt(value, "metadata", "name")?.includes(name),
   );
-  if (
-    similarlyNamedObjects.some(
-      (otherObject) => otherObject !== object && stringAt(readSourceMetadata(otherObject), "name") === name,
-    )
-  )
+  const hasSameHeader = (otherObject: RenderedObject): boolean => {
+    const metadata = readSourceMetadata(otherObject);
+    return stringAt(metadata, "name") === name && stringAt(metadata, "namespace") === namespace;
+  };
+  if (similarlyNamedObjects.some((otherObject) => otherObject !== object && hasSameHeader(otherObject)))
     return undefined;
   return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
 }
@@ -185,10 +160,14 @@ function extendExistingPatch(
   patchHeader: Value,
   texts: CandidateTexts,
 ): PatchedFile | undefined {
-  const isForObject = ({ value }: LocatedYamlValue): boolean =>
-    [["kind"], ["metadata", "name"]].every((keys) => stringAt(value, ...keys) === stringAt(patchHeader, ...keys));
+  const wanted = readIdentity(patchHeader);
+  const isForObject = ({ value }: LocatedYamlValue): boolean => {
+    const { group, kind, name, namespace } = readIdentity(value);
+    const isInNamespace = namespace === wanted.namespace || !hasNamesake(fix.build, fix.object);
+    return group === wanted.group && kind === wanted.kind && name === wanted.name && isInNamespace;
+  };
   const patch = listMergePatches(overlay, texts).findLast(isForObject);
-  if (patch === undefined) return undefined;
+  if (patch === undefined || isGeneratedFile(texts.get(patch.file))) return undefined;
   let text = texts.get(patch.file);
   for (const change of fix.changes) {
     const keys = findKeysInPatch(fix, patch.value, change);
@@ -251,7 +230,7 @@ function addPatchToKustomization(
   patchHeader: Value,
   texts: CandidateTexts,
 ): PatchedFile | undefined {
-  const { changes, snapshot } = fix;
+  const { build, object, changes, snapshot } = fix;
   const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
     ? {
         patch: printPatch(
@@ -259,7 +238,7 @@ function addPatchToKustomization(
         ),
       }
     : {
-        target: { kind: snapshot.object.kind, name: stringAt(patchHeader, "metadata", "name") },
+        target: toPatchTarget(build, object, snapshot, overlay.value, stringAt(patchHeader, "metadata", "name")),
         patch: printJsonPatch(fix),
       };
   return appendPatch(overlay, patchEntry, texts);

@@ -3,6 +3,7 @@
  * deployer diffs server-side or ignores the field. Invariant: an edit is returned only if it removes the difference and
  * the unit still renders the same objects.
  */
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -19,6 +20,8 @@ import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
 import { addToController, setInController } from "./leave/controllerEdits.ts";
+import { findSameObject } from "./leave/search.ts";
+import { toTargetObject } from "./targets.ts";
 
 export interface ControllerFix {
   readonly id: "server-side-diff" | "ignore-difference";
@@ -64,7 +67,8 @@ function listProposals(
 ): readonly Proposal[] {
   const { deployer: controller } = unit;
   const deployer = findDeployer({ controller });
-  const { value: object } = snapshot.object;
+  const rendered = findSameObject(unit, snapshot.object.value) ?? { value: snapshot.object.value, sources: new Map() };
+  const object = toTargetObject(unit, rendered, snapshot);
   const fields = (cause === "rewritten" ? [{ path }] : differences).map((difference) =>
     findKeys(snapshot, difference.path),
   );
@@ -77,14 +81,15 @@ function listProposals(
   // any other reason would still reset the value. Such a field must be handed over to that manager.
   const handover = hasPendingEdit(snapshot, path)
     ? undefined
-    : deployer.handOverField?.(controller.value, { object, keys });
+    : deployer.handOverField?.(controller.value, { ...object, keys });
   const ignore = cause === "rewritten" ? handover?.ignore : hide;
   const dryRunOption = cause === "rewritten" ? undefined : findDryRunOption(snapshot);
   const isGenerated = unit.unit.deployer?.generatedBy !== undefined;
   const target = isGenerated ? "all of the set" : `the ${deployer?.kind}`;
+  const ruleOwner = stringAt(unit.unit.deployer?.generatedBy, "kind") ?? deployer.kind;
   const ignoreTitle = fitFieldIntoTitle(
     path,
-    (name) => `Ignore ${cause === "defaulted" ? "defaults of " : ""}${name} in ${target}`,
+    (name) => `Ignore ${cause === "defaulted" ? "defaults of " : ""}${name} in the ${ruleOwner}`,
   );
   const noEdit = { instruction: "", texts: new Map() };
   return [

@@ -5,6 +5,7 @@
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
@@ -90,7 +91,9 @@ function translateFixToSource(
       ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files)
       : undefined;
   const overrideFixes =
-    override === undefined || (inPlaceFix && override.file === file.path)
+    override === undefined ||
+    isGeneratedFile(build.rendering.files.get(override.file)) ||
+    (inPlaceFix && override.file === file.path)
       ? []
       : [overlayOrValuesEditToFix(build, file, fix, override)];
   if (inPlaceFix === undefined) return overrideFixes;
@@ -105,7 +108,7 @@ function buildSourceFileFix(
   path: FieldPath,
   fix: FileFix,
 ): FileFix | undefined {
-  const edits = computeSourceFileEdits(renderedFix, file);
+  const edits = isGeneratedFile(file.text) ? undefined : computeSourceFileEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
     ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
@@ -169,13 +172,14 @@ function addOtherUnitsToTitle(
 }
 
 /**
- * Lists the safe fixes that can be made by editing this file, one per object. Empty if other units use the file too.
+ * Lists the safe fixes that can be made by editing this file, one per object. Empty if the file is generated, or
+ * if other units use it too.
  */
 export function listSafeFixesForSourceFile(
   { analysis, build, file }: BuildSource,
   isExplicitRequest: boolean,
 ): readonly FileFix[] {
-  if (listOtherUnitsUsing(build, file).length > 0) return [];
+  if (isGeneratedFile(file.text) || listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();
   return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(

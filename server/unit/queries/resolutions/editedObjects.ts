@@ -15,7 +15,7 @@ import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
-import type { FixScope } from "../leaveFields.ts";
+import { type FixScope, hasUnitToEdit } from "../leaveFields.ts";
 import { listEditedTexts, renderScope, simulateEditedFile } from "../unowned/editedTexts.ts";
 import { fetchPendingLiveObjects } from "../unowned/liveReads.ts";
 import type { UnitObject } from "./unitObjects.ts";
@@ -46,7 +46,7 @@ export async function readEditedObjects(
   // the rendering, or declares the deployer, whose policy also applies to plain manifests.
   const editsOtherFiles = [...texts.keys()].some((path) => !plainPaths.has(path));
   for (const [scope, scopeObjects] of objectsByScope) {
-    const isRendered = editsOtherFiles && (scope.build !== undefined || scope.file.deployers.length > 0);
+    const isRendered = editsOtherFiles && hasUnitToEdit(scope);
     const edited = isRendered
       ? await readRenderedScope(scope, scopeObjects, texts)
       : readPlainScope(scope, scopeObjects, texts);
@@ -131,6 +131,9 @@ function hasGeneratedSuccessor({ kind, name }: ObjectKey, newObjects: ReadonlySe
 }
 
 function isAppliedAlike(before: Snapshot, after: Snapshot): boolean {
-  const printIgnoredPaths = (snapshot: Snapshot): string => listIgnoredPaths(snapshot).map(printPath).join();
+  const printIgnoredPaths = (snapshot: Snapshot): string =>
+    listIgnoredPaths(snapshot)
+      .map((path) => `${printPath(path)} ${snapshot.policy?.ignore?.liveValuePatchType}`)
+      .join();
   return equalValues(before.object.value, after.object.value) && printIgnoredPaths(before) === printIgnoredPaths(after);
 }

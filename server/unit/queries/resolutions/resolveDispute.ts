@@ -7,6 +7,7 @@
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { rewordFinding } from "../../../../shared/ownership/model/finding.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { formatLiveAndFileValues } from "../../../../shared/ownership/wording/changeText.ts";
@@ -168,14 +169,18 @@ function describeDispute({
   };
 }
 
-/** Rewords the advice if the trials found that a proposal fails or is risky, or found the chart edit that works. */
+/**
+ * Rewords the advice if the trials found that a proposal fails or is risky, or found the edit that works for a chart
+ * or a generated file.
+ */
 function adviseAgain(
   { object, dispute, finding }: UnitDispute,
   passed: ReadonlyMap<Intent, PassedProposal>,
   { failures, risky }: { readonly failures: ReadonlyMap<Intent, string>; readonly risky: readonly Intent[] },
 ): ObjectFinding<PlanFinding> {
-  const { build } = object.scope;
-  const leaving = build?.release === undefined ? undefined : passed.get("leave")?.choice.instruction;
+  const { build, file } = object.scope;
+  const needsInstruction = build === undefined ? isGeneratedFile(file.text) : build.release !== undefined;
+  const leaving = needsInstruction ? passed.get("leave")?.choice.instruction : undefined;
   if (!finding.isFromResolutions || (failures.size === 0 && risky.length === 0 && leaving === undefined))
     return finding;
   const context =

@@ -34,6 +34,7 @@ import type { FileEdits } from "../../types/fileEdits.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import type { EditedObjects } from "./editedObjects.ts";
 import { readEditedObjects } from "./editedObjects.ts";
+import { nameReachedObjects } from "./reachedObjects.ts";
 import type { Choice, UnitDispute, UnitObject } from "./unitObjects.ts";
 import { getSnapshot, listDisputes } from "./unitObjects.ts";
 import type { WrittenChoice } from "./writeChoices.ts";
@@ -76,8 +77,9 @@ export async function tryChoices(
   coversWholeApply: boolean,
   earlier: Steps = noSteps,
 ): Promise<Trial | SimulationFailure> {
-  const written = await writeChoices(choices, earlier.files);
-  if ("failure" in written) return written;
+  const edits = await writeChoices(choices, earlier.files);
+  if ("failure" in edits) return edits;
+  const written = coversWholeApply ? edits : await nameReachedObjects(edits, earlier.files);
   const objects = coversWholeApply || !choices.every(staysInObject) ? unitObjects : choices.map(({ object }) => object);
   const edited = await readEditedObjects(objects, written.files);
   if ("failure" in edited) return edited;

@@ -4,20 +4,27 @@
  */
 
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import type { UnitBuild } from "../../builds/fileUnits.ts";
 import { isDerivedField, keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
-import { collectUnrenderedTexts, findUnitToEdit, toFileEdits } from "../leaveFields.ts";
+import {
+  collectUnrenderedTexts,
+  explainUnpatchedManifest,
+  findUnitToEdit,
+  hasUnitToEdit,
+  patchGeneratedManifest,
+  toFileEdits,
+} from "../leaveFields.ts";
 import { findSourceFile } from "../sourceFiles.ts";
 import { listEditedTexts, simulateEditedFile } from "../unowned/editedTexts.ts";
 import type { Choice, UnitDispute } from "./unitObjects.ts";
@@ -79,12 +86,13 @@ export async function writeChoices(
 
 async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, object } = choice;
-  const { build } = object.scope;
+  const { build, file } = object.scope;
   if (proposal.writes === undefined && proposal.leaving === undefined)
     return { proposal, texts: new Map(), textsBefore: new Map() };
-  if (proposal.leaving === "ignore-rule" || (proposal.leaving !== undefined && build !== undefined))
-    return leaveByRendering(choice, texts);
-  return build === undefined ? editPlainFile(choice, texts) : writeByRendering(choice, build, texts);
+  const isEditedInPlace = build === undefined && !isGeneratedFile(file.text);
+  if (isEditedInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
+  if (!isEditedInPlace && !hasUnitToEdit(object.scope)) return { failure: explainUnpatchedManifest(file) };
+  return proposal.leaving === undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
 }
 
 function editPlainFile(choice: Choice, texts: CandidateTexts): TextChange | SimulationFailure {
@@ -111,25 +119,22 @@ function editPlainFile(choice: Choice, texts: CandidateTexts): TextChange | Simu
   };
 }
 
-async function writeByRendering(
-  choice: Choice,
-  build: UnitBuild,
-  earlierTexts: CandidateTexts,
-): Promise<TextChange | SimulationFailure> {
+async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
   const { snapshot } = dispute;
-  const { context } = object.scope;
-  const objectIndex = build.file.parts.indexOf(object.located.yamlDocument);
+  const { context, file, build } = object.scope;
+  const objectIndex = (build?.file ?? file).parts.indexOf(object.located.yamlDocument);
   const targets = (proposal.writes ?? []).map(({ path, value }) => ({
     snapshot,
     objectIndex,
     field: { path, live: value },
   }));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
-  const { results, texts, textsBefore } = await keepLiveValues(
-    { analysis: context.analysis, build, fileAt, earlierTexts },
-    targets,
-  );
+  const kept = await (build === undefined
+    ? patchGeneratedManifest(object.scope, targets, earlierTexts)
+    : keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets));
+  if (kept === undefined) return { failure: explainUnpatchedManifest(file) };
+  const { results, texts, textsBefore } = kept;
   const refusal = results.find((result) => "reason" in result);
   if (refusal !== undefined) return { failure: refusal.reason };
   const sideEffects = results

@@ -4,6 +4,7 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { sortEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest/dropFields.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -20,14 +21,14 @@ import {
 import { findFieldSource } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findUnitProblem } from "../../builds/fileUnits.ts";
-import { removeFieldsFromSourceFile } from "../../builds/fixes/removals.ts";
+import { refuseGeneratedFile, removeFieldsFromSourceFile } from "../../builds/fixes/removals.ts";
 import { listOtherUnitsUsing } from "../../builds/fixes/sourceFixes.ts";
 import { listDocumentsFromFile } from "../../builds/sourceLocations.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../types/unowned.ts";
 import { noObjectHereMessage } from "../context.ts";
-import type { FixScope } from "../leaveFields.ts";
+import { type FixScope, hasUnitToEdit } from "../leaveFields.ts";
 import { isRemovalChosen, type PendingField } from "./pendingFields.ts";
 
 function listObjectsFromFile({ context, file, build }: FixScope): readonly LocatedObject[] {
@@ -115,11 +116,15 @@ interface ObjectFieldEditor {
   readonly overlaysSharingFile: readonly string[];
 }
 
-function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectFieldEditor {
+function createManifestFieldEditor(
+  { file, yamlDocument }: LocatedObject,
+  { object, kind }: Snapshot,
+): ObjectFieldEditor {
   return {
     locateField: (path) =>
       findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
     removeFields(paths) {
+      if (isGeneratedFile(file.text)) return refuseGeneratedFile(file, paths);
       const { edits, refused } = dropFields(object, paths, kind.type);
       return { refused, edits: shiftEdits(edits, yamlDocument.start) };
     },
@@ -225,14 +230,14 @@ function planObjectFieldRemoval(
  * would not leave the field to its owner, or would also change other units.
  */
 function needsRendering(
-  { snapshot, build, hasDeployer }: RemovalTarget,
+  { snapshot, file, build, hasDeployer }: RemovalTarget,
   field: UnownedField,
   isRefused: boolean,
   isShared: boolean,
 ): boolean {
   const ownedField = { path: field.path, managers: field.owners };
   if (field.cause !== "otherManager") return false;
-  if (isRefused && build !== undefined) return true;
+  if (isRefused && (build !== undefined || (isGeneratedFile(file.text) && hasUnitToEdit({ file, build })))) return true;
   const canBeIgnored = hasDeployer && snapshot.policy?.advice?.ignoreField !== undefined;
   if (field.changesLiveValue && canBeIgnored && keepsWritingField(snapshot, ownedField)) return true;
   return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);

@@ -40,7 +40,7 @@ test("the manifest's own fix comes first, and the ignore rule hides only the two
   });
   const jqPathExpressions = [".spec.volumeClaimTemplates[]?.apiVersion", ".spec.volumeClaimTemplates[]?.kind"];
   expect(fixes[2]?.application.spec.ignoreDifferences).toEqual([
-    { group: "apps", kind: "StatefulSet", name: "db", jqPathExpressions },
+    { group: "apps", kind: "StatefulSet", name: "db", namespace: "sts-ssa-vct", jqPathExpressions },
   ]);
 });
 

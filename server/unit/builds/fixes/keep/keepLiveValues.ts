@@ -1,13 +1,15 @@
 /**
  * Sets or removes fields of a rendered unit by editing its sources, for resolutions, `fix --keep-live` and the quick
  * fix that needs rendering. Invariants: an edit counts only once the unit renders the wanted value with it; no file
- * that another unit uses is edited.
+ * that is generated, or that another unit uses, is edited.
  */
+
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
 import { type FieldPath, pathsOverlap } from "../../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isMap, someString, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../../shared/manifest/applyEdits.ts";
+import { explainGeneratedFile, isGeneratedFile } from "../../../../../shared/manifest/generatedFiles.ts";
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import { splitDifference } from "../../../../../shared/ownership/prediction/fields/valueDifferences.ts";
@@ -163,6 +165,11 @@ async function searchEdit(
   let reason: string | undefined;
   let reorderingEdit: VerifiedEdit | undefined;
   for await (const candidate of listCandidates(scope, change, texts)) {
+    const generatedFile = [...candidate.texts.keys()].find((file) => isGeneratedFile(unit.rendering.files.get(file)));
+    if (generatedFile !== undefined) {
+      reason ??= `${explainGeneratedFile(generatedFile)}, and no other file was found that can override it`;
+      continue;
+    }
     const files = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
     const otherUnitNames = [...new Set(files.flatMap((file) => build.listOtherUnitNamesUsing(file)))];
     if (otherUnitNames.length > 0) {

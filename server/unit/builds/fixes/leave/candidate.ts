@@ -2,7 +2,9 @@
  * Defines the candidate edits that may leave a field to the manager that owns it. The other modules in this folder
  * propose such edits, and `search.ts` tests each by rendering the unit.
  */
+
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import { isGeneratedFile } from "../../../../../shared/manifest/generatedFiles.ts";
 import type { KeyPath } from "../../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
@@ -42,7 +44,7 @@ export interface CandidateEdit {
   readonly helmFlag?: string;
 }
 
-/** Adds the edit of one file to earlier edits; undefined if that edit cannot be made. */
+/** Adds the edit of one file to earlier edits; undefined if that edit cannot be made, or the file is generated. */
 export function editFile(
   { rendering }: RenderedUnit,
   texts: CandidateTexts,
@@ -50,6 +52,6 @@ export function editFile(
   edit: (text: string) => string | undefined,
 ): CandidateTexts | undefined {
   const text = texts.get(file) ?? rendering.files.get(file);
-  const editedText = text === undefined ? undefined : edit(text);
+  const editedText = text === undefined || isGeneratedFile(text) ? undefined : edit(text);
   return editedText === undefined || editedText === text ? undefined : new Map(texts).set(file, editedText);
 }

@@ -2,6 +2,7 @@
  * Writes the edits that a deployer proposes for its own object, such as a post-renderer or an ignore rule, into the
  * user's files.
  */
+
 import path from "node:path";
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
@@ -15,17 +16,17 @@ import {
 import { hasPendingEdit } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { type FieldHandover, findDeployer, type ListAddition } from "../../../../repository/deployers/public.ts";
+import { toTargetObject } from "../targets.ts";
 import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
-export function findFieldHandover({
-  unit: { deployer },
-  object,
-  keys,
-  snapshot,
-  path: fieldPath,
-}: RenderedField): FieldHandover {
+export function findFieldHandover({ unit, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {
+  const { deployer } = unit;
   const handover =
-    deployer && findDeployer({ controller: deployer })?.handOverField?.(deployer.value, { object: object.value, keys });
+    deployer &&
+    findDeployer({ controller: deployer })?.handOverField?.(deployer.value, {
+      ...toTargetObject(unit, object, snapshot),
+      keys,
+    });
   const { ignore, ...removals } = handover ?? {};
   return ignore === undefined || hasPendingEdit(snapshot, fieldPath) ? removals : { ...removals, ignore };
 }

@@ -4,6 +4,7 @@
  */
 
 import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
+import { explainGeneratedFile, isGeneratedFile } from "../../../../../shared/manifest/generatedFiles.ts";
 import { compareLiveValueWithDefault } from "../../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
@@ -12,7 +13,7 @@ import { isFilledByClusterIfOmitted } from "../../../../../shared/ownership/pred
 import { findContestedField } from "../../../../../shared/ownership/prediction/predict.ts";
 import { isRequiredField } from "../../../../../shared/ownership/prediction/withoutField.ts";
 import { getOrCompute, memoize } from "../../../../../shared/util/collections.ts";
-import { formatCount } from "../../../../../shared/util/text.ts";
+import { formatCount, formatList } from "../../../../../shared/util/text.ts";
 import {
   breaksObjectCreation,
   type FieldToLeave,
@@ -28,7 +29,7 @@ import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../che
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
 import type { CandidateTexts } from "./candidate.ts";
-import { type FoundEdit, type SearchResult, searchLeavingEdit } from "./search.ts";
+import { type FoundEdit, findSameObject, type SearchResult, searchLeavingEdit } from "./search.ts";
 
 export interface FieldLeaving extends FoundEdit {
   /** The command to run before the next apply. */
@@ -73,7 +74,9 @@ export async function leaveFieldToOwner(
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
   const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
-  if ("reason" in edit) return edit;
+  if ("reason" in edit) return { reason: mentionGeneratedFiles(unit, snapshot, edit.reason) };
+  const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
+  if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
   if (edit.helmFlag !== undefined)
     return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
 
@@ -89,6 +92,18 @@ export async function leaveFieldToOwner(
     otherUnits && `the edit also changes ${otherUnits}`,
   ].find((text) => typeof text === "string");
   return { ...edit, command, drawback };
+}
+
+/** Adds to the reason for a missing edit that the files which would usually get it are generated. */
+function mentionGeneratedFiles(unit: RenderedUnit, snapshot: Snapshot, reason: string): string {
+  const origin = findSameObject(unit, snapshot.object.value)?.sources.get("")?.file;
+  const valuesFiles = unit.release?.values.filter((values) => typeof values === "string") ?? [];
+  const generatedFiles = [
+    ...new Set([origin ?? unit.path, unit.path, unit.unit.declaredAt.file, ...valuesFiles]),
+  ].filter((file) => isGeneratedFile(unit.rendering.files.get(file)));
+  return generatedFiles.length === 0
+    ? reason
+    : `${reason}, and ${formatList(generatedFiles.map(explainGeneratedFile))}`;
 }
 
 interface RemovalPrediction {

@@ -9,7 +9,8 @@ import { findKeyPathAtOffset, removeValueFromYamlText, toKeyPath } from "../../.
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
 import { createRemovalPatch } from "../../../../repository/deployers/public.ts";
-import { findOverlayDocument, toOverlayPatchTarget, writeOverlayPatch } from "../overlayPatch.ts";
+import { writeOverlayPatch } from "../overlayPatch.ts";
+import { findOverlayDocument, toPatchTarget } from "../targets.ts";
 import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
@@ -77,10 +78,10 @@ function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: Render
  * Adds a JSON patch that removes the field. The patch selects the object by its rendered name, so it also works if the
  * name in the source is unknown, as for objects from `helmCharts`.
  */
-function addJsonPatch({ unit, object, keys }: RenderedField): CandidateTexts | undefined {
-  const overlay = findOverlayDocument(unit, unit.rendering.files);
+function addJsonPatch({ unit, object, snapshot, keys }: RenderedField): CandidateTexts | undefined {
+  const overlay = findOverlayDocument(unit, object, unit.rendering.files);
   if (overlay === undefined) return undefined;
-  const patch = createRemovalPatch({ object: object.value, keys }, toOverlayPatchTarget(overlay.value, object.value));
+  const patch = createRemovalPatch(object.value, keys, toPatchTarget(unit, object, snapshot, overlay.value));
   return editFile(unit, new Map(), overlay.file, (text) =>
     setValueInYamlText(text, overlay.offset, ["patches", listAt(overlay.value, "patches").length], patch),
   );
