@@ -89,8 +89,8 @@ export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "part
     if (!applier.decided) return "complete";
     if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
     if (!applier.inferred || applier.with !== "server-side") return "complete";
-    const isSentAsWritten =
-      applier.manager === kubectlManager || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
+    const isKubectl = applier.manager === kubectlManager || applier.manager === snapshot.kubectlDefaults?.manager;
+    const isSentAsWritten = isKubectl || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
     if (isSentAsWritten && !containsPlaceholder(object)) return "complete";
     // A placeholder in a rendered chart is a generated value, and not a sign of a later templating step.
     const isFullyRendered = snapshot.rendered !== undefined || !containsPlaceholder(object);

@@ -110,8 +110,8 @@ test.each<[string, Situation, readonly [manager: string, method: string, exitCod
   expect([objects[0]?.as.manager, objects[0]?.as.with, code]).toEqual(expected);
 });
 
-test("the stated reason names the kuberc", async () => {
-  const { stdout, stderr } = await check({});
+test.each([serverSide, everything])("the stated reason names the kuberc: %#", async (kuberc) => {
+  const { stdout, stderr } = await check({ kuberc });
   expect(stdout + stderr).toMatch(/by the defaults of apply in your kuberc, .*kuberc\)/);
 });
 

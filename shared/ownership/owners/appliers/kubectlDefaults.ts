@@ -58,7 +58,7 @@ function adjustApplier(
   );
   if (!adjusted.decided || (adjusted.manager === manager && adjusted.with === method && adjusted.force === force))
     return applier;
-  return { ...adjusted, evidence: describeSource(defaults) };
+  return { ...adjusted, inferred: applier.inferred, evidence: describeSource(defaults) };
 }
 
 function describeSource({ file }: KubectlDefaults): string {
