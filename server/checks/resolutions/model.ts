@@ -46,6 +46,8 @@ export interface Proposal {
   readonly intent: Intent;
   /** The values to write into the manifest. */
   readonly writes?: readonly FieldValueWrite[];
+  /** The manifest's fields that cannot stay beside the written values. */
+  readonly displaced?: readonly FieldPath[];
   /** How the manifest stops sending the disputed field. */
   readonly leaving?: "removal" | "ignore-rule";
   /** Set if the first apply without the field resets it, until the other manager writes again. */

@@ -25,7 +25,7 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
-import { findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
+import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { findInvalidFields } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { toWrittenPath } from "../fixes/keepLive/writeLiveValue.ts";
@@ -78,7 +78,7 @@ const proposersByKind: Readonly<Record<Dispute["kind"], Proposers>> = {
   extra: extraFieldProposers,
   "lost-item": { "keep-mine": proposeServerSideApply },
   "changed-key": { "keep-mine": ({ field: { path } }) => [{ liveChange: { kind: "restore-key", path } }] },
-  excluded: { "keep-mine": proposeLiveRemoval, "take-over": proposeRetiringHolders },
+  excluded: { "keep-mine": proposeLiveRemoval, "take-theirs": proposeReplacement, "take-over": proposeRetiringHolders },
 };
 
 const force: ApplyOption = { kind: "force" };
@@ -141,13 +141,21 @@ function proposeServerSideApply({ snapshot }: Dispute): readonly Steps[] {
   return [{ options: needsForce ? [serverSide, force] : [serverSide] }];
 }
 
-function proposeTakingTheirs({ snapshot, field }: Dispute): readonly Steps[] {
+function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
+  const replacements = proposeReplacement(dispute);
+  if (replacements.length > 0) return replacements;
+  const { snapshot, field } = dispute;
   const { path, live, sent, managers } = field;
   if (isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"))) return [];
   if (isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || snapshot.object.kind === "Secret" || equalValues(live, sent)) return [];
   return [{ writes: [{ path, value: live }] }];
+}
+
+function proposeReplacement({ snapshot, field }: Dispute): readonly Steps[] {
+  const replacement = findReplacement(snapshot, field.path);
+  return replacement === undefined ? [] : [{ writes: replacement.added, displaced: replacement.removed }];
 }
 
 function proposeMerge(dispute: Dispute): readonly Steps[] {

@@ -8,14 +8,14 @@
  */
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
-import { isMap, type ValueMap } from "../../fieldpath/value.ts";
-import { valueAtPath } from "../../typed/atPath.ts";
+import { equalPaths, type FieldPath, field } from "../../fieldpath/pathElement.ts";
+import { isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
+import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
-import type { Snapshot } from "../model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../owners/owners.ts";
 import { listChangedFields } from "../prediction/fields/changedFields.ts";
-import { exclusionRulesByStruct, type MutualExclusionRule } from "./validation/exclusions.ts";
+import { exclusionRulesByStruct, listExclusiveFields, type MutualExclusionRule } from "./validation/exclusions.ts";
 import { getUnversionedGoStructName, isUnset } from "./validation/model.ts";
 
 /** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
@@ -70,6 +70,38 @@ function findPairsViolatingExclusion(
       ? []
       : [{ path: toChildPath(sentField), stays: toChildPath(remainingField) }];
   }
-  const isViolated = sentMap.get(rule.field) === rule.is && remainsFromLive(rule.excludes);
-  return isViolated ? [{ path: toChildPath(rule.field), stays: toChildPath(rule.excludes) }] : [];
+  if (mergedMap.get(rule.field) !== rule.is) return [];
+  const [sentField, remainingField] = isSent(rule.field) ? [rule.field, rule.excludes] : [rule.excludes, rule.field];
+  return isSent(sentField) && remainsFromLive(remainingField)
+    ? [{ path: toChildPath(sentField), stays: toChildPath(remainingField) }]
+    : [];
+}
+
+/** The fields that another writer has exchanged in one struct, such as `valueFrom` for `value`. */
+export interface Replacement {
+  /** The live fields that exclude those of the manifest. */
+  readonly added: readonly { readonly path: FieldPath; readonly value: Value }[];
+  /** The manifest's fields that the live object cannot have beside them. */
+  readonly removed: readonly FieldPath[];
+}
+
+/**
+ * Finds the replacement that the field at `path` is part of. A manifest can agree with the live object on that field
+ * only if it takes the whole replacement.
+ */
+export function findReplacement({ object, kind, live }: Snapshot, path: FieldPath): Replacement | undefined {
+  const parentPath = path.slice(0, -1);
+  const parentType = typeAtPath(kind.type, parentPath);
+  const rule = parentType && exclusionRulesByStruct.get(getUnversionedGoStructName(parentType));
+  if (rule === undefined) return undefined;
+  const paths = listExclusiveFields(rule).map((name) => [...parentPath, field(name)]);
+  if (!paths.some((candidate) => equalPaths(candidate, path))) return undefined;
+  const readLive = (at: FieldPath): Value | undefined => valueAtPath(getUpToDateLiveObject(live), at, kind.type);
+  if (rule.kind === "byValue" && readLive([...parentPath, field(rule.field)]) !== rule.is) return undefined;
+  const added = paths.flatMap((at) => {
+    const value = readLive(at);
+    return value === undefined || isUnset(value) ? [] : [{ path: at, value }];
+  });
+  const removed = paths.filter((at) => isUnset(readLive(at)) && !isUnset(valueAtPath(object.value, at, kind.type)));
+  return added.length === 0 || removed.length === 0 ? undefined : { added, removed };
 }

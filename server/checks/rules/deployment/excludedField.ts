@@ -14,9 +14,9 @@ import type { Rule } from "../rule.ts";
  * help, since that removes only what earlier applies of this file set.
  *
  * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's
- * command. Otherwise `kubectl ownership resolve` gives the command that removes the other field, if that can go alone.
- * If not, change both fields in the live object once with `kubectl patch` or `kubectl edit`, or have the other field
- * removed where it comes from.
+ * command. Otherwise `kubectl ownership resolve` writes the other field into your file in place of yours, or gives the
+ * command that removes the other field, if that can go alone. If it cannot, change both fields in the live object once
+ * with `kubectl patch` or `kubectl edit`, or have the other field removed where it comes from.
  */
 export const excludedField: Rule = {
   code: "excluded-field",

@@ -9,7 +9,7 @@ import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { buildLiveValueEdits } from "../../../checks/fixes/public.ts";
+import { buildLiveValueEdits, type FieldChange } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { isDerivedField, keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
@@ -95,16 +95,22 @@ async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextC
   return proposal.leaving === undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
 }
 
+/** The writes come first, since a removal also takes away the parents that it empties. */
+function listFieldChanges({ dispute, proposal: { writes, displaced = [] } }: Choice): readonly FieldChange[] {
+  if (writes === undefined) return [{ path: dispute.field.path, live: undefined }];
+  return [
+    ...writes.map(({ path, value }) => ({ path, live: value })),
+    ...displaced.map((path) => ({ path, live: undefined })),
+  ];
+}
+
 function editPlainFile(choice: Choice, texts: CandidateTexts): TextChange | SimulationFailure {
-  const { proposal, dispute, object } = choice;
+  const { proposal, object } = choice;
   const { context, file } = object.scope;
   const path = getPlanFileName(file);
   const textBefore = texts.get(path) ?? file.text;
-  const changes = proposal.writes?.map((write) => ({ path: write.path, live: write.value })) ?? [
-    { path: dispute.field.path, live: undefined },
-  ];
   let text = textBefore;
-  for (const change of changes) {
+  for (const change of listFieldChanges(choice)) {
     const edited = simulateEditedFile(context.analysis, file, text)(object.located);
     const edits = edited && buildLiveValueEdits(edited.snapshot, change);
     if (edited === undefined || edits === undefined)
@@ -124,11 +130,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const { snapshot } = dispute;
   const { context, file, build } = object.scope;
   const objectIndex = (build?.file ?? file).parts.indexOf(object.located.yamlDocument);
-  const targets = (proposal.writes ?? []).map(({ path, value }) => ({
-    snapshot,
-    objectIndex,
-    field: { path, live: value },
-  }));
+  const targets = listFieldChanges(choice).map((field) => ({ snapshot, objectIndex, field }));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const kept = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
@@ -180,5 +182,7 @@ function describeEdit({ dispute, proposal }: Choice): string {
   const names = formatFieldPaths(proposal.writes ?? [dispute.field]);
   if (proposal.writes === undefined) return `remove ${names}`;
   if (proposal.intent === "merge") return `merge the live changes into ${names}`;
-  return proposal.intent === "take-theirs" ? `write the live value of ${names}` : `write ${names}`;
+  if (proposal.intent !== "take-theirs") return `write ${names}`;
+  const removal = proposal.displaced && ` and remove ${formatList(proposal.displaced.map(formatShortFieldPath))}`;
+  return `write the live value of ${names}${removal ?? ""}`;
 }

@@ -51,11 +51,14 @@ export const exclusionRulesByStruct: ReadonlyMap<string, MutualExclusionRule> = 
   }),
 );
 
+export function listExclusiveFields(rule: MutualExclusionRule): readonly string[] {
+  return rule.kind === "oneOf" ? rule.oneOf : [rule.field, rule.excludes];
+}
+
 export function* validateMutuallyExclusiveFields(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
   const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(node.type));
   if (rule === undefined || (rule.kind === "byValue" && value.get(rule.field) !== rule.is)) return;
-  const keys = rule.kind === "oneOf" ? rule.oneOf : [rule.field, rule.excludes];
-  const [excludingField, excludedField] = keys.filter((key) => !isUnset(value.get(key)));
+  const [excludingField, excludedField] = listExclusiveFields(rule).filter((key) => !isUnset(value.get(key)));
   if (excludingField === undefined || excludedField === undefined) return;
   const problem = {
     kind: "excluded",
