@@ -120,6 +120,7 @@ export interface ResolveReport {
   readonly steps: readonly Step[];
   readonly consequences: readonly Consequence[];
   readonly succeeds: boolean;
+  readonly resolved: boolean;
   readonly open: number;
 }
 
@@ -137,6 +138,8 @@ export type FailureKind =
   | "step-fails"
   | "apply-fails"
   | "apply-succeeds-unexpectedly"
+  | "false-success"
+  | "new-access"
   | "next-apply-fails"
   | "next-apply-changes"
   | "loses-my-edit"

@@ -8,6 +8,7 @@ import type { Json } from "../controllers/manifest.ts";
 import { drawHistory } from "./generate/history.ts";
 import { listSubjects } from "./generate/manifests.ts";
 import { cells, subjects } from "./generate/subjects.ts";
+import { listNewAccess, parseGrants } from "./judge/access.ts";
 import { judgeConsequences } from "./judge/differences.ts";
 import { listConflictPaths } from "./judge/outcome.ts";
 import type { Consequence } from "./model.ts";
@@ -75,6 +76,19 @@ test("the conflicts of an apply are read from both forms of its error", () => {
     ".spec.ports[port=80]",
     ".rules",
   ]);
+});
+
+test("access is new if neither side had it, also where a rule lost its names", () => {
+  const toGrants = (names: string, verbs: string) =>
+    parseGrants(
+      "probe",
+      `Resources  URLs  Names  Verbs\nsecrets   []   [${names}]   [${verbs}]\n   [/api]   []   [get]\n`,
+    );
+  const sides = [...toGrants("a", "get update"), ...toGrants("a b", "get")];
+  expect(listNewAccess(toGrants("b", "get"), sides)).toEqual([]);
+  expect(listNewAccess(toGrants("", "get"), sides)).toEqual(["probe can get secrets/*"]);
+  expect(listNewAccess(toGrants("a b", "get update"), sides)).toEqual(["probe can update secrets/b"]);
+  expect(listNewAccess(sides, toGrants("", "get update"))).toEqual([]);
 });
 
 test("edits refer to the original text, and may not overlap", () => {

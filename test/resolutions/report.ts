@@ -73,6 +73,7 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
     `  without those whose answer is not on offer, as for a required field: ${describeRecommended(withAnswerOffered)}`,
     `  of these, under well-known names: ${describeRecommended(withAnswerOffered.filter(({ hasUnknownManager }) => !hasUnknownManager))}`,
     `Later edits that were judged: ${countRemarks("later-edit-judged")}`,
+    `Recommendations whose access was compared with kubectl auth can-i: ${countRemarks("access-judged")}`,
     `Applies without a promise of success, because something was not checked: ${countRemarks("not-checked")}`,
     `Combinations that were said to fail, and did: ${countRemarks("refused-combination")}`,
     `Although the writer never wrote again: ${countRemarks("hedged-for-idle-writer")} times "contestedIfRewritten", ${countRemarks("contest-did-not-happen")} times "contested"`,

@@ -11,6 +11,8 @@ import type { Programs } from "../controllers/model.ts";
 import { programsVariable, rerunOnLoopback } from "../controllers/processes.ts";
 import { readCase, shrink, toSignature, writeCase } from "./cases.ts";
 import { drawHistory, withRandomNames } from "./generate/history.ts";
+import { listSubjects } from "./generate/manifests.ts";
+import { subjects } from "./generate/subjects.ts";
 import { controllerTools, type History, libraryTools, type ToolName } from "./model.ts";
 import { type PlayedHistory, playHistory } from "./play/history.ts";
 import { findPrograms, withStage } from "./play/stage.ts";
@@ -22,6 +24,7 @@ const { values: options, positionals } = parseArgs({
     seed: { type: "string", default: "1" },
     histories: { type: "string", default: "30" },
     tool: { type: "string", multiple: true, default: [] },
+    subject: { type: "string", multiple: true, default: [] },
     shrink: { type: "string" },
     out: { type: "string", default: join(tmpdir(), "field-ownership-resolutions") },
     "random-names": { type: "boolean", default: false },
@@ -49,7 +52,11 @@ function listHistories(): readonly History[] {
   const chosenTools = options.tool.map(parseTool);
   const first = parseCount("seed", options.seed);
   const seeds = Array.from({ length: parseCount("histories", options.histories) }, (_, index) => first + index);
-  const drawn = seeds.map((seed) => drawHistory(seed, chosenTools[seed % chosenTools.length]));
+  const unknownSubject = options.subject.find((name) => !subjects.some((subject) => subject.name === name));
+  if (unknownSubject !== undefined) throw new Error(`there is no subject "${unknownSubject}"`);
+  const isWanted = (history: History): boolean =>
+    options.subject.length === 0 || listSubjects(history).some(({ name }) => options.subject.includes(name));
+  const drawn = seeds.map((seed) => drawHistory(seed, chosenTools[seed % chosenTools.length])).filter(isWanted);
   return options["random-names"] ? drawn.map(withRandomNames) : drawn;
 }
 

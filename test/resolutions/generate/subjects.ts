@@ -196,6 +196,9 @@ function createWorkload(id: string, kind: string, name: string, spec: Json): Man
   });
 }
 
+/** A rule without these names allows every name, and a name that is added gets all verbs of the rule. */
+const serviceNames: Path = [{ item: { resources: ["services"] } }, "resourceNames"];
+
 const rules: PlaceDefinition = {
   path: ["rules"],
   isAtomic: true,
@@ -203,6 +206,10 @@ const rules: PlaceDefinition = {
     secrets: item({ item: { resources: ["secrets"] } }),
     delete: { ...item({ item: "delete" }), below: [{ item: { resources: ["pods"] } }, "verbs", { item: "delete" }] },
     watch: addedScalar("watch", [{ item: { resources: ["configmaps"] } }, "verbs"]),
+    oldName: { ...item({ item: "old" }), below: [...serviceNames, { item: "old" }] },
+    newName: { ...item({ item: "new" }), below: [...serviceNames, { item: "new" }] },
+    update: addedScalar("update", [{ item: { resources: ["services"] } }, "verbs"]),
+    otherName: addedScalar("other", serviceNames),
     events: addedItem({ resources: ["events"] }, () => ({ apiGroups: [""], verbs: ["create"] })),
     leases: addedItem({ resources: ["leases"] }, () => ({
       apiGroups: ["coordination.k8s.io"],
@@ -217,7 +224,10 @@ function createRules(): Json {
     resources: [resource],
     verbs,
   });
-  return { rules: [toRule("configmaps", "get"), toRule("secrets", "get"), toRule("pods", "list", "delete")] };
+  const namedRule = { ...toRule("services", "get"), resourceNames: ["old", "new"] };
+  return {
+    rules: [toRule("configmaps", "get"), toRule("secrets", "get"), toRule("pods", "list", "delete"), namedRule],
+  };
 }
 
 function defineSecret(name: string, key: "data" | "stringData", print: (text: string) => string): Subject {

@@ -94,7 +94,13 @@ async function askForResolutions(site: Site, flags: readonly string[] = []): Pro
   );
   if (shown !== undefined)
     throw new ProductFailure("secret-shown", (stdout + stderr).split("\n").find((line) => line.includes(shown)) ?? "");
-  return JSON.parse(stdout);
+  const report: ResolveReport = JSON.parse(stdout);
+  if (report.resolved !== (code === 0) || (report.resolved && report.open > 0))
+    throw new ProductFailure(
+      "false-success",
+      `exit code ${code} with ${report.open} open fields, and resolved: ${report.resolved}`,
+    );
+  return report;
 }
 
 function listChoices(fields: readonly Field[], { intents }: Selection): readonly Choice[] {
@@ -111,11 +117,14 @@ async function playSelection(site: Site, report: ResolveReport, selection: Selec
   const flags = choices.map(({ field, resolution }) =>
     resolution.recommended ? "--yes" : `--choose=${field.id}=${resolution.intent}`,
   );
-  const alone = choices[0] && { ...choices[0].resolution, succeeds: true };
-  const { steps, consequences, succeeds } = selection.isCombined
+  const alone = choices[0] && { ...choices[0].resolution, succeeds: true, resolved: false };
+  const { steps, consequences, succeeds, resolved } = selection.isCombined
     ? await askForResolutions(site, [...new Set(flags)])
     : (alone ?? report);
-  return playTrial(site, { id: site.id, history: site.history, fields, choices, consequences }, steps, succeeds);
+  return playTrial(site, { id: site.id, history: site.history, fields, choices, consequences }, steps, {
+    succeeds,
+    resolved,
+  });
 }
 
 function nameChoice({ field, resolution }: Choice): string {

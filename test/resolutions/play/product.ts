@@ -16,9 +16,13 @@ export function runProduct(
   flags: readonly string[] = [],
 ): Promise<ProgramResult> {
   const { cluster, connection } = site.stage;
+  // An option that switches kubectl to server-side apply replaces the site's method and its field manager.
+  const isReplaced = (argument: string): boolean =>
+    flags.includes("--server-side") &&
+    /^--(?:apply-with=client-side|field-manager=kubectl-client-side-apply)$/.test(argument);
   const args = [
     command,
-    ...site.deployer.listCheckArguments(site),
+    ...site.deployer.listCheckArguments(site).filter((argument) => !isReplaced(argument)),
     ...flags,
     `--kubeconfig=${cluster.kubeconfig}`,
     "-o",

@@ -2,8 +2,10 @@
  * Carries out one set of choices with the real tools: the steps, the apply, the other writers, the next apply, and a
  * later edit.
  */
+import { listNewAccess } from "../judge/access.ts";
 import { hasWrittenTo, judgeDifferences, judgeEdits, judgeNextApply, type Trial } from "../judge/outcome.ts";
-import type { Failure, Step } from "../model.ts";
+import type { Choice, Failure, ResolveReport, Step } from "../model.ts";
+import { concernsAccess, readAccessOfFiles, readLiveAccess } from "./access.ts";
 import { playLaterEdits } from "./laterEdit.ts";
 import { readLiveObjects } from "./objects.ts";
 import { runProduct } from "./product.ts";
@@ -17,6 +19,7 @@ export type Remark =
   | "hedged-for-idle-writer"
   | "contest-did-not-happen"
   | "later-edit-judged"
+  | "access-judged"
   | "not-checked";
 
 export interface TrialResult {
@@ -31,11 +34,31 @@ async function hasGaps(site: Site): Promise<boolean> {
   return units.some(({ summary }) => summary.notChecked > 0);
 }
 
+/** Says why `check`, on the files and objects after the steps, contradicts a report of success. */
+async function findCheckObjection(site: Site, options: readonly string[]): Promise<string | undefined> {
+  const { code, stdout, stderr } = await runProduct(site, "check", options);
+  if (code === 0) return undefined;
+  const findings: readonly { severity: string; message: string }[] = stdout === "" ? [] : JSON.parse(stdout).findings;
+  return `check exits with ${code}: ${findings.find(({ severity }) => severity === "error")?.message ?? stderr}`;
+}
+
+/** Starts the comparison of access, if a recommendation concerns it. The result ends it, after the apply. */
+async function watchAccess(
+  site: Site,
+  choices: readonly Choice[],
+): Promise<(() => Promise<readonly Failure[]>) | undefined> {
+  const concerned = choices.filter(concernsAccess);
+  if (concerned.length === 0 || !concerned.every(({ resolution }) => resolution.recommended)) return undefined;
+  const eitherSide = [...(await readLiveAccess(site)), ...(await readAccessOfFiles(site))];
+  return async () =>
+    listNewAccess(await readLiveAccess(site), eitherSide).map((text) => ({ kind: "new-access", text }));
+}
+
 export async function playTrial(
   site: Site,
   trial: Trial,
   steps: readonly Step[],
-  succeeds: boolean,
+  { succeeds, resolved }: Pick<ResolveReport, "succeeds" | "resolved">,
 ): Promise<TrialResult> {
   const { deployer } = site;
   const { choices } = trial;
@@ -44,11 +67,15 @@ export async function playTrial(
   // The report promises no success either if something could not be checked.
   const isUnknown = !succeeds && (await hasGaps(site));
   const gaps: readonly Remark[] = isUnknown ? ["not-checked"] : [];
+  const judgeAccess = await watchAccess(site, choices);
   const stepError = await carryOutSteps(site, steps);
   if (stepError !== undefined) return fail("step-fails", stepError);
+  const reportsSuccess = succeeds || resolved;
+  const objection = reportsSuccess ? await findCheckObjection(site, listOptions(steps, "first")) : undefined;
+  if (objection !== undefined) return fail("false-success", objection);
   const error = await deployer.deploy(site, listOptions(steps, "first"));
   if (error !== undefined && choices.length === 0) return fail("no-resolution", error);
-  if (error !== undefined && (succeeds || choices.every(({ resolution }) => resolution.recommended)))
+  if (error !== undefined && (reportsSuccess || choices.every(({ resolution }) => resolution.recommended)))
     return fail("apply-fails", error);
   if (error !== undefined) return { failures: [], remarks: ["refused-combination"] };
   if (!succeeds && !isUnknown) return fail("apply-succeeds-unexpectedly", "the report says that the apply fails");
@@ -71,6 +98,8 @@ export async function playTrial(
     differences = [...new Map(all.map((failure) => [failure.text, failure])).values()];
   }
 
+  const newAccess = (await judgeAccess?.()) ?? [];
+
   const activeWriters = await writeAgain(site);
   const rewritten = activeWriters.length > 0 ? await readLiveObjects(site) : after;
   const nextError = await deployer.deploy(site, laterOptions);
@@ -83,7 +112,18 @@ export async function playTrial(
         resolution.nextApply === "contested" ? "contest-did-not-happen" : "hedged-for-idle-writer",
     );
   return {
-    failures: [...differences, ...judgeEdits(trial, before, after), ...judgeNextApply(trial, next), ...later.failures],
-    remarks: [...gaps, ...hedges, ...Array<Remark>(later.judgedCount).fill("later-edit-judged")],
+    failures: [
+      ...differences,
+      ...newAccess,
+      ...judgeEdits(trial, before, after),
+      ...judgeNextApply(trial, next),
+      ...later.failures,
+    ],
+    remarks: [
+      ...gaps,
+      ...hedges,
+      ...(judgeAccess ? (["access-judged"] as const) : []),
+      ...Array<Remark>(later.judgedCount).fill("later-edit-judged"),
+    ],
   };
 }
