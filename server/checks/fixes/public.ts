@@ -30,8 +30,13 @@ export {
   withoutManifestFields,
 } from "./leaveField.ts";
 export { leaveFieldId } from "./preferredResolution.ts";
-export { breaksObjectCreation, causesNewError, causesNewFailure, simulateEdits } from "./simulate.ts";
+export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulate.ts";
 export { computeTextEdits } from "./textEdits.ts";
 export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
-export { describeWhatNewClusterLacks, findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
+export {
+  describeWhatNewClusterLacks,
+  findUnownedFields,
+  ownEditReason,
+  type UnownedField,
+} from "./unowned/unownedFields.ts";

@@ -70,9 +70,15 @@ export function causesNewError(before: Snapshot, after: Snapshot): boolean {
  * that.
  */
 export function causesNewFailure(before: Snapshot, after: Snapshot): boolean {
-  const listErrors = (snapshot: Snapshot): readonly string[] =>
-    listProblems(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
-  return hasNewProblem(listErrors, before, after);
+  return hasNewProblem(listErrorKeys, before, after);
+}
+
+export function hasError(snapshot: Snapshot): boolean {
+  return listErrorKeys(snapshot).length > 0;
+}
+
+function listErrorKeys(snapshot: Snapshot): readonly string[] {
+  return listProblems(snapshot).flatMap((finding) => (finding.severity === "error" ? [getFindingKey(finding)] : []));
 }
 
 /**

@@ -9,7 +9,8 @@ import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pa
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { isList, isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
+import type { Intent } from "../../../shared/intents.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
@@ -23,6 +24,7 @@ import type { Leftover } from "../../../shared/ownership/prediction/fields/lefto
 import { findLeftovers } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
+import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/predict.ts";
 import { findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
@@ -197,6 +199,19 @@ function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: A
 export function isRuntimePlaceholder({ object }: Snapshot, { path, live, sent }: FieldConflict): boolean {
   if (object.kind === "Lease") return isAtOrBelow(path, fieldPath("spec"));
   return sent === "" && isTruthy(live);
+}
+
+/**
+ * Whether a choice discards an edit that the user made to the field, which every surface must then say. For a list or
+ * map, a change in an earlier commit counts too, since no surface shows all its values. A recommendation never does.
+ */
+export function dropsOwnEdit(
+  { snapshot, kind, field, authorship }: Dispute,
+  intent: Intent,
+  isRecommended: boolean,
+): boolean {
+  if (isRecommended || kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
+  return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));
 }
 
 /**

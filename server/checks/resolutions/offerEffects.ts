@@ -25,20 +25,17 @@ export function describeOfferEffect(
   words: DisputeWords,
   dropsEdit: boolean,
 ): OfferEffect {
-  const loss = dropsEdit ? ". Your edit is dropped" : "";
+  const addLoss = (offer: OfferEffect): OfferEffect =>
+    dropsEdit ? { hint: "drop my edit", effect: `${offer.effect}. Your edit is dropped` } : offer;
   switch (proposal.intent) {
     case "keep-mine":
       return describeKeepingMine(dispute, proposal, words);
-    case "take-theirs": {
-      const { hint, effect } = describeTakingTheirs(dispute, proposal, words);
-      return { hint: dropsEdit && words.values === undefined ? "drop my edit" : hint, effect: effect + loss };
-    }
+    case "take-theirs":
+      return addLoss(describeTakingTheirs(dispute, proposal, words));
     case "merge":
       return { hint: "keep both", effect: "Writes their changes and yours into your files" };
-    case "leave": {
-      const { hint, effect } = describeLeaving(dispute, proposal, words);
-      return { hint, effect: effect + loss };
-    }
+    case "leave":
+      return addLoss(describeLeaving(dispute, proposal, words));
     case "take-over":
       return describeTakingOver(dispute, words);
   }

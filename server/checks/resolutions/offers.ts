@@ -6,12 +6,12 @@ import { type FieldResolutions, type Intent, labelIntent, type Offer } from "../
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
-import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
+import { dropsOwnEdit } from "./dispute.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { type DisputeWords, describeApplyEffect, describeOfferEffect } from "./offerEffects.ts";
 import { listProposals } from "./proposals.ts";
@@ -46,7 +46,7 @@ export function describeContestedField(
     const [proposal] = listProposals(dispute, intent);
     if (proposal === undefined) continue;
     const isRecommended = intent === recommended;
-    const dropsEdit = !isRecommended && dropsOwnEdit(dispute, intent);
+    const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
     const { hint, effect } = describeOfferEffect(dispute, proposal, words, dropsEdit);
     offers.push({
       intent,
@@ -71,11 +71,6 @@ function chooseWords(dispute: Dispute): DisputeWords {
         ? formatCount(leftovers.length, "field")
         : truncate(formatShortFieldPath((leftovers[0] ?? field).path), maxNameLength),
   };
-}
-
-function dropsOwnEdit(dispute: Dispute, intent: Intent): boolean {
-  if (dispute.kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
-  return dispute.authorship.hasOwnEdit || hasChangedItems(dispute);
 }
 
 function onlyEditsFiles({ writes, leaving, liveChange, options, resetsOnce }: Proposal): boolean {
@@ -113,14 +108,6 @@ function describeStep(
   if (leaving === "removal")
     return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
   return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
-}
-
-/**
- * Whether the field is a list or map that the user changed, even in an earlier commit. A resolution's title shows no
- * values for a list or map, so the title must say explicitly that the user's edit would be dropped.
- */
-function hasChangedItems({ snapshot, field }: Dispute): boolean {
-  return isCollection(field.sent) && hasOwnChange(snapshot, field);
 }
 
 function describeKeepingMine(

@@ -31,7 +31,7 @@ export { adviseOnDispute, selectAdvisedIntents } from "./advice.ts";
 export { listConsequencesOfApply } from "./applyConsequences.ts";
 export type { Consequence } from "./consequences.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
-export { findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
+export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { listProposals } from "./proposals.ts";

@@ -13,14 +13,15 @@ import { defaultCheckOptions } from "../flags/arguments.ts";
 import { colorFlags, createOutputFlags } from "../flags/flagGroups.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { combineFlags, UsageError } from "../flags/flags.ts";
-import { planInputs } from "../inputs/planInputs.ts";
+import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
 import type { DisputedField, FieldChoice } from "../resolve/choices.ts";
 import { findChosenIntent, identifyField, namesField, parseChoice } from "../resolve/choices.ts";
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
-import { askForChoices, askForConfirmation } from "../resolve/questions.ts";
+import { askForChoices, askForConfirmation, askToReadReleases } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
+import { listDecisiveReleaseNames } from "../resolve/unreadReleases.ts";
 import { changedMessage, hasFilesToWrite, printNextSteps, writeIfUnchanged } from "../resolve/writeResult.ts";
 import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.ts";
 
@@ -43,8 +44,8 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
   },
   notes: [
     `Intents: ${intents.join(", ")}.`,
-    "Exit codes: 0 resolved, 1 a choice is open or the apply still fails, 2 bad usage or input, 3 no answer or no permission,",
-    "74 nothing was written: something has changed since it was read, or a file could not be written.",
+    "Exit codes: 0 resolved, 1 a field is open or not checked, or the apply still fails, 2 bad usage or input,",
+    "3 no answer or no permission, 74 nothing was written: something has changed since it was read, or a write failed.",
   ].join("\n"),
   flags: [
     ...sharedFlags.flags,
@@ -81,11 +82,24 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
     findChosenIntent(choices, finding) ??
     answers.get(identifyField(finding)) ??
     (takesRecommendations ? "recommended" : undefined);
+  const toRequest = (tries: ResolutionRequest["tries"]): PlanRequest => ({
+    isForReport: true,
+    resolutions: { tries, choose },
+  });
   // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.
   const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
-    planInputs(options, { ...environment, stderr: () => undefined }, { resolutions: { tries, choose } });
+    planInputs(options, { ...environment, stderr: () => undefined }, toRequest(tries));
+  const quit = (): number => failWith(environment, "nothing was written: you quit", exitCodes.findings);
 
-  let run = await planInputs(options, environment, { resolutions: { tries: "all", choose } });
+  const notes: string[] = [];
+  let run = await planInputs(options, environment, { ...toRequest("all"), onNote: (line) => notes.push(line) });
+  if (ask !== undefined && run !== undefined && mayReadReleases(options)) {
+    const releaseNames = listDecisiveReleaseNames(run.plans);
+    const readRelease = releaseNames.length > 0 && (await askToReadReleases(releaseNames, ask));
+    if (readRelease === undefined) return quit();
+    if (readRelease) return runResolve({ ...options, readRelease }, environment);
+  }
+  for (const note of notes) printLine(environment.stderr, note);
   if (run === undefined) return exitCodes.usage;
   const readExitCode = chooseExitCode(run, options, false);
   if (readExitCode !== exitCodes.clean)
@@ -97,7 +111,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const questions = result.openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
   if (ask !== undefined && questions.length > 0) {
     const answered = await askForChoices(run, questions, ask, environment.stdout);
-    if (answered === undefined) return failWith(environment, "nothing was written: you quit", exitCodes.findings);
+    if (answered === undefined) return quit();
     answers = answered;
     const askedFields = result.fields;
     run = await planAgain("all");
@@ -113,6 +127,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const writes = asksToWrite
     ? await askForConfirmation("Write these changes?", ask)
     : options.writesFiles && hasFilesToWrite(result.preview);
+  if (writes === undefined) return quit();
   // Files are written before the rest is printed, since a closed pipe ends the process.
   const written = writes ? await writeIfUnchanged(run, result, await planAgain("needed"), environment) : undefined;
   if (written !== undefined && "problems" in written) {
@@ -121,8 +136,12 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   }
   if (output === "json") environment.stdout(`${printSafeJson(buildResultJson(run, result, written?.files ?? []))}\n`);
   else environment.stdout((asksToWrite ? "" : resultText) + printNextSteps(run, result, written));
-  const isResolved = result.openFields.length + result.otherErrorCount === 0 && result.problem === undefined;
-  return isResolved ? exitCodes.clean : exitCodes.findings;
+  return result.verdict.isResolved ? exitCodes.clean : exitCodes.findings;
+}
+
+/** Saved live objects have no cluster to ask, and `--released` has given the manifest already. */
+function mayReadReleases({ readRelease, live, released }: CheckOptions): boolean {
+  return !readRelease && live === undefined && released === undefined;
 }
 
 function findChoiceProblem(choices: readonly FieldChoice[], fields: readonly DisputedField[]): string | undefined {

@@ -14,6 +14,22 @@ import { combineFlags, type FlagGroup, type ParsedFlags, putInSection, UsageErro
 
 const failOnLevels = ["error", "data-loss", "warning", "information", "hint", "never"] as const;
 
+export const scopeFlags: FlagGroup<Pick<CheckOptions, "outOfScope">> = {
+  flags: [
+    {
+      name: "out-of-scope",
+      value: "KIND|CAUSE",
+      description: "accept that these are not checked, such as Secret,encrypted",
+    },
+  ],
+  read: (parsedFlags) => ({
+    outOfScope: parsedFlags
+      .list("out-of-scope")
+      .flatMap((names) => names.split(","))
+      .map(parseScopeName),
+  }),
+};
+
 const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | "failOn" | "outOfScope">> = {
   flags: putInSection("ci", [
     {
@@ -29,21 +45,14 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | 
       completion: failOnLevels,
       description: `${failOnLevels.join(", ")} (default: error)`,
     },
-    {
-      name: "out-of-scope",
-      value: "KIND|CAUSE",
-      description: "accept that these are not checked, such as Secret,encrypted",
-    },
+    ...scopeFlags.flags,
   ]),
   read: (parsedFlags) => ({
     changedSince: parsedFlags.getString("changed-since"),
     base: readBase(parsedFlags),
     shard: parsedFlags.list("shard").map(parseShard).at(-1),
     failOn: parsedFlags.getChoice("fail-on", failOnLevels),
-    outOfScope: parsedFlags
-      .list("out-of-scope")
-      .flatMap((names) => names.split(","))
-      .map(parseScopeName),
+    ...scopeFlags.read(parsedFlags),
   }),
 };
 

@@ -1,8 +1,8 @@
 /**
  * Reports the combined effect of a run's chosen resolutions, as text and as JSON.
  *
- * Invariants: the result "succeeds" only if every object was checked and nothing else fails. Forcing the apply is not
- * offered as a step while one of its conflicts is undecided, since forcing would override that conflict too.
+ * Invariant: forcing the apply is not offered as a step while one of its conflicts is undecided, since forcing would
+ * override that conflict too.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -11,8 +11,8 @@ import { labelIntent } from "../../../shared/intents.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { countActions, listFindings, summarize } from "../../unit/plan/public.ts";
-import { summarizeEffects } from "../../unit/queries/public.ts";
+import { listFindings } from "../../unit/plan/public.ts";
+import { describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
 import type { Plan, Preview } from "../../unit/types/public.ts";
 import { printFileRewrite } from "../fix/rewrites.ts";
 import type { PlanRun } from "../model.ts";
@@ -21,7 +21,8 @@ import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { failsApply, listDisputedFields, namesField } from "./choices.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
-import { describeDisputedField } from "./resolutionText.ts";
+import { describeDisputedField, describeLeftOutField, findLineNumber } from "./resolutionText.ts";
+import { judgeResult, type Verdict } from "./verdict.ts";
 
 export interface CombinedResult {
   readonly fields: readonly DisputedField[];
@@ -29,12 +30,11 @@ export interface CombinedResult {
   readonly preview: Preview;
   /** Why the choices cannot be carried out together. The preview is then empty. */
   readonly problem: string | undefined;
-  /** The number of errors that no resolution addresses. */
-  readonly otherErrorCount: number;
-  readonly succeeds: boolean;
+  readonly verdict: Verdict;
 }
 
-export function combineResult({ plans, getFileName, isComplete }: PlanRun): CombinedResult {
+export function combineResult(run: PlanRun): CombinedResult {
+  const { plans, getFileName } = run;
   const fields = listDisputedFields(plans);
   const openFields = fields.filter(({ dispute }) => dispute.chosen === undefined);
   const recipes = plans.flatMap((plan) =>
@@ -63,20 +63,7 @@ export function combineResult({ plans, getFileName, isComplete }: PlanRun): Comb
     options: [...new Map(collect(({ options }) => options).map((option) => [option.text, option])).values()],
     effects: collect(({ effects }) => effects),
   };
-  const otherErrorCount = listFindings(plans).filter(
-    ({ severity, dispute }) => severity === "error" && dispute === undefined,
-  ).length;
-  const isSettled = (plan: Plan): boolean =>
-    plan.recipe?.kind === "tried" ? plan.recipe.isAccepted : summarize([plan]).counts.fail === 0;
-  const isChecked = isComplete && countActions(plans).notChecked === 0;
-  return {
-    fields,
-    openFields,
-    preview,
-    problem,
-    otherErrorCount,
-    succeeds: isChecked && problem === undefined && otherErrorCount === 0 && plans.every(isSettled),
-  };
+  return { fields, openFields, preview, problem, verdict: judgeResult(run, openFields, problem === undefined) };
 }
 
 function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly DisputedField[]): Preview {
@@ -86,15 +73,17 @@ function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly D
 /** The open choices, the diff, and what the apply then changes. */
 export function printCombinedResult(
   run: PlanRun,
-  { fields, openFields, preview }: CombinedResult,
+  { fields, openFields, preview, verdict }: CombinedResult,
   useColor: boolean,
 ): string {
   const findings = listFindings(run.plans).filter((finding) => finding.object !== undefined);
   const chosenLines = fields.flatMap(({ finding, dispute }) => {
     const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
-    return resolution === undefined
-      ? []
-      : `  ${formatObjectKey(finding.object)}: ${dispute.subject}: ${labelIntent(resolution.intent)}`;
+    if (resolution === undefined) return [];
+    return [
+      `  ${formatObjectKey(finding.object)}: ${dispute.subject}: ${labelIntent(resolution.intent)}`,
+      ...describeCaveats(resolution).map((caveat) => `      ${caveat}`),
+    ];
   });
   const diffs = preview.files.map(({ path, text, edits }) => {
     const fileFindings = findings.filter(({ file }) => file === path);
@@ -118,6 +107,7 @@ export function printCombinedResult(
       ]),
     );
   for (const field of openFields) blocks.push(printBlock(describeOpenField(run, field, fields)));
+  for (const field of verdict.leftOutFields) blocks.push(printBlock(describeLeftOutField(field, run.getFileName)));
   return blocks.map((block) => `${block}\n`).join("");
 }
 
@@ -144,7 +134,7 @@ export function buildResultJson(
   result: CombinedResult,
   writtenFiles: readonly string[],
 ): object {
-  const { fields, openFields, preview, problem, succeeds } = result;
+  const { fields, openFields, preview, problem, verdict } = result;
   return {
     fields: fields.map(({ id, plan, finding, dispute }) => ({
       id,
@@ -152,7 +142,7 @@ export function buildResultJson(
       path: printPath(finding.path),
       fields: finding.fields?.map((path) => printPath(path)),
       file: getFileName(finding.file),
-      line: plan.texts.positionAt(finding.file, finding.range.start).line + 1,
+      line: findLineNumber(plan, finding),
       code: finding.code,
       managers: finding.managers.map(toJsonManager),
       changedBy: dispute.changedBy,
@@ -161,8 +151,19 @@ export function buildResultJson(
       resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
     })),
     ...toJsonPreview(preview, getFileName),
-    succeeds,
+    succeeds: verdict.succeeds,
+    resolved: verdict.isResolved,
     open: openFields.length,
+    leftOut: verdict.leftOutFields.map(({ plan, finding }) => ({
+      object: toJsonKey(finding.object),
+      path: printPath(finding.path),
+      file: getFileName(finding.file),
+      line: findLineNumber(plan, finding),
+      code: finding.code,
+      message: finding.message,
+    })),
+    otherErrors: verdict.otherErrorCount + verdict.refusedObjects.length,
+    notChecked: verdict.notCheckedCount,
     problem,
     written: writtenFiles.map(getFileName),
   };

@@ -1,9 +1,10 @@
 /** Asks one question per field on a terminal. */
 
 import type { Intent } from "../../../shared/intents.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
 import type { Resolution } from "../../unit/types/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { printLine } from "../terminal/printable.ts";
+import { printLine, sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { describeDisputedField } from "./resolutionText.ts";
 
@@ -50,6 +51,17 @@ async function askUntilValid(
   }
 }
 
-export async function askForConfirmation(question: string, ask: Ask): Promise<boolean> {
-  return /^y(?:es)?$/i.test((await ask(`${question} [y/N]: `))?.trim() ?? "");
+/** Undefined if the user quits, as by the end of the input. */
+export async function askForConfirmation(question: string, ask: Ask): Promise<boolean | undefined> {
+  const answer = await ask(`${question} [y/N]: `);
+  return answer === undefined ? undefined : /^y(?:es)?$/i.test(answer.trim());
+}
+
+/** Reading a release means reading a Secret, so it needs consent. Undefined if the user quits. */
+export function askToReadReleases(names: readonly string[], ask: Ask): Promise<boolean | undefined> {
+  const releases = `${pluralize(names.length, "release", "releases")} ${sanitizeLine(formatList(names))}`;
+  return askForConfirmation(
+    `The choices depend on what Helm last applied. Read the Secret of ${releases}, as --read-release does?`,
+    ask,
+  );
 }

@@ -8,6 +8,7 @@ import { listFindings } from "../../unit/plan/public.ts";
 import { describeOptionStep } from "../../unit/queries/public.ts";
 import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
+import { scopeFlags } from "../flags/ciFlags.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
@@ -141,6 +142,7 @@ const repeatableFlags: readonly string[] = [
   "apply-with",
   "released",
   "read-release",
+  "out-of-scope",
 ];
 
 /** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */
@@ -164,4 +166,5 @@ export const resolveInputFlags: FlagGroup<Omit<CheckOptions, "output" | "color" 
   clusterFlags,
   managerFlags,
   applyMethodFlags,
+  scopeFlags,
 );

@@ -25,7 +25,7 @@ export interface JsonPreview {
 
 export interface JsonResolution
   extends JsonPreview,
-    Pick<Resolution, "intent" | "nextApply" | "laterEdit" | "otherConflicts"> {
+    Pick<Resolution, "intent" | "dropsEdit" | "nextApply" | "laterEdit" | "otherConflicts"> {
   readonly title: string;
   readonly recommended: boolean;
 }
@@ -53,13 +53,14 @@ export interface JsonConsequence extends Pick<Consequence, "category" | "text" |
 type FileNamer = (file: string) => string;
 
 export function toJsonResolution(resolution: Resolution, getFileName: FileNamer): JsonResolution {
-  const { intent, isRecommended, nextApply, laterEdit, otherConflicts } = resolution;
+  const { intent, isRecommended, dropsEdit, nextApply, laterEdit, otherConflicts } = resolution;
   const title = composeResolutionTitle(resolution);
   return {
     intent,
     title,
     recommended: isRecommended,
     ...toJsonPreview(resolution, getFileName),
+    dropsEdit,
     nextApply,
     laterEdit,
     otherConflicts,

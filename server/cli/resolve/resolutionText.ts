@@ -4,8 +4,9 @@ import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/queries/public.ts";
-import type { Resolution } from "../../unit/types/public.ts";
+import type { Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
 import type { DisputedField } from "./choices.ts";
+import type { LeftOutField } from "./verdict.ts";
 
 /**
  * The field, who changed it, and each resolution with what it does to that field. `label` marks a resolution, by its
@@ -16,11 +17,10 @@ export function describeDisputedField(
   getFileName: (file: string) => string,
   label: (resolution: Resolution, index: number) => string,
 ): readonly string[] {
-  const { line } = plan.texts.positionAt(finding.file, finding.range.start);
   const { resolutions, failures } = dispute;
   const author = describeAuthor(dispute);
   return [
-    `${getFileName(finding.file)}:${line + 1}: ${formatObjectKey(finding.object)}: ${composeShortHeadline(finding)}`,
+    composeHeading(plan, finding, getFileName),
     ...(author === undefined ? [] : [`  ${author}`]),
     ...resolutions.flatMap((resolution, index) => [
       `  ${label(resolution, index)} ${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`,
@@ -29,6 +29,22 @@ export function describeDisputedField(
     ...[...failures].map(([intent, reason]) => `  Not possible: ${intent}, since ${reason}`),
     ...(finding.unknownManagers ?? []).map(suggestRole),
   ];
+}
+
+export function describeLeftOutField(
+  { plan, finding }: LeftOutField,
+  getFileName: (file: string) => string,
+): readonly string[] {
+  return [composeHeading(plan, finding, getFileName), `  help: ${finding.advice}`];
+}
+
+function composeHeading(plan: Plan, finding: DisputedField["finding"], getFileName: (file: string) => string): string {
+  const place = `${getFileName(finding.file)}:${findLineNumber(plan, finding)}`;
+  return `${place}: ${formatObjectKey(finding.object)}: ${composeShortHeadline(finding)}`;
+}
+
+export function findLineNumber({ texts }: Plan, { file, range }: PlanFinding): number {
+  return texts.positionAt(file, range.start).line + 1;
 }
 
 function suggestRole(manager: string): string {

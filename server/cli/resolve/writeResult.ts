@@ -4,7 +4,6 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
-import { countActions } from "../../unit/plan/public.ts";
 import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../unit/queries/public.ts";
 import type { Preview } from "../../unit/types/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";
@@ -13,6 +12,7 @@ import { sanitizeLine } from "../terminal/printable.ts";
 import { failsApply } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult } from "./combinedResult.ts";
+import { describeApplyAfterSteps, describeRunWithoutChoices } from "./verdict.ts";
 
 export const changedMessage =
   "nothing was written: a file or a live object has changed since it was read. Run the command again";
@@ -55,22 +55,17 @@ export async function writeIfUnchanged(
 }
 
 export function printNextSteps(run: PlanRun, result: CombinedResult, written: WrittenResult | undefined): string {
-  const { fields, openFields, preview, problem, otherErrorCount } = result;
-  const steps = describeNextSteps(result, written);
+  const { fields, openFields, preview, problem, verdict } = result;
   const lines: string[] = [];
   if (written !== undefined && written.files.length > 0)
     lines.push(`Changed ${formatList(written.files.map(run.getFileName), 5)}`);
   if (problem !== undefined) lines.push(`These choices do not work together: ${problem}`);
-  else if (fields.length === 0) lines.push(`Nothing to resolve${describeCoverage(run)}`);
-  else lines.push("Next:", ...steps.map((step, index) => `  ${index + 1}. ${step}`));
-  if (fields.length === 0 && otherErrorCount > 0)
-    lines.push(`The apply still has ${formatCount(otherErrorCount, "error")}: see kubectl ownership check`);
-  if (fields.length > 0 && openFields.length === 0 && problem === undefined && otherErrorCount === 0)
-    lines.push(
-      result.succeeds
-        ? "The apply will then succeed"
-        : `Whether the apply then succeeds is not known${describeCoverage(run)}`,
-    );
+  else if (fields.length + verdict.leftOutFields.length === 0) lines.push(describeRunWithoutChoices(run, verdict));
+  else {
+    lines.push("Next:", ...describeNextSteps(result, written).map((step, index) => `  ${index + 1}. ${step}`));
+    if (openFields.length + verdict.leftOutFields.length + verdict.otherErrorCount === 0)
+      lines.push(describeApplyAfterSteps(run, verdict));
+  }
   const undoLines = written?.commands.flatMap(({ undoLine }) => undoLine ?? []) ?? [];
   if (undoLines.length > 0)
     lines.push(
@@ -80,13 +75,8 @@ export function printNextSteps(run: PlanRun, result: CombinedResult, written: Wr
   return `${lines.map(sanitizeLine).join("\n")}\n`;
 }
 
-function describeCoverage({ plans }: PlanRun): string {
-  const { notChecked } = countActions(plans);
-  return notChecked === 0 ? "" : ` (${notChecked} not checked)`;
-}
-
 function describeNextSteps(
-  { openFields, preview, otherErrorCount }: CombinedResult,
+  { openFields, preview, verdict: { otherErrorCount, leftOutFields } }: CombinedResult,
   written: WrittenResult | undefined,
 ): readonly string[] {
   const steps: string[] = [];
@@ -101,6 +91,8 @@ function describeNextSteps(
     steps.push(
       `Add --write to ${preview.files.length > 0 ? `change ${formatCount(preview.files.length, "file")}` : "write the patch files"}`,
     );
+  if (leftOutFields.length > 0)
+    steps.push(`Follow the help above for ${formatCount(leftOutFields.length, "field")} without choices`);
   if (otherErrorCount > 0)
     steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
   const isBlocked = openFields.some(failsApply);

@@ -5,6 +5,7 @@ import type { NotCheckedReason, SourceLocation } from "../../repository/deployer
 import type { Removals } from "../analysis/pruning.ts";
 import { createRemovalFinding } from "../analysis/removalFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import type { Gap } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
@@ -36,8 +37,8 @@ export function planDeletions(
   return { objects, gaps: removals.gaps.map((gap) => toDeletionGap(gap, location)) };
 }
 
-export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): NotCheckedReason & SourceLocation {
-  return { ...gap, reason: `deletions were not checked: ${gap.reason}`, ...location };
+export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): Gap {
+  return { ...gap, reason: `deletions were not checked: ${gap.reason}`, isAboutDeletions: true, ...location };
 }
 
 /** Creates the plan entries for removed objects. Objects whose deletion loses data come first. */

@@ -145,6 +145,8 @@ export interface Gap extends NotCheckedReason, SourceLocation {
    * unit.
    */
   readonly isOutsideOpenFile?: true;
+  /** Set if only the objects that the apply deletes are unknown, and not those that it sends. */
+  readonly isAboutDeletions?: true;
   /** Set if the base revision has this gap too, and the change does not affect it. It still counts as a gap. */
   readonly isPreexisting?: true;
 }

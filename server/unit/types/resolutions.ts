@@ -43,6 +43,8 @@ export interface DisputeReport {
 export interface Resolution extends Preview {
   readonly intent: Intent;
   readonly isRecommended: boolean;
+  /** Whether it discards an edit that the user made to the field. */
+  readonly dropsEdit: boolean;
   readonly nextApply: NextApply;
   readonly laterEdit: LaterEdit;
   /** The apply's other conflicts, which the steps either leave open or force too. */
@@ -70,7 +72,7 @@ export interface ObjectEffects {
 export type Recipe =
   | (Preview & {
       readonly kind: "tried";
-      /** Whether the server is known to accept every object that the steps bear on. */
+      /** Whether the server is known to accept every object that the steps bear on, and no error remains in them. */
       readonly isAccepted: boolean;
     })
   | { readonly kind: "failed"; readonly reason: string };

@@ -5,59 +5,11 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { printJson } from "../../../shared/fieldpath/json.ts";
 import { cli } from "../../support/cli.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { folderWith } from "../../support/folder.ts";
+import { answering, live, manifest, printLive, setUp } from "../../support/resolve.ts";
 import * as shop from "../../support/shop.ts";
-
-const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
-
-function printLive(manifest: string, liveText: string): string {
-  const live = readFixture(`//- manifest\n${manifest}//- live\n${liveText}`).snapshots[0]?.live;
-  return live?.state === "live" ? printJson(live.live.object) : "";
-}
-
-function setUp(manifest: string, liveText: string) {
-  const { text } = readFixture(`//- manifest\n${manifest}`);
-  const { root } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
-  const run = (line: string, ask?: (question: string) => Promise<string | undefined>) =>
-    cli(`${line} ${inputs}`, { cwd: root, ask });
-  const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
-  return { root, text, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
-}
-
-const manifest = `kind: Deployment
-spec:
-  replicas: 2
-  selector: {matchLabels: {app: web}}
-  template:
-    metadata: {labels: {app: web}}
-    spec:
-      containers:
-      - name: app
-        image: app:1 # pinned
-`;
-const live = `spec:
-  replicas: 5 # @kube-controller-manager=Update/scale
-  selector: {matchLabels: {app: web}} # @ci
-  template:
-    metadata:
-      labels:
-        app: web # @ci
-    spec:
-      containers:
-      - name: app # @ci
-        image: app:2 # @kubectl-set=Update
-`;
-
-/** Answers the questions in turn. A function is called for its answer, and may change the files meanwhile. */
-function answering(...answers: (string | (() => string))[]) {
-  return async () => {
-    const answer = answers.shift();
-    return typeof answer === "function" ? answer() : answer;
-  };
-}
 
 describe("without a terminal", () => {
   test("--yes prints the recommended edit, writes nothing, and exits 1 while a choice is open", async () => {
@@ -205,7 +157,10 @@ ${live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "a
   );
   expect((await runJson("check")).findings[0]).toMatchObject({
     code: "excluded-field",
-    resolutions: [{ intent: "keep-mine", recommended: false }],
+    resolutions: [
+      { intent: "keep-mine", recommended: false },
+      { intent: "take-theirs", recommended: false },
+    ],
   });
   const result = await runJson("resolve --choose valueFrom=keep-mine");
   expect(result).toMatchObject({ steps: [{ kind: "command" }], succeeds: true });

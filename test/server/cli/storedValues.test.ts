@@ -36,6 +36,7 @@ interface Situation {
   readonly liveSize?: string;
   /** The manager of `size`. */
   readonly owner?: "helm" | "kubectl-edit";
+  readonly ask?: (question: string) => Promise<string | undefined>;
 }
 
 async function check(
@@ -45,6 +46,7 @@ async function check(
     files,
     liveSize = "small",
     owner = "kubectl-edit",
+    ask,
   }: Situation = {},
 ): Promise<{ readonly code: number; readonly said: string; readonly queries: readonly ReleaseQuery[] }> {
   const { root } = folderWith({
@@ -98,6 +100,7 @@ async function check(
     stdout: print,
     stderr: print,
     stdin: async () => Buffer.from(""),
+    ask,
     now: () => 0,
     cluster: async () => cluster,
     version: () => "1.2.3",
@@ -126,6 +129,29 @@ test("a values file with only {} leaves the stored values in force, and the null
   expect((await check("check --values empty.yaml", { files: { "empty.yaml": "null\n" } })).said).toContain(
     "no findings",
   );
+});
+
+test.each([
+  ["y", 1, "Choose 1-"],
+  ["n", 0, "Not resolved: 1 not checked"],
+  [undefined, 0, "you quit"],
+])("resolve offers to read the release on which its answer depends: %s", async (answer, readCount, ending) => {
+  const questions: string[] = [];
+  const ask = async (question: string) => (questions.push(question) === 1 ? answer : "q");
+  const { code, said, queries } = await check("resolve", { ask });
+  expect(questions[0]).toContain("Read the Secret of release shop");
+  expect(queries).toHaveLength(readCount);
+  expect(said + questions.join()).toContain(ending);
+  expect(code).toBe(1);
+});
+
+test.each([
+  ["nothing depends on it", "resolve --reset-values", "helm"],
+  ["it is told to ask nothing", "resolve --yes", "kubectl-edit"],
+] as const)("resolve does not offer to read the release if %s", async (_, line, owner) => {
+  const questions: string[] = [];
+  const { queries } = await check(line, { owner, ask: async (question) => void questions.push(question) });
+  expect([...questions, ...queries]).toEqual([]);
 });
 
 test("with --reset-values the stored values are not read", async () => {

@@ -35,7 +35,7 @@ import {
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { selectAdvisedIntents } from "../../resolutions/advice.ts";
-import { findDisputeOfField } from "../../resolutions/dispute.ts";
+import { dropsOwnEdit, findDisputeOfField } from "../../resolutions/dispute.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../leaveField.ts";
 import { breaksObjectCreation } from "../simulate.ts";
@@ -133,6 +133,8 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
     : undefined;
 }
 
+export const ownEditReason = "your own edit of it would go too";
+
 /**
  * Returns a reason to keep a contested field in the file, or undefined if there is none. Removing the field amounts to
  * the `leave` resolution. So there is a reason if another resolution is recommended, or if the user's own edit would be
@@ -141,9 +143,10 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
 function describeBetterResolution(snapshot: Snapshot, { path, cause }: UnownedFieldCandidate): string | undefined {
   const dispute = cause === "otherManager" ? findDisputeOfField(snapshot, path) : undefined;
   if (dispute === undefined) return undefined;
-  const { recommended = "leave" } = selectAdvisedIntents(dispute);
-  if (recommended !== "leave") return `"${labelIntent(recommended)}" is recommended instead`;
-  return dispute.authorship.hasOwnEdit && dispute.habit !== "rewrites" ? "your own edit of it would go too" : undefined;
+  const { recommended } = selectAdvisedIntents(dispute);
+  if (recommended !== undefined && recommended !== "leave")
+    return `"${labelIntent(recommended)}" is recommended instead`;
+  return dropsOwnEdit(dispute, "leave", recommended === "leave") ? ownEditReason : undefined;
 }
 
 /**

@@ -6,6 +6,7 @@ import type { ChangedBy } from "../../../../shared/ownership/prediction/history/
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import {
   type Consequence,
+  type LaterEdit,
   type NextApply,
   type OptionText,
   summarizeConsequences,
@@ -47,6 +48,13 @@ const remarksByNextApply: Readonly<Record<NextApply, string | undefined>> = {
   contested: "comes up again at their next write",
 };
 
+const remarksByLaterEdit: Readonly<Record<LaterEdit, string | undefined>> = {
+  arrives: undefined,
+  notInFile: undefined,
+  conflicts: "your next edit of it will conflict, since they still own it",
+  ignored: "your later edits of it are not applied",
+};
+
 /**
  * Lists the remarks shown for a resolution: its effects on the finding's field, and anything that it destroys in any
  * object. If the resolution runs a command, its effects on the finding's whole object are listed. The remaining effects
@@ -70,11 +78,12 @@ export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Res
   return [...texts, ...describeCaveats(resolution)];
 }
 
-/** What follows from a resolution after its apply. */
-export function describeCaveats({ nextApply, laterEdit }: Resolution): readonly string[] {
+/** What a resolution costs besides the changes of its apply. */
+export function describeCaveats({ dropsEdit, nextApply, laterEdit }: Resolution): readonly string[] {
   const remarks = [
+    dropsEdit ? "drops your edit" : undefined,
     remarksByNextApply[nextApply],
-    laterEdit === "ignored" ? "your later edits of it are not applied" : undefined,
+    remarksByLaterEdit[laterEdit],
   ];
   return remarks.filter((remark) => remark !== undefined);
 }

@@ -16,6 +16,7 @@ import type { AdvisedIntents, Dispute, SimulationFailure } from "../../../checks
 import {
   adviseOnDispute,
   describeContestedField,
+  dropsOwnEdit,
   listProposals,
   orderIntents,
   selectAdvisedIntents,
@@ -133,7 +134,9 @@ function toResolution(
   const { proposal, dispute, nextApply, laterEdit } = choice;
   const conflictCount = objects.reduce((sum, { planned }) => sum + (planned.extent?.conflicts ?? 0), 0);
   const otherConflicts = Math.max(0, conflictCount - Number(dispute.kind === "conflict"));
-  return { ...trial.preview, intent: proposal.intent, isRecommended, nextApply, laterEdit, otherConflicts };
+  const { intent } = proposal;
+  const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
+  return { ...trial.preview, intent, isRecommended, dropsEdit, nextApply, laterEdit, otherConflicts };
 }
 
 function describeDispute({

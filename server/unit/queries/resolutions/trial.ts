@@ -17,7 +17,7 @@ import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { causesNewFailure } from "../../../checks/fixes/public.ts";
+import { causesNewFailure, hasError } from "../../../checks/fixes/public.ts";
 import type { ApplyOption, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
   describeOption,
@@ -43,7 +43,7 @@ import { writeChoices } from "./writeChoices.ts";
 export interface Trial {
   readonly preview: Preview;
   readonly choices: readonly TriedChoice[];
-  /** Whether the server is known to accept each object that was simulated. */
+  /** Whether the server is known to accept each object that was simulated, and no rule has an error for it. */
   readonly isAccepted: boolean;
   /** Whether it destroys something that another manager holds. */
   readonly destroysOthersData: boolean;
@@ -201,7 +201,7 @@ function tryObject(
     commands,
     effects: { object: key, consequences },
     hasOpenConflict: openPaths.length > 0,
-    isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(verdict),
+    isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(verdict) && !hasError(prepared),
     destroysOthersData: destroyedPaths.some((path) => !isDecidedElsewhere(object, choices, path)),
   };
 }

@@ -6,6 +6,7 @@
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
 import {
+  dropsOwnEdit,
   identifyDispute,
   listProposals,
   mayWidenAccess,
@@ -88,13 +89,14 @@ function readChoice(
 
 /**
  * Chooses how to resolve a dispute without asking the user. Running the command implies two choices: fields of other
- * managers are left to those managers, and items that those managers added to the file's lists are kept.
+ * managers are left to those managers, and items that those managers added to the file's lists are kept. It never
+ * implies dropping an edit of the user's.
  */
 function chooseWithoutReview({ dispute }: UnitDispute, row: LocatedUnownedField | undefined): Intent | undefined {
-  if (row?.isSafeToRemove) return "leave";
+  const { recommended } = selectAdvisedIntents(dispute);
+  if (row?.isSafeToRemove && !dropsOwnEdit(dispute, "leave", recommended === "leave")) return "leave";
   const { kind, field, authorship, habit } = dispute;
   if (kind !== "conflict") return undefined;
-  const { recommended } = selectAdvisedIntents(dispute);
   if (recommended === "merge" || recommended === "take-theirs") return recommended;
   if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || habit === "hand") return undefined;
   return (["merge", "take-theirs"] as const).find((intent) => {

@@ -8,7 +8,7 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { toWrittenPath } from "../../../checks/fixes/public.ts";
+import { ownEditReason, toWrittenPath } from "../../../checks/fixes/public.ts";
 import { identifyDispute } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
@@ -111,7 +111,9 @@ function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute 
   const { choice, finding } = resolved;
   const leaving = finding.dispute.resolutions.find(({ intent }) => intent === "leave");
   if (choice?.proposal.intent !== "leave") {
-    const obstacle = finding.dispute.failures.get("leave") ?? leaving?.editTexts.map((text) => `edit: ${text}`).join();
+    const obstacle = leaving?.dropsEdit
+      ? ownEditReason
+      : (finding.dispute.failures.get("leave") ?? leaving?.editTexts.map((text) => `edit: ${text}`).join());
     return field.isSafeToRemove && obstacle !== undefined
       ? { ...field, reason: `${field.reason}; ${obstacle}` }
       : field;

@@ -1,0 +1,117 @@
+/**
+ * Decides whether a run of `resolve` has resolved its applies, and says so. The exit code, the closing sentence and the
+ * JSON all come from this verdict. Invariant: a run is resolved only if no error remains, and no contested field is
+ * open, left out or in an object that was not checked.
+ */
+
+import type { FindingVerdict } from "../../../shared/ownership/model/finding.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
+import { countActions, describeOutOfScope, listFindings } from "../../unit/plan/public.ts";
+import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
+import type { PlanRun } from "../model.ts";
+import type { DisputedField } from "./choices.ts";
+
+export interface Verdict {
+  /** The number of errors that no resolution addresses. */
+  readonly otherErrorCount: number;
+  /** The objects that the server refuses, although their findings are ignored or downgraded. */
+  readonly refusedObjects: readonly PlannedObject[];
+  /** The warnings about another manager's field for which there are no resolutions. */
+  readonly leftOutFields: readonly LeftOutField[];
+  readonly notCheckedCount: number;
+  /** Whether the applies are known to succeed. An open choice need not fail them: it may be a silent overwrite. */
+  readonly succeeds: boolean;
+  readonly isResolved: boolean;
+}
+
+export interface LeftOutField {
+  readonly plan: Plan;
+  readonly finding: ObjectFinding<PlanFinding>;
+}
+
+export function judgeResult(
+  { plans, isComplete }: PlanRun,
+  openFields: readonly DisputedField[],
+  areChoicesCompatible: boolean,
+): Verdict {
+  const otherErrorCount = listFindings(plans).filter(
+    ({ severity, dispute }) => severity === "error" && dispute === undefined,
+  ).length;
+  const refusedObjects = plans.flatMap(({ objects }) => objects.filter(isRefusedSilently));
+  const leftOutFields = plans.flatMap(listLeftOutFields);
+  const notCheckedCount = countActions(plans).notChecked;
+  // Unknown deletions keep the result from being certain, but they cannot hide a contested field.
+  const deletionGapCount = plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
+  const isAccepted =
+    isComplete && areChoicesCompatible && otherErrorCount + refusedObjects.length === 0 && plans.every(isPlanAccepted);
+  return {
+    otherErrorCount,
+    refusedObjects,
+    leftOutFields,
+    notCheckedCount,
+    succeeds: isAccepted && notCheckedCount === 0,
+    isResolved: isAccepted && notCheckedCount === deletionGapCount && openFields.length + leftOutFields.length === 0,
+  };
+}
+
+function isPlanAccepted(plan: Plan): boolean {
+  return plan.recipe?.kind === "tried" ? plan.recipe.isAccepted : countActions([plan]).fail === 0;
+}
+
+function isRefusedSilently({ action, findings }: PlannedObject): boolean {
+  return action === "fail" && findings.every(({ severity, dispute }) => severity !== "error" && dispute === undefined);
+}
+
+/** The verdicts which say that an apply changes a field, or that its change is undone. */
+const fieldVerdicts: readonly FindingVerdict[] = [
+  "changes",
+  "changesRepeatedly",
+  "possiblyChanges",
+  "losesData",
+  "mayLoseData",
+  "reverted",
+];
+
+function listLeftOutFields(plan: Plan): readonly LeftOutField[] {
+  return plan.objects.flatMap(({ applier, findings }) => {
+    const isOtherManager = ({ manager }: { readonly manager: string }): boolean =>
+      applier?.decided !== true || manager !== applier.manager;
+    return findings
+      .filter(({ dispute, severity }) => dispute === undefined && severity === "warning")
+      .filter(({ verdict, managers }) => fieldVerdicts.includes(verdict) && managers.some(isOtherManager))
+      .map((finding) => ({ plan, finding }));
+  });
+}
+
+/** The closing sentence of a run without any contested field. */
+export function describeRunWithoutChoices({ plans }: PlanRun, verdict: Verdict): string {
+  const { otherErrorCount, refusedObjects, notCheckedCount, isResolved } = verdict;
+  if (isResolved) return `Nothing to resolve${describeCoverage(plans, verdict)}`;
+  if (otherErrorCount > 0)
+    return `No field is contested, but the apply has ${formatCount(otherErrorCount, "error")}: see kubectl ownership check`;
+  if (refusedObjects.length > 0) return describeRefusal(verdict);
+  return `Not resolved: ${notCheckedCount} not checked, where fields may be contested. ${acceptGapsAdvice}`;
+}
+
+/** The closing sentence once no step is left but those that were printed. */
+export function describeApplyAfterSteps({ plans }: PlanRun, verdict: Verdict): string {
+  const coverage = describeCoverage(plans, verdict);
+  if (verdict.refusedObjects.length > 0) return describeRefusal(verdict);
+  if (verdict.succeeds) return `The apply will then succeed${coverage}`;
+  const advice = verdict.isResolved || verdict.notCheckedCount === 0 ? "" : `. ${acceptGapsAdvice}`;
+  return `Whether the apply then succeeds is not known${coverage}${advice}`;
+}
+
+const acceptGapsAdvice = "kubectl ownership check says why, and --out-of-scope accepts it";
+
+function describeRefusal({ refusedObjects }: Verdict): string {
+  const names = formatList(refusedObjects.map(({ object }) => formatObjectKey(object)));
+  return `The apply of ${names} will fail, for a reason that your settings hide or downgrade`;
+}
+
+function describeCoverage(plans: readonly Plan[], { notCheckedCount }: Verdict): string {
+  const parts = [notCheckedCount === 0 ? undefined : `${notCheckedCount} not checked`, describeOutOfScope(plans)];
+  const text = parts.filter((part) => part !== undefined).join(", ");
+  return text === "" ? "" : ` (${text})`;
+}

@@ -1,0 +1,164 @@
+/** `resolve` reports success only if the apply succeeds, and its text says what each choice costs. */
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
+import { answering, live, manifest, setUp } from "../../support/resolve.ts";
+
+const successPattern = /Nothing to resolve|will then succeed/;
+const configMap = "kind: ConfigMap\ndata:\n  mode: plain\n";
+
+function printLastApplied(value: object, owner = "kubectl-last-applied"): string {
+  const annotation = `kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify(value)}' # @${owner}`;
+  return `metadata:\n  annotations:\n    ${annotation}\n`;
+}
+
+describe("exit code 0", () => {
+  test("is given if every object was checked and nothing is contested", async () => {
+    const { run, runJson } = setUp(configMap, "data:\n  mode: plain # @ci\n");
+    expect(await run("resolve")).toMatchObject({ code: 0, stdout: "Nothing to resolve\n" });
+    expect(await runJson("resolve")).toMatchObject({ succeeds: true, resolved: true, notChecked: 0 });
+  });
+
+  test.each([
+    ["without", "resolve", configMap, "data:\n  mode: plain # @ci\n"],
+    ["with", "resolve --yes --choose image=take-theirs", manifest, live],
+  ])("is not given %s choices while an object is not checked, unless it is out of scope", async (_, line, ...files) => {
+    const { run, runJson, root, text } = setUp(...files);
+    const unsaved = "apiVersion: v1\nkind: Service\nmetadata: {name: other}\nspec: {ports: [{port: 80}]}\n";
+    writeFileSync(path.join(root, "web.yaml"), `${text}---\n${unsaved}`);
+    const { code, stdout } = await run(line);
+    expect(stdout).not.toMatch(successPattern);
+    expect(stdout).toContain("1 not checked");
+    expect(code).toBe(1);
+    expect(await runJson(line)).toMatchObject({ succeeds: false, resolved: false, notChecked: 1 });
+    expect(await run(`${line} --out-of-scope Service`)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining("1 out of scope"),
+    });
+  });
+
+  test("is not given if the apply has another error", async () => {
+    const { code, stdout } = await setUp(`${configMap}immutable: maybe\n`, "data:\n  mode: plain # @ci\n").run(
+      "resolve",
+    );
+    expect(stdout).toBe("No field is contested, but the apply has 1 error: see kubectl ownership check\n");
+    expect(code).toBe(1);
+  });
+
+  test("is not given for a conflict whose rule is switched off", async () => {
+    const { run, root } = setUp(configMap, "data:\n  mode: fast # @tuner=Update\n");
+    writeFileSync(
+      path.join(root, ".field-ownership.yaml"),
+      'paths:\n- path: web.yaml\n  severities: {apply-conflict: "off"}\n',
+    );
+    const { code, stdout } = await run("resolve");
+    expect(stdout).toMatch(/^The apply of ConfigMap \S+ will fail/);
+    expect(code).toBe(1);
+  });
+
+  test("is not given while a warning about another manager's field has no choices", async () => {
+    const lastApplied = printLastApplied({ spec: { replicas: 2 } }, "kubectl-client-side-apply=Update");
+    const liveText = lastApplied + live.replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
+    const { root } = setUp(
+      manifest.replace("  replicas: 2\n", ""),
+      liveText.replaceAll("@ci", "@kubectl-client-side-apply=Update"),
+    );
+    const line = "resolve -f web.yaml --live live.json --apply-with client-side --yes";
+    const { code, stdout } = await cli(line, { cwd: root });
+    expect(stdout).toMatch(/replicas from 5 to 1.*\n {2}help: /);
+    expect(stdout).not.toMatch(successPattern);
+    expect(code).toBe(1);
+    expect(JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout)).toMatchObject({
+      resolved: false,
+      leftOut: [{ code: "removes-field", path: ".spec.replicas" }],
+    });
+  });
+
+  test("is not given if the input ends at the confirmation", async () => {
+    const { run, read, text } = setUp(manifest, live);
+    expect((await run("resolve", answering("", "2"))).code).toBe(1);
+    expect(read()).toBe(text);
+  });
+});
+
+describe("a field that another writer has replaced", () => {
+  const settledLive = live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
+  const settled = manifest.replace("  replicas: 2\n", "");
+  const rolling = `${settled}  strategy:\n    type: RollingUpdate\n    rollingUpdate: {maxSurge: 1}\n`;
+  const recreating = `${settledLive}  strategy:\n    type: Recreate # @kubectl-patch=Update\n`;
+
+  test("cannot be left to them while the file has the settings that their value excludes", async () => {
+    const { fields } = await setUp(rolling, recreating).runJson("resolve");
+    expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent)).toEqual(["keep-mine", "take-theirs"]);
+  });
+
+  test("fails check if the file has only those settings", async () => {
+    const { findings } = await setUp(rolling.replace("    type: RollingUpdate\n", ""), recreating).runJson("check");
+    expect(findings).toContainEqual(
+      expect.objectContaining({ code: "excluded-field", path: ".spec.strategy.rollingUpdate" }),
+    );
+  });
+
+  test.each([
+    ["type", rolling, recreating, "  strategy:\n    type: Recreate\n", "rollingUpdate"],
+    [
+      "value",
+      `${settled}        env:\n        - name: MODE\n          value: plain\n`,
+      `${settledLive}        env:\n        - name: MODE # @ci\n          valueFrom:\n            fieldRef: {apiVersion: v1, fieldPath: spec.nodeName} # @kubectl-edit=Update\n`,
+      "fieldPath: spec.nodeName",
+      "value: plain",
+    ],
+    [
+      "httpGet",
+      `${settled}        livenessProbe:\n          httpGet: {port: 80}\n`,
+      `${settledLive}        livenessProbe:\n          tcpSocket:\n            port: 81 # @kubectl-edit=Update\n`,
+      "tcpSocket:\n            port: 81",
+      "httpGet",
+    ],
+  ])("%s is taken with all that belongs to it", async (name, file, liveText, added, removed) => {
+    const { run, read } = setUp(file, liveText);
+    const { code, stderr } = await run(`resolve --choose ${name}=take-theirs --write`);
+    expect(code, stderr).toBe(0);
+    expect(read()).toContain(added);
+    expect(read()).not.toContain(removed);
+    expect((await run("check")).code).toBe(0);
+  });
+});
+
+describe("what a choice costs", () => {
+  test("a later edit that will conflict is in the text, before and after the choice", async () => {
+    const { run } = setUp(manifest, live);
+    const remark = "your next edit of it will conflict";
+    expect((await run("resolve --yes")).stdout).toMatch(new RegExp(`\\[take-theirs\\].*\\n +${remark}`));
+    expect((await run("resolve --yes --choose image=take-theirs")).stdout).toMatch(
+      new RegExp(`image .*: Take theirs\\n +${remark}`),
+    );
+  });
+
+  describe("an edit of the user's", () => {
+    const liveText = printLastApplied({ spec: { replicas: 1 } }) + live;
+    const asKubectl = "-f web.yaml --live live.json --field-manager kubectl --server-side";
+    const run = (line: string) => {
+      const { root, read } = setUp(manifest, liveText.replaceAll("@ci", "@kubectl"));
+      return cli(`${line} ${asKubectl}`, { cwd: root }).then((result) => ({ ...result, text: read() }));
+    };
+
+    test("is named by each choice that drops it", async () => {
+      const { fields } = JSON.parse((await run("resolve -o json")).stdout);
+      expect(fields[0].resolutions).toMatchObject([
+        { intent: "leave", dropsEdit: true },
+        { intent: "take-theirs", dropsEdit: true },
+        { intent: "keep-mine", dropsEdit: false },
+      ]);
+      expect((await run("resolve")).stdout).toMatch(/\[leave\].*\n +drops your edit/);
+      expect((await run("resolve --choose replicas=leave")).stdout).toMatch(/Leave it to them\n +drops your edit/);
+    });
+
+    test("is kept by fix --unowned, even if an autoscaler sets the field", async () => {
+      const { stdout, stderr, text } = await run("fix --unowned --write");
+      expect(stdout + stderr).toMatch(/kept replicas .*your own edit of it would go too/);
+      expect(text).toContain("replicas: 2");
+    });
+  });
+});

@@ -1,0 +1,55 @@
+/** A manifest and its saved live object in a folder, for the tests of `resolve`. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { printJson } from "../../shared/fieldpath/json.ts";
+import { cli } from "./cli.ts";
+import { readFixture } from "./fixture.ts";
+import { folderWith } from "./folder.ts";
+
+const inputs = "-f web.yaml --live live.json --field-manager ci --server-side";
+
+export function printLive(manifest: string, liveText: string): string {
+  const live = readFixture(`//- manifest\n${manifest}//- live\n${liveText}`).snapshots[0]?.live;
+  return live?.state === "live" ? printJson(live.live.object) : "";
+}
+
+export function setUp(manifest: string, liveText: string) {
+  const { text } = readFixture(`//- manifest\n${manifest}`);
+  const { root } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
+  const run = (line: string, ask?: (question: string) => Promise<string | undefined>) =>
+    cli(`${line} ${inputs}`, { cwd: root, ask });
+  const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
+  return { root, text, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
+}
+
+export const manifest = `kind: Deployment
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+      - name: app
+        image: app:1 # pinned
+`;
+export const live = `spec:
+  replicas: 5 # @kube-controller-manager=Update/scale
+  selector: {matchLabels: {app: web}} # @ci
+  template:
+    metadata:
+      labels:
+        app: web # @ci
+    spec:
+      containers:
+      - name: app # @ci
+        image: app:2 # @kubectl-set=Update
+`;
+
+/** Answers the questions in turn. A function is called for its answer, and may change the files meanwhile. */
+export function answering(...answers: (string | (() => string))[]) {
+  return async () => {
+    const answer = answers.shift();
+    return typeof answer === "function" ? answer() : answer;
+  };
+}
