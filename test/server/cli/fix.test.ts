@@ -32,7 +32,8 @@ test("prints a diff, and changes the file only with --write", async () => {
 });
 
 test("--unowned turns an export into a manifest, and says what stays and what a new cluster would lack", async () => {
-  const { fix, read } = setUp({ "api.yaml": data("changedFiles/export/manifest.yaml") });
+  const unedited = data("changedFiles/export/manifest.yaml").replace("  replicas: 3\n", "  replicas: 5\n");
+  const { fix, read } = setUp({ "api.yaml": unedited });
   const { stderr } = await fix("-f api.yaml --unowned --write");
   expect(read()).toBe(data("fixes/editedArgs/fromExport.yaml").replace(/ {2}# Wait.*\n.*\n/, ""));
   expect(stderr).toContain("api.yaml: kept containers[app].args of Deployment shop/api: set by kubectl edit");

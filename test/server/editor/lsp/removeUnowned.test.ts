@@ -122,7 +122,9 @@ test("the first quick fix, the diff and the hover link of an export cover the wh
   const line = text.split("\n").findIndex((content) => content.startsWith("  creationTimestamp"));
   const actions = await actionsAt(editor, line, "quickfix");
   const cleaned = editor.edited(uri, actions[0] ?? expect.unreachable());
-  expect(cleaned).not.toMatch(/uid:|replicas:/);
+  expect(cleaned).not.toMatch(/uid:|status:/);
+  // The autoscaler owns replicas, but the user has edited it since the export.
+  expect(cleaned).toContain("replicas: 3");
   expect(actions.at(-1)?.command?.arguments).toEqual([{ uri }]);
 
   const position = { line, character: 3 };
