@@ -13,11 +13,21 @@ export function printLive(manifest: string, liveText: string): string {
   return live?.state === "live" ? printJson(live.live.object) : "";
 }
 
-export function setUp(manifest: string, liveText: string) {
+type Ask = (question: string) => Promise<string | undefined>;
+
+interface Workspace {
+  readonly root: string;
+  /** The manifest's text before any command. */
+  readonly text: string;
+  run(line: string, ask?: Ask): ReturnType<typeof cli>;
+  runJson(line: string): Promise<ReturnType<typeof JSON.parse>>;
+  read(): string;
+}
+
+export function setUp(manifest: string, liveText: string): Workspace {
   const { text } = readFixture(`//- manifest\n${manifest}`);
   const { root } = folderWith({ "web.yaml": text, "live.json": printLive(manifest, liveText) });
-  const run = (line: string, ask?: (question: string) => Promise<string | undefined>) =>
-    cli(`${line} ${inputs}`, { cwd: root, ask });
+  const run = (line: string, ask?: Ask) => cli(`${line} ${inputs}`, { cwd: root, ask });
   const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
   return { root, text, run, runJson, read: () => readFileSync(path.join(root, "web.yaml"), "utf8") };
 }
@@ -47,7 +57,7 @@ export const live = `spec:
 `;
 
 /** Answers the questions in turn. A function is called for its answer, and may change the files meanwhile. */
-export function answering(...answers: (string | (() => string))[]) {
+export function answering(...answers: (string | (() => string))[]): Ask {
   return async () => {
     const answer = answers.shift();
     return typeof answer === "function" ? answer() : answer;

@@ -30,15 +30,13 @@ import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
-import { isRuntimePlaceholder } from "./dispute.ts";
+import { dropsOwnEdit, isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { orderIntents, recommendIntent } from "./recommendation.ts";
 import { describeOption, planCommands } from "./steps.ts";
-
-const droppedEditRemark = " (drops your edit)";
 
 /**
  * Adapts the advice to where the field is set, such as a patch or a chart's values, and to the results of trying the
@@ -216,14 +214,19 @@ function describeOverwrittenItems({ snapshot, field, authorship }: Dispute): str
   return effects.length === 0 ? "" : `, which ${formatList(effects)}`;
 }
 
-function describeTakingTheirs({ dispute, writing, removal, isRecommended }: Speech, { leaving }: Proposal): string {
+function remarkOnDroppedEdit({ dispute, isRecommended }: Speech, intent: Intent): string {
+  return dropsOwnEdit(dispute, intent, isRecommended) ? " (drops your edit)" : "";
+}
+
+function describeTakingTheirs(speech: Speech, { intent, leaving }: Proposal): string {
+  const { dispute, writing, removal, isRecommended } = speech;
   const { snapshot, kind, field, authorship, habit } = dispute;
   const equivalence = explainEquivalentValues(snapshot, field)?.advice;
   if (equivalence !== undefined) return equivalence;
-  const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
+  const remark = remarkOnDroppedEdit(speech, intent);
   if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
   if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit)
-    return `To keep it, ${writing ?? "use the live value"}`;
+    return `To keep it, ${writing ?? "use the live value"}${remark}`;
   // The advice for an ignore rule already uses the words "to keep the live value". If that advice is shown too, word
   // the advice to copy the value differently.
   const hasIgnoreRule =
@@ -249,11 +252,12 @@ function describeMerge(speech: Speech, proposal: Proposal): string {
   return `${purpose}, ${writing === undefined ? edit : `${writing} with the live changes`}${forceStep}`;
 }
 
-function adviseLeaving({ dispute, isRecommended, removal, leaving }: Speech, proposal: Proposal): Advice {
-  const { snapshot, kind, field, authorship } = dispute;
+function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
+  const { dispute, isRecommended, removal, leaving } = speech;
+  const { snapshot, kind, field } = dispute;
   const { path, live, sent } = field;
   const purpose = `leave it to ${nameOwners(dispute)}`;
-  const remark = authorship.hasOwnEdit && !isRecommended ? droppedEditRemark : "";
+  const remark = remarkOnDroppedEdit(speech, proposal.intent);
   if (leaving !== undefined) return { advice: `To ${purpose}, ${leaving}${remark}` };
   if (proposal.leaving === "ignore-rule") {
     return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };

@@ -15,6 +15,8 @@ export interface DisputeWords {
   readonly values: { readonly live: string; readonly sent: string } | undefined;
   /** The live fields that the file lacks, or else the disputed field. */
   readonly fields: string;
+  /** False if a patch or a value changes the field, as for a rendered or generated manifest. */
+  readonly isEditedInPlace: boolean;
 }
 
 type OfferEffect = Pick<Offer, "hint" | "effect">;

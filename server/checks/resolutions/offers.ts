@@ -37,9 +37,10 @@ export function describeContestedField(
   dispute: Dispute,
   recommended: Intent | undefined,
   failures?: ReadonlyMap<Intent, string>,
+  isEditedInPlace: boolean = dispute.snapshot.rendered === undefined,
 ): FieldResolutions | undefined {
   if (isSimulated(dispute.snapshot.live)) return undefined;
-  const words = chooseWords(dispute);
+  const words = { ...chooseWords(dispute), isEditedInPlace };
   const offers: Offer[] = [];
   for (const intent of new Set([recommended, ...orderIntents(dispute)])) {
     if (intent === undefined || failures?.has(intent)) continue;
@@ -60,7 +61,7 @@ export function describeContestedField(
   return { id: identifyDispute(dispute), applyEffect: describeApplyEffect(dispute, words), offers };
 }
 
-function chooseWords(dispute: Dispute): DisputeWords {
+function chooseWords(dispute: Dispute): Omit<DisputeWords, "isEditedInPlace"> {
   const { snapshot, field, leftovers } = dispute;
   const others = field.managers.filter((owner) => getManagerRole(snapshot, owner) !== "own");
   return {
@@ -93,10 +94,10 @@ function describeStep(
   dispute: Dispute,
   proposal: Proposal,
   name: string,
-  { values }: DisputeWords,
+  { values, isEditedInPlace }: DisputeWords,
   dropsEdit: boolean,
 ): string {
-  const { snapshot, kind } = dispute;
+  const { kind } = dispute;
   const { intent, leaving } = proposal;
   if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name, values);
   if (intent === "merge") return `keep both changes to ${name}`;
@@ -105,8 +106,7 @@ function describeStep(
     return `drop your edit, ${leaving === "ignore-rule" ? "ignore" : "omit"} ${name}`;
   if (dropsEdit) return `drop your edit of ${name}${values === undefined ? "" : ` for ${values.live}`}`;
   if (leaving === "ignore-rule") return `ignore ${name}`;
-  if (leaving === "removal")
-    return snapshot.rendered === undefined ? `remove ${name} from the file` : `stop setting ${name}`;
+  if (leaving === "removal") return isEditedInPlace ? `remove ${name} from the file` : `stop setting ${name}`;
   return values === undefined ? `copy the live ${name}` : `set ${name} to ${values.live}${describeDuration(dispute)}`;
 }
 

@@ -77,7 +77,9 @@ export async function resolveDispute(
   });
   const choice = chosen && passed.get(chosen)?.choice;
   const report: DisputeReport = { ...describeDispute(dispute), resolutions, failures, chosen: choice?.proposal.intent };
-  const contested = describeContestedField(dispute, recommended, failures);
+  const { build, file } = target.object.scope;
+  const isEditedInPlace = build === undefined && !isGeneratedFile(file.text);
+  const contested = describeContestedField(dispute, recommended, failures, isEditedInPlace);
   const offers = contested?.offers.map((offer) => {
     const result = passed.get(offer.intent);
     return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
