@@ -27,6 +27,24 @@ import { eventually, suite } from "./suite.ts";
 
 const conflicts = ["11: replicas", "23: tolerations", "30: image", "33: value"];
 
+const database = `apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: db, namespace: shop}
+spec:
+  replicas: 2
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}
+  selector: {matchLabels: {app: db}}
+  template:
+    metadata: {labels: {app: db}}
+    spec: {containers: [{name: db, image: db}]}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+`;
+
+const scaleEntry = `{manager: kubectl, operation: Update, subresource: scale, apiVersion: apps/v1,
+  fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:replicas": {}}}}`;
+
 export const run: () => Promise<void> = suite({
   "the installed extension is loaded at once": async () => {
     const bundle = path.join(vscode.extensions.getExtension(extensionId)?.extensionPath ?? "", "dist/client.cjs");
@@ -104,6 +122,26 @@ export const run: () => Promise<void> = suite({
     await eventually("three conflicts", () =>
       assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]),
     );
+  },
+
+  "a squiggle warns against a forced apply that would delete claims, and lists that choice last": async () => {
+    const scaled = database
+      .replace("replicas: 2", "replicas: 5")
+      .replace("namespace: shop", `namespace: shop, uid: "1", managedFields: [${scaleEntry}]`);
+    await writeFile("live/database.yaml", scaled);
+    await writeFile("shop/database.yaml", `# field-manager: team-cd\n${database}`);
+    const document = await open("shop/database.yaml");
+    const ending =
+      "Don't force it: that would cut replicas and delete claims. Choose: take theirs, leave it to them or keep mine";
+    await eventually("the warning", () => {
+      const message = findings(document)[0]?.message ?? "";
+      assert.ok(message.endsWith(ending), message);
+    });
+    await openHover(document, "replicas:", "Don't force it");
+    await picture("force-warning");
+    await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
+    for (const file of ["shop/database.yaml", "live/database.yaml"])
+      await vscode.workspace.fs.delete(workspaceFile(file));
   },
 
   "a base is checked as rendered by its overlay, and a fix edits the base": async () => {
