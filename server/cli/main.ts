@@ -10,12 +10,14 @@ import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
 import { failWith } from "./exitCode.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
+import { provideAbortSignalAny } from "./process/abortSignalAny.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
 import { readInstalledVersion } from "./process/installation.ts";
 import { runCommandLine } from "./run.ts";
 import { printLine } from "./terminal/printable.ts";
 import { createPrompt } from "./terminal/prompt.ts";
 
+provideAbortSignalAny();
 limitHeapOfLongRun();
 cleanUpOnSignals();
 allowBlockingReads();

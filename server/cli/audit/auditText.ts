@@ -1,10 +1,11 @@
 /** An audit as text: the managers, what deserves a look, what was not checked, and the verdict. */
-import { styleText } from "node:util";
+
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../shared/util/text.ts";
 import { countColumns, sanitizeLine } from "../terminal/printable.ts";
+import { styleText } from "../terminal/styles.ts";
 import type {
   Audit,
   AuditedObject,
@@ -46,7 +47,7 @@ export function formatAuditText(audit: Audit, context: TextContext, useColor: bo
     ...describeGapSection("Out of scope", audit.outOfScope, context),
     { heading: describeVerdict(audit), lines: listVerdictNotes(audit) },
   ];
-  const emphasize = (text: string): string => (useColor ? styleText("bold", text, { validateStream: false }) : text);
+  const emphasize = (text: string): string => (useColor ? styleText("bold", text) : text);
   return sections
     .map(({ heading, lines }) => `${[emphasize(sanitizeLine(heading)), ...lines.map(sanitizeLine)].join("\n")}\n`)
     .join("\n");

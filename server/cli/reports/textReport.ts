@@ -1,6 +1,5 @@
 /** The text report of `check`: `file:line:column: severity: message [code]`, a code frame, notes and a summary line. */
 
-import { styleText } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import {
   type AdvisedCommand,
@@ -36,6 +35,7 @@ import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.t
 import { countRunTotals, type PlanRun } from "../model.ts";
 import { formatCodeFrame } from "../terminal/codeFrame.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
+import { type Style, styleText } from "../terminal/styles.ts";
 import { printChangedFiles } from "./changedFiles.ts";
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
@@ -257,15 +257,12 @@ type TextStyles = ReturnType<typeof createTextStyles>;
 
 /** The text styles of the report. With colour off, each method returns its text unchanged. */
 function createTextStyles(useColor: boolean) {
-  const style = (format: StyleFormat, text: string): string =>
-    useColor ? styleText(format, text, { validateStream: false }) : text;
+  const style = (format: Style, text: string): string => (useColor ? styleText(format, text) : text);
   return {
     strong: (text: string) => style("bold", text),
     faint: (text: string) => style("dim", text),
-    severity: (severity: Severity, text: string) => style(["bold", colorsBySeverity[severity]], text),
+    severity: (severity: Severity, text: string) => style("bold", style(colorsBySeverity[severity], text)),
   };
 }
-
-type StyleFormat = Parameters<typeof styleText>[0];
 
 const colorsBySeverity = { error: "red", warning: "yellow", information: "blue", hint: "cyan" } as const;
