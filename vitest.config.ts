@@ -31,7 +31,7 @@ const spying = [
 ];
 
 const exclude = [
-  ...["test/cluster/**", "test/editor/**", "test/hostile/**", "**/node_modules/**"],
+  ...["test/cluster/**", "test/editor/**", "test/hostile/**", "test/install/**", "**/node_modules/**"],
   ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
 ];
 
