@@ -22,6 +22,7 @@ import {
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -67,7 +68,7 @@ const extraFieldProposers: Proposers = {
   "take-theirs": ({ snapshot, leftovers }) =>
     snapshot.object.kind === "Secret" || leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))
       ? []
-      : [{ writes: leftovers.map(({ path, live }) => ({ path, value: live })) }],
+      : [{ writes: leftovers.map((leftover) => ({ path: leftover.path, value: getValueToKeep(snapshot, leftover) })) }],
   leave: proposeLeavingExtraFields,
   "take-over": proposeRetiringHolders,
 };

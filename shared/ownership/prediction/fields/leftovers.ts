@@ -16,7 +16,7 @@ import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
 import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
-import type { DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { type DecidedApplier, getUpToDateLiveObject, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import {
   isBookkeepingField,
@@ -36,7 +36,6 @@ import { isCertificateInjection, listInjectedCertificates } from "./injectedCert
  */
 export interface Leftover {
   readonly path: FieldPath;
-  /** The live value, without the injected certificates inside it, so that they are not copied into a file. */
   readonly live: Value;
   /**
    * Who left the field behind. `own` means this file's deployer, in an earlier apply under another manager name or
@@ -88,6 +87,13 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
     ? leftovers
     : leftovers.filter(({ role }) => role === "hand");
 });
+
+/** The value to copy into a file to keep a leftover: the live value, without the injected certificates inside it. */
+export function getValueToKeep(snapshot: Snapshot, { path, live }: Leftover): Value {
+  const { type } = snapshot.kind;
+  const liveObject = getUpToDateLiveObject(snapshot.live) ?? null;
+  return valueAtPath(withoutFields(liveObject, listInjectedCertificates(snapshot, path), type), path, type) ?? live;
+}
 
 /** The leftovers of earlier applies, by this deployer or another. */
 export function findDeployerLeftovers(snapshot: Snapshot): readonly Leftover[] {
@@ -176,7 +182,7 @@ function findLeftoverAt(
   if (fate !== "stays" && keepers.length > 0) return undefined;
   return {
     path,
-    live: valueAtPath(withoutFields(live.object, listInjectedCertificates(snapshot, path), type), path, type) ?? value,
+    live: value,
     role,
     owner,
     otherHolders: keepers.filter((other) => holders.get(other) !== "hand"),

@@ -16,7 +16,7 @@ import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isBookkeepingField, isDeployerMetadata } from "../../owners/deployers.ts";
 import { getManagerRole } from "../../owners/roles.ts";
-import { findLeftovers } from "./leftovers.ts";
+import { findLeftovers, getValueToKeep } from "./leftovers.ts";
 
 /** One field that was edited by hand. */
 export interface ManualEdit {
@@ -41,7 +41,12 @@ export const findManualEdits: (snapshot: Snapshot) => readonly ManualEdit[] = me
   }
   const additions = findLeftovers(snapshot)
     .filter(({ role }) => role === "hand")
-    .map(({ path, owner, live: value }) => ({ path, owner, live: value, sent: undefined }));
+    .map((leftover) => ({
+      path: leftover.path,
+      owner: leftover.owner,
+      live: getValueToKeep(snapshot, leftover),
+      sent: undefined,
+    }));
   return [...changesByPath.values(), ...additions];
 });
 
