@@ -28,7 +28,7 @@ import {
   withoutFields,
 } from "../../../shared/ownership/prediction/predict.ts";
 import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/schemaProblems.ts";
-import { findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
+import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { toWrittenPath, withLiveValue } from "../fixes/keepLive/writeLiveValue.ts";
@@ -92,15 +92,19 @@ function widenToKeyedItem(path: FieldPath): FieldPath {
   return endsInMergeKey(path) ? path.slice(0, -1) : path;
 }
 
-/** The snapshot whose manifest agrees with the live object at these paths. */
+/** The snapshot whose manifest agrees with the live object at these paths, and has nothing that their values exclude. */
 export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot {
   if (paths.length === 0) return snapshot;
   const { object, kind } = snapshot;
   let value = object.value;
   for (const path of paths) {
     const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
-    value =
-      live === undefined ? withoutFields(value, [path], kind.type) : withLiveValue(value, { path, live }, kind.type);
+    const { added, removed } = findReplacement(snapshot, path) ?? {
+      added: live === undefined ? [] : [{ path, value: live }],
+      removed: live === undefined ? [path] : [],
+    };
+    for (const write of added) value = withLiveValue(value, { path: write.path, live: write.value }, kind.type);
+    value = withoutFields(value, removed, kind.type);
   }
   return { ...snapshot, object: { ...object, value } };
 }
