@@ -12,7 +12,7 @@ import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/co
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
 import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
-import { isCurrentEntry } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { isCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -176,15 +176,16 @@ export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
  * Whether the former deployers have stopped deploying this object. This requires that none of their apply units (such
  * as a Helm release) is still installed, and that no former deployer wrote after the current applier's last write.
  */
-function hasStoppedDeploying({ snapshot, field: { managers }, habit }: Dispute): boolean {
+function hasStoppedDeploying({ snapshot, field: { managers }, habit, authorship }: Dispute): boolean {
   const { live, applier, otherUnits = [] } = snapshot;
   if (habit !== "former" || live.state !== "live" || !applier.decided) return false;
   const lastOwnWrite = live.live.managedFields.find((entry) => isCurrentEntry(applier, entry))?.time;
   return managers.every((owner) => {
     const { role, kind, isGuess } = classifyManager(snapshot, owner);
-    if (role === "own") return true;
+    const wroteLater = isNewerThanLastApply(snapshot, owner);
+    // A later write under the applier's own name is no leftover: it may be somebody's patch.
+    if (role === "own") return !wroteLater || authorship.changedBy === "me";
     const isInstalled = otherUnits.some((unit) => unit.presence !== "unknown" && unit.managers.includes(owner.manager));
-    const wroteLater = lastOwnWrite !== undefined && owner.time !== undefined && owner.time > lastOwnWrite;
     // Flux or Argo CD may still reconcile the object even if none of its Kustomizations or Applications was read. The
     // only evidence that the tool has stopped is that the current applier applied the object, and the tool has not
     // overwritten that apply.

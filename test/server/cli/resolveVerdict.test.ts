@@ -1,5 +1,5 @@
 /** `resolve` reports success only if the apply succeeds, and its text says what each choice costs. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
@@ -89,7 +89,8 @@ describe("a field that another writer has replaced", () => {
   const recreating = `${settledLive}  strategy:\n    type: Recreate # @kubectl-patch=Update\n`;
 
   test("cannot be left to them while the file has the settings that their value excludes", async () => {
-    const { fields } = await setUp(rolling, recreating).runJson("resolve");
+    const { fields, problem } = await setUp(rolling, recreating).runJson("resolve");
+    expect(problem).toBeUndefined();
     expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent)).toEqual(["keep-mine", "take-theirs"]);
   });
 
@@ -124,6 +125,20 @@ describe("a field that another writer has replaced", () => {
     expect(read()).not.toContain(removed);
     expect((await run("check")).code).toBe(0);
   });
+});
+
+test("a later patch under the applier's own name is not taken for a leftover", async () => {
+  const { root, runJson } = setUp(
+    `${configMap}  size: small\n`,
+    "data:\n  mode: fast # @ci=Update\n  size: small # @ci\n",
+  );
+  const liveFile = path.join(root, "live.json");
+  const object = JSON.parse(readFileSync(liveFile, "utf8"));
+  for (const entry of object.metadata.managedFields)
+    entry.time = entry.operation === "Update" ? "2026-11-02T00:00:00Z" : "2026-11-01T00:00:00Z";
+  writeFileSync(liveFile, JSON.stringify(object));
+  expect((await runJson("check")).findings[0].message).toContain("a later write under the name ci owns data.mode");
+  expect(await runJson("resolve --yes")).toMatchObject({ open: 1, steps: [] });
 });
 
 describe("what a choice costs", () => {

@@ -2,6 +2,7 @@ import { leaves, size } from "../../../../shared/fieldpath/set.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
+import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
@@ -17,6 +18,9 @@ import { locateConflict } from "./applyConflict.ts";
  * (Helm), or when a manager was renamed. Fields that kubectl's unchanged last-applied annotation covers don't conflict
  * and are not reported. `kubectl scale` counts as a manual edit, not as an apply of this file.
  *
+ * An entry that is newer than the last apply may be a patch with `--field-manager`. Its value is then somebody's edit,
+ * so choose which value to keep.
+ *
  * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes
  * only the fields that it changes, so the others conflict later. List your other manager names under `us` in
  * `.field-ownership.yaml`.
@@ -30,10 +34,14 @@ export const selfConflict: Rule = {
       if (!isSelfConflict(snapshot, managers)) continue;
       const otherFieldCount = Math.max(0, ...managers.map(({ fields }) => size(leaves(fields)) - 1));
       const otherFieldsText = otherFieldCount === 0 ? "" : ` and ${formatCount(otherFieldCount, "more field")}`;
+      const laterWrite = managers.find((entry) => isNewerThanLastApply(snapshot, entry));
+      const holder = laterWrite
+        ? `a later write under the name ${laterWrite.manager}`
+        : `${nameOlderManagedFieldsEntry(snapshot, managers)} still`;
       report({
         ...locateConflict(conflict),
         verdict: getServerSideFailureVerdict(snapshot),
-        detail: `${nameOlderManagedFieldsEntry(snapshot, managers)} still owns ${formatShortFieldPath(path)}${otherFieldsText}`,
+        detail: `${holder} owns ${formatShortFieldPath(path)}${otherFieldsText}`,
         advise: () => ({ forceDamage: describeForceDamage(snapshot, conflict) }),
       });
     }

@@ -139,6 +139,13 @@ export function isCurrentEntry({ manager, with: method }: DecidedApplier, entry:
   return entry.manager === manager && entry.operation === "Update" && entry.subresource === "";
 }
 
+/** Whether an entry was written after the applier's own last write. False if either time is unknown. */
+export function isNewerThanLastApply({ applier, live }: Snapshot, { time }: ManagedFieldsEntry): boolean {
+  if (!applier.decided || live.state !== "live") return false;
+  const lastOwnWrite = live.live.managedFields.find((entry) => isCurrentEntry(applier, entry))?.time;
+  return lastOwnWrite !== undefined && time !== undefined && time > lastOwnWrite;
+}
+
 /** What the next apply does to the fields that only this entry holds and the manifest lacks. */
 export function getEntryFate(snapshot: Snapshot, entry: ManagedFieldsEntry): Leftover["fate"] {
   const { applier } = snapshot;
