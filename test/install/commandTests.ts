@@ -187,9 +187,9 @@ export function testResolveDialogue(openShell: ShellOpener): void {
     expectOutcome(await refuseToWrite(`y${keys.ctrlC}`), 130, /\^C\n?$/);
   });
 
-  test("resolve takes the end of input at the last question for a no", async () => {
-    const declined = await refuseToWrite(`n${keys.enter}`);
-    expectOutcome(await refuseToWrite(`y${keys.ctrlD}${keys.ctrlD}`), declined.exitCode, /\[y\/N\]: y\n/);
+  test("resolve leaves the steps after a no at the last question, and quits at the end of input", async () => {
+    expectOutcome(await refuseToWrite(`n${keys.enter}`), 0, /Add --write/);
+    expectOutcome(await refuseToWrite(`y${keys.ctrlD}${keys.ctrlD}`), 1, /\[y\/N\]: y\nerror: nothing was written/);
   });
 
   test("resolve asks nothing through a pipe, and takes no answer from it", async () => {
