@@ -141,13 +141,39 @@ export function buildAppendEntryEdit(
     const entryText = parent.kind === "list" ? printFlowItem(text, parent, value) : printFlowOrJson(text, name, value);
     return { range: { start: insertOffset, end: insertOffset }, newText: `${separator}${entryText}` };
   }
-  const at = endOfLine(text, lastEntry.value.end);
   const indent = firstEntry.start - startOfLine(text, firstEntry.start);
+  const valueEnd = endOfLine(text, lastEntry.value.end);
+  const at = parent.kind === "map" ? skipTrailingComments(source, parent, valueEnd, indent) : valueEnd;
   const lines =
     parent.kind === "list"
       ? printBlockItem(source, parent, value, indent)
       : printIndentedBlock(source, new Map([[name, value]]), indent);
   return { range: { start: at, end: at }, newText: `${detectNewline(text)}${lines}` };
+}
+
+/**
+ * Finds the end of the comments that belong above a new key of the map. They may be commented-out parts of its last
+ * value, which would become a part of the new key's value once they are switched on again.
+ */
+function skipTrailingComments({ text, root }: YamlSource, map: CollectionNode, from: number, indent: number): number {
+  // The last comments of a manifest may introduce the next document.
+  const takesAll = map === root && !map.entries.some(({ name }) => name === "metadata");
+  const lastValue = map.entries.at(-1)?.value;
+  const listIndent = lastValue?.kind === "list" && !lastValue.flow ? indent : Number.POSITIVE_INFINITY;
+  let end = from;
+  for (let lineEnd = from; text.includes("\n", lineEnd); ) {
+    const lineStart = text.indexOf("\n", lineEnd) + 1;
+    lineEnd = endOfLine(text, lineStart);
+    const line = text.slice(lineStart, lineEnd);
+    if (line.trim() === "") continue;
+    // `#_` marks a template action that is hidden as a comment, such as the `end` of the block that holds the map.
+    const [, before, after, dash] = /^( *)#(?!_) ?( *)(- )?/.exec(line) ?? [];
+    if (before === undefined || after === undefined) break;
+    const column = before.length + after.length;
+    if (takesAll || column > indent || (dash !== undefined && column >= listIndent)) end = lineEnd;
+    else break;
+  }
+  return end;
 }
 
 /** Prints a new item of a flow list in the style of its neighbours. */

@@ -227,7 +227,7 @@ const setups: readonly Setup[] = [
     name: "overlay-webhook",
     files: overlays(webhook("NAMESPACE")),
     ...{ ...overlay, opened: "base/web.yaml", deploy: byKubectl("--server-side -k prod"), owner: istio },
-    edited: { "prod/kustomization.yaml": "path: /webhooks/0/failurePolicy" },
+    edited: { "prod/kustomization.yaml": "failurePolicy: null" },
   },
   {
     name: "chart-value",

@@ -92,7 +92,7 @@ spec:
           image: "example.test/app:${tag}"
 `;
 
-/** A merge patch would reorder the containers and merge the list, so those edits always go into the kustomization. */
+/** The image gets an `images` entry and the list a JSON patch, so those edits always go into the kustomization. */
 const patchesIn = (fileOfReplicas: string): readonly string[] => [
   `leave replicas in ${fileOfReplicas}`,
   "take-theirs image in kustomization.yaml",

@@ -30,6 +30,7 @@ import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit, isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
@@ -85,6 +86,9 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     contested: describeContestedField(dispute, recommended, context.failures),
     unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined,
   };
+  const adoption = recommended === undefined ? findAdoption(dispute) : undefined;
+  if (adoption?.isCertain)
+    return { ...adoption.text, adviceWithoutForce: undefined, removalResult: undefined, command: undefined, ...origin };
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), ...origin };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
   const obstacles = [
@@ -100,7 +104,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     // A harmful choice is listed last in menus, but the warning against it is read first.
     const sentences = selected.toSorted((a, b) => Number(a.warnings === undefined) - Number(b.warnings === undefined));
     const orderedSentences = isForceOnly ? [...obstacles, ...sentences] : [...sentences, ...obstacles];
-    return composeAdvice(...mentionFormerName(dispute), ...orderedSentences);
+    return composeAdvice(adoption?.text, ...mentionFormerName(dispute), ...orderedSentences);
   };
   const choices = describeChoices(true);
   const { advice, warnings } = joinSentences(choices);

@@ -26,6 +26,7 @@
  * and so nothing to simulate.
  */
 
+export { type Adoption, findAdoption } from "./adoption.ts";
 export type { AdviceContext, AdvisedIntents } from "./advice.ts";
 export { adviseOnDispute, selectAdvisedIntents } from "./advice.ts";
 export { listConsequencesOfApply } from "./applyConsequences.ts";

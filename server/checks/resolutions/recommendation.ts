@@ -18,6 +18,7 @@ import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
+import { findAdoption } from "./adoption.ts";
 import { onlyAddsTo } from "./dispute.ts";
 import { describeLiftedRestrictions } from "./liftedRestrictions.ts";
 import type { Dispute } from "./model.ts";
@@ -28,6 +29,7 @@ import { findForceObstacle, findFormerManagerName, listProposals } from "./propo
  * evidence does not decide, so that the user must choose.
  */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
+  if (findAdoption(dispute)?.isCertain) return undefined;
   return listDecidedIntents(dispute).find(
     (intent) => !doesDamage(dispute, intent) && isAvailable(intent) && !mayWidenAccess(dispute, intent),
   );

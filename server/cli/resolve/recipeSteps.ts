@@ -55,7 +55,8 @@ export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand
   const fields = listDisputedFields(plans).filter(({ finding }) => finding.severity === "error");
   const isTried = areAllDisputesTried(plans);
   const conflictCount = isTried ? fields.length : errors.filter(mayBeDisputed).length;
-  if (conflictCount === 0) return "";
+  // An adopted release should not be upgraded at all.
+  if (conflictCount === 0 || fields.some(({ dispute }) => dispute.adoption?.isCertain)) return "";
   const otherErrorCount = errors.length - conflictCount;
   const steps: string[] = [];
   if (otherErrorCount > 0)

@@ -22,6 +22,7 @@ export function describeDisputedField(
   return [
     composeHeading(plan, finding, getFileName),
     ...(author === undefined ? [] : [`  ${author}`]),
+    ...(dispute.adoption === undefined ? [] : [`  ${dispute.adoption.text.advice}`]),
     ...resolutions.flatMap((resolution, index) => [
       `  ${label(resolution, index)} ${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`,
       ...listRemarks(finding, resolution).map((remark) => `      ${remark}`),

@@ -73,6 +73,8 @@ export function findOtherTrackingUnit(config: DeployerConfig, live: LiveObject):
     const { keepAnnotation } = deployer.getPrunePolicy({}, null);
     const areTwoReleases = isHelm && !isOwnRelease && isReleaseDeployer(unitDeployer);
     const name = nameUnit(deployer, `${namespacePrefix}${tracker.name}`);
+    if (unitDeployer === helmCliDeployer && isOwnRelease && !isHelm)
+      return { name, keepAnnotation, adoption: tracker.name === unitIdentity.name ? "likely" : "possible" };
     return { name, keepAnnotation, ...(areTwoReleases && { release: "other" }) };
   }
   return isOwnRelease && unitDeployer === fluxHelmRelease ? findManualUpgrade(live) : undefined;

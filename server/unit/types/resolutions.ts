@@ -7,7 +7,14 @@ import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
-import type { Consequence, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
+import type {
+  Adoption,
+  Consequence,
+  Dispute,
+  LaterEdit,
+  NextApply,
+  OptionText,
+} from "../../checks/resolutions/public.ts";
 import type { FileEdits } from "./fileEdits.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */
@@ -29,6 +36,8 @@ export interface DisputeReport {
   readonly changedBy: ChangedBy;
   /** What shows who changed it, such as "Helm's release". */
   readonly evidence: string | undefined;
+  /** Set if the other manager may have adopted the Helm release. Its advice comes before any choice. */
+  readonly adoption: Adoption | undefined;
   /** The field with both values, such as "image (live …:1.4.1, file …:1.5.0)". */
   readonly subject: string;
   /** Differs between two plans if the field has changed in a way that bears on the choice. It is not for output. */

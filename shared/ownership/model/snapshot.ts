@@ -166,6 +166,11 @@ export interface CompetingUnit extends OtherUnit {
    * a HelmRelease manages and which someone has also upgraded with the helm command.
    */
   readonly release?: "other" | "same";
+  /**
+   * Set if the object is in the release that the helm command upgrades, and Argo CD or Flux has applied it since.
+   * `likely`: that unit has the release's name. `possible`: it may share only this object with the release.
+   */
+  readonly adoption?: "likely" | "possible";
 }
 
 /**

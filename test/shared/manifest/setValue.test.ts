@@ -16,3 +16,13 @@ test.each<[name: string, before: string, keys: KeyPath, after: string | undefine
   ["not inside an anchor that is used elsewhere", "a: &x {b: 1}\nc: *x\n", ["a", "b"], undefined],
   ["not in a broken text", "a: [\n", ["a"], undefined],
 ])("%s", (_, before, keys, after) => expect(setValueInYamlText(before, 0, keys, 5)).toBe(after));
+
+test.each([
+  ["a:\n- 1\n# - 2\n\n# later\n", ["b"], "a:\n- 1\n# - 2\n\n# later\nb: 1\n"],
+  ["a:\r\n- 1\r\n# - 2", ["b"], "a:\r\n- 1\r\n# - 2\r\nb: 1"],
+  ["x:\n  a:\n  - 1\n  # - 2\n# about y\ny: 2\n", ["x", "b"], "x:\n  a:\n  - 1\n  # - 2\n  b: 1\n# about y\ny: 2\n"],
+  ["x:\n  a:\n    c: 1\n  #   d: 2\n", ["x", "b"], "x:\n  a:\n    c: 1\n  #   d: 2\n  b: 1\n"],
+  ["metadata: {}\n# The next object\n", ["b"], "metadata: {}\nb: 1\n# The next object\n"],
+])("a new key of %j goes below the comments that belong to the entries above it", (text, keys, expected) => {
+  expect(setValueInYamlText(text, 0, keys, 1)).toBe(expected);
+});

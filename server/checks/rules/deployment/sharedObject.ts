@@ -6,6 +6,7 @@ import {
   type Snapshot,
 } from "../../../../shared/ownership/model/snapshot.ts";
 import { findHelmOwnershipMismatches } from "../../../../shared/ownership/owners/releaseOwnership.ts";
+import { adviseOnAdoptedRelease, isAdoptedRelease } from "../advice/adoptedRelease.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -19,6 +20,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * One release can have two deployers too. A check with `--helm` names a Flux HelmRelease that upgrades the same
  * release, unless that is suspended. A check of the HelmRelease names an object that the helm command has written
  * since.
+ *
+ * If Argo CD or Flux has adopted a release that Helm installed, stop upgrading it with Helm, and don't uninstall it.
  *
  * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the
  * annotation must be in the chart: an uninstall ignores one on the live object. If the other unit serves another
@@ -36,7 +39,7 @@ export const sharedObject: Rule = {
         ...note,
         detail: `${upgradingHelmRelease} also upgrades this release, and Flux will undo an upgrade with the helm command`,
         ...composeAdvice(
-          "Make the change in the HelmRelease, or suspend it first",
+          "Stop upgrading it with Helm: make the change in the HelmRelease, or suspend that first",
           warn("Don't delete it while it is active: that uninstalls the release"),
         ),
       });
@@ -49,12 +52,21 @@ export const sharedObject: Rule = {
         detail: `The helm command also upgrades this release: it changed this ${object.kind} after Flux did, and Flux will undo that`,
         advice: "Put that change into the HelmRelease, and stop upgrading the release with the helm command",
       });
+    if (isAdoptedRelease(snapshot))
+      return report({
+        ...describeDoublyAppliedObject(object.kind, name),
+        ...composeAdvice(
+          adviseOnAdoptedRelease(snapshot),
+          warn("Don't uninstall the release: that deletes its objects"),
+        ),
+      });
     report({
       ...describeDoublyAppliedObject(object.kind, name),
       ...(release === "other" && {
         detail: `This ${object.kind} is also applied by ${name}: each upgrade takes it back, and dropping it from either release deletes it for both`,
       }),
       ...composeAdvice(
+        adviseOnAdoptedRelease(snapshot),
         `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files and apply this one again`,
         warn(`Don't uninstall or delete ${name} for this`),
       ),

@@ -1,7 +1,7 @@
 /** Applies a fix to a single kustomize overlay by writing a patch, when the field is set in a local or remote base. */
 
 import path from "node:path";
-import { comparePathElements } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import {
   fromPlainJson,
   isCollection,
@@ -15,21 +15,23 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import {
   type KeyPath,
   parseYamlDocumentAt,
   setValueInYamlText,
   valueAtKeyPath,
-  withValueAtKeyPath,
 } from "../../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
-import { jsonPointerToFieldPath, listValueChildren, typeAtPath } from "../../../../shared/typed/atPath.ts";
+import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
 import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
+import { isWithin } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { readIdentity } from "../../../repository/deployers/public.ts";
+import { type ObjectSelector, readIdentity } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
+import { extendMergePatch, type PatchedObject } from "./mergePatch.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 import {
   findOverlayDocument,
@@ -51,9 +53,10 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
   const [firstChange] = changes;
   const overlay = findOverlayDocument(build, object, texts);
   if (firstChange === undefined || overlay === undefined) return undefined;
-  const patchedFile = changes.every((change) => canOverlayPatchSetField(fix, overlay, change))
-    ? writeOverlayPatch(fix, texts)
-    : undefined;
+  // This patch is not tried by rendering, so it must be certain that it selects only this object.
+  const isCertain =
+    buildPatchHeader(fix) !== undefined && changes.every((change) => canOverlayPatchSetField(fix, overlay, change));
+  const patchedFile = isCertain ? writeOverlayPatch(fix, texts) : undefined;
   const isRemoval = changes.every(({ value }) => value === undefined);
   const changedPath = jsonPointerToFieldPath(
     isRemoval ? object.value : fixedObject,
@@ -65,26 +68,62 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
   return patchedFile && { ...patchedFile, title: fitFieldIntoTitle(changedPath, composeTitle) };
 }
 
-/** Writes the changes as a patch, without checking whether something that runs later overrides it. */
+/**
+ * Writes the changes into the overlay's one strategic merge patch for the object, or else into its one JSON patch. It is
+ * not checked whether something that runs later overrides them.
+ */
 export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
   const overlay = findOverlayDocument(fix.build, fix.object, texts);
-  const patchHeader = buildPatchHeader(fix);
-  if (overlay === undefined || patchHeader === undefined) return undefined;
+  if (overlay === undefined) return undefined;
+  const selection = selectObject(fix, overlay);
   return (
-    extendExistingPatch(fix, overlay, patchHeader, texts) ?? addPatchToKustomization(fix, overlay, patchHeader, texts)
+    extendExistingPatch(fix, overlay, selection, texts) ??
+    addMergePatch(fix, overlay, selection, texts) ??
+    extendJsonPatch(fix, overlay, selection, texts) ??
+    writeOverlayJsonPatch(fix, texts)
   );
 }
 
-/**
- * Writes the changes as a JSON patch, which runs last and merges nothing. It selects the object by its rendered name,
- * and so also serves objects whose written name is unknown, such as those of `helmCharts`.
- */
+/** Writes the changes as a new JSON patch, which runs after the other patches and merges nothing. */
 export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
   const overlay = findOverlayDocument(fix.build, fix.object, texts);
   if (overlay === undefined) return undefined;
-  const writtenName = stringAt(buildPatchHeader(fix), "metadata", "name");
-  const target = toPatchTarget(fix.build, fix.object, fix.snapshot, overlay.value, writtenName);
-  return appendPatch(overlay, { target, patch: printJsonPatch(fix) }, texts);
+  const { target } = selectObject(fix, overlay);
+  return appendPatch(overlay, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts);
+}
+
+/** How a patch selects the object. */
+interface Selection {
+  readonly header: Value;
+  readonly target: ObjectSelector;
+  /** Set if the header alone does not select the object, as for one of `helmCharts`, whose written name is unknown. */
+  readonly needsTarget: boolean;
+}
+
+function selectObject(fix: OverlayChanges, overlay: LocatedYamlValue): Selection {
+  const { build, object, snapshot } = fix;
+  const header = buildPatchHeader(fix) ?? buildGeneratorHeader(fix);
+  const target = toPatchTarget(build, object, snapshot, overlay.value, stringAt(header, "metadata", "name"));
+  const { apiVersion, kind, name } = snapshot.object;
+  return {
+    header: header ?? fromPlainJson({ apiVersion, kind, metadata: { name } }),
+    target,
+    needsTarget: header === undefined,
+  };
+}
+
+/** Builds the header for an object of a generator. Patches run before kustomize appends the hash to its name. */
+function buildGeneratorHeader({ build, object, snapshot }: OverlayChanges): Value | undefined {
+  const origin = unwrapRemoteBaseSource(object.sources.get(""));
+  const document = origin && parseYamlDocumentAt(build.rendering.files.get(origin.file) ?? "", origin.value.start);
+  if (origin === undefined || document?.root === undefined) return undefined;
+  const keys = findKeyPathAtOffset(document.root, origin.value.start - document.start).slice(0, 2);
+  const generator = valueAtKeyPath(document.value, keys);
+  const name = stringAt(generator, "name");
+  if (name === undefined || !["configMapGenerator", "secretGenerator"].includes(String(keys[0]))) return undefined;
+  const namespace = stringAt(generator, "namespace");
+  const { apiVersion, kind } = snapshot.object;
+  return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
 }
 
 function formatShortOverlayName(unit: RenderedUnit): string {
@@ -153,95 +192,126 @@ function unwrapRemoteBaseSource(source: FieldSource | undefined): FieldSource | 
   return source?.remoteBaseSource ?? source;
 }
 
+/** A patch of the overlay. For an inline one, `keys` lead to the string that holds it. */
+interface OverlayPatch extends LocatedYamlValue {
+  readonly target: Value | undefined;
+}
+
 /** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
 function extendExistingPatch(
   fix: OverlayChanges,
   overlay: LocatedYamlValue,
-  patchHeader: Value,
+  selection: Selection,
   texts: CandidateTexts,
 ): PatchedFile | undefined {
-  const wanted = readIdentity(patchHeader);
-  const isForObject = ({ value }: LocatedYamlValue): boolean => {
-    const { group, kind, name, namespace } = readIdentity(value);
-    const isInNamespace = namespace === wanted.namespace || !hasNamesake(fix.build, fix.object);
-    return group === wanted.group && kind === wanted.kind && name === wanted.name && isInNamespace;
-  };
-  const patch = listMergePatches(overlay, texts).findLast(isForObject);
-  if (patch === undefined || isGeneratedFile(texts.get(patch.file))) return undefined;
-  let text = texts.get(patch.file);
-  for (const change of fix.changes) {
-    const keys = findKeysInPatch(fix, patch.value, change);
-    text = text && keys && setValueInYamlText(text, patch.offset, [...patch.keys, ...keys], change.value ?? null);
-  }
-  return text === undefined ? undefined : { file: patch.file, text };
+  const patch = listPatches(overlay, texts).findLast(
+    (other) => isMap(other.value) && selectsOnlyObject(fix, selection, other),
+  );
+  if (patch === undefined) return undefined;
+  // A list item from another patch of the overlay may be added only after this patch has run.
+  const isSetEarlier = ({ file }: FieldSource): boolean =>
+    file === patch.file || file === fix.object.sources.get("")?.file || !isWithin(file, path.dirname(overlay.file));
+  const value = extendMergePatch(toPatchedObject(fix, overlay, isSetEarlier), patch.value, fix.changes);
+  return value === undefined ? undefined : rewritePatch(patch, value, texts);
 }
 
-/** Lists the overlay's own patches that have no `target`. A patch with a `target` may select several objects. */
-function listMergePatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly LocatedYamlValue[] {
+function addMergePatch(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  { header, target, needsTarget }: Selection,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const value = extendMergePatch(
+    toPatchedObject(fix, overlay, () => true),
+    header,
+    fix.changes,
+  );
+  if (value === undefined) return undefined;
+  return appendPatch(overlay, { ...(needsTarget && { target }), patch: printPatch(value) }, texts);
+}
+
+function toPatchedObject(
+  { object }: OverlayChanges,
+  overlay: LocatedYamlValue,
+  isSetEarlier: PatchedObject["isSetEarlier"],
+): PatchedObject {
+  return { object, hasBuiltInSchema: valueAt(overlay.value, "openapi") === undefined, isSetEarlier };
+}
+
+/** Appends to the overlay's JSON patch for the object, unless a later JSON patch may move the items of its lists. */
+function extendJsonPatch(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  selection: Selection,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const mayReachObject = ({ target }: OverlayPatch): boolean => {
+    const name = stringAt(target, "name") ?? "";
+    return name === selection.target.name || !/^[\w-]+$/.test(name);
+  };
+  const patch = listPatches(overlay, texts).findLast((other) => isList(other.value) && mayReachObject(other));
+  if (patch === undefined || !isList(patch.value) || !selectsOnlyObject(fix, selection, patch)) return undefined;
+  const existing = patch.value;
+  const isRepeatedTest = (operation: Value): boolean =>
+    stringAt(operation, "op") === "test" && existing.some((other) => equalValues(other, operation));
+  const operations = listJsonPatchOperations(fix).filter((operation) => !isRepeatedTest(operation));
+  return rewritePatch(patch, [...existing, ...operations], texts);
+}
+
+function selectsOnlyObject({ build, object }: OverlayChanges, selection: Selection, patch: OverlayPatch): boolean {
+  const { target } = patch;
+  if (target === undefined) {
+    const wanted = readIdentity(selection.header);
+    const { group, kind, name, namespace } = readIdentity(patch.value);
+    const isInNamespace = namespace === wanted.namespace || !hasNamesake(build, object);
+    return group === wanted.group && kind === wanted.kind && name === wanted.name && isInNamespace;
+  }
+  const isEqual = (key: keyof ObjectSelector): boolean => stringAt(target, key) === selection.target[key];
+  const hasLabelSelector = ["labelSelector", "annotationSelector"].some((key) => valueAt(target, key) !== undefined);
+  const isInGroup = isEqual("group") || (stringAt(target, "group") === undefined && selection.target.group !== "^$");
+  const isInNamespace = isEqual("namespace") || !hasNamesake(build, object);
+  return isEqual("kind") && isEqual("name") && isInGroup && isInNamespace && !hasLabelSelector;
+}
+
+/** Lists the patches that are written in the overlay's folder, in the order in which they run. */
+function listPatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly OverlayPatch[] {
   const folder = path.dirname(overlay.file);
   const patchListKeys = ["patchesStrategicMerge", "patches"];
   const isRemote = (entry: Value): boolean => /^https?:/.test(stringAt(entry, "path") ?? String(entry));
   // Don't extend existing patches if any is remote: it may run later and undo the edit, whereas a new patch runs last.
   if (patchListKeys.some((listKey) => listAt(overlay.value, listKey).some(isRemote))) return [];
-  return patchListKeys.flatMap((listKey) =>
-    listValueChildren(valueAt(overlay.value, listKey), undefined).flatMap(({ value: entry }, index) => {
-      if (valueAt(entry, "target") !== undefined) return [];
-      const inlinePatch = stringAt(entry, "patch");
-      if (inlinePatch !== undefined)
-        return [
-          {
-            ...overlay,
-            keys: [listKey, index, "patch"],
-            value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null,
-          },
-        ];
-      const file = path.join(folder, stringAt(entry, "path") ?? String(entry));
-      return file.startsWith(folder + path.sep) ? readYamlDocuments(file, texts) : [];
-    }),
+  const entries = patchListKeys.flatMap((listKey) =>
+    listAt(overlay.value, listKey).map((entry, index) => ({ entry, keys: [listKey, index, "patch"] })),
   );
+  const getPath = (entry: Value): string => path.join(folder, stringAt(entry, "path") ?? String(entry));
+  return entries.flatMap(({ entry, keys }): readonly OverlayPatch[] => {
+    const target = valueAt(entry, "target");
+    const inlinePatch = stringAt(entry, "patch");
+    if (inlinePatch !== undefined)
+      return [{ ...overlay, keys, target, value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null }];
+    const file = getPath(entry);
+    // One file may patch several objects, through several entries.
+    const isListedOnce = entries.every((other) => other.entry === entry || getPath(other.entry) !== file);
+    if (!isWithin(file, folder) || !isListedOnce || isGeneratedFile(texts.get(file))) return [];
+    return readYamlDocuments(file, texts).map((document) => ({ ...document, target }));
+  });
 }
 
-/**
- * Finds the keys at which a change belongs in a strategic merge patch. Returns undefined if the patch would need a new
- * list item, which kustomize moves to the front of the list, or a whole list, which kustomize may merge.
- */
-function findKeysInPatch({ object, snapshot }: OverlayChanges, patch: Value, change: ValueChange): KeyPath | undefined {
-  if (isCollection(change.value)) return undefined;
-  const { type } = snapshot.kind;
-  const changedPath = jsonPointerToFieldPath(object.value, change.jsonPointer, type);
-  const keys: (string | number)[] = [];
-  for (const [depth, key] of change.keys.entries()) {
-    const pathElement = changedPath[depth];
-    const items = listValueChildren(valueAtKeyPath(patch, keys), typeAtPath(type, changedPath.slice(0, depth)));
-    keys.push(
-      typeof key === "string"
-        ? key
-        : items.findIndex(
-            ({ element }) => pathElement?.kind === "key" && comparePathElements(element, pathElement) === 0,
-          ),
-    );
-  }
-  return keys.includes(-1) ? undefined : keys;
-}
-
-function addPatchToKustomization(
-  fix: OverlayChanges,
-  overlay: LocatedYamlValue,
-  patchHeader: Value,
+/** Edits the text of a patch until it has the value, so that its comments stay. */
+function rewritePatch(
+  { file, offset, keys }: OverlayPatch,
+  value: Value,
   texts: CandidateTexts,
 ): PatchedFile | undefined {
-  const { build, object, changes, snapshot } = fix;
-  const patchEntry = changes.every((change) => findKeysInPatch(fix, patchHeader, change) !== undefined)
-    ? {
-        patch: printPatch(
-          changes.reduce((patch, { keys, value }) => withValueAtKeyPath(patch, keys, value ?? null), patchHeader),
-        ),
-      }
-    : {
-        target: toPatchTarget(build, object, snapshot, overlay.value, stringAt(patchHeader, "metadata", "name")),
-        patch: printJsonPatch(fix),
-      };
-  return appendPatch(overlay, patchEntry, texts);
+  const fileText = texts.get(file) ?? "";
+  const inlinePatch =
+    keys.length === 0 ? undefined : valueAtKeyPath(parseYamlDocumentAt(fileText, offset)?.value, keys);
+  const patchText = typeof inlinePatch === "string" ? inlinePatch : fileText;
+  const edited = setValueInYamlText(patchText, keys.length === 0 ? offset : patchText.length, [], value);
+  if (edited === undefined) return undefined;
+  const text =
+    keys.length === 0 ? edited : setValueInYamlText(fileText, offset, keys, keepLastLineBreak(edited, value));
+  return text === undefined ? undefined : { file, text };
 }
 
 function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: CandidateTexts): PatchedFile | undefined {
@@ -250,18 +320,28 @@ function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: Candi
   return text === undefined ? undefined : { file: overlay.file, text };
 }
 
+function printPatch(patch: Value): string {
+  const text = printYaml(patch, { indent: 2, indentSeq: true });
+  return endsWithLineBreak(patch) ? keepLastLineBreak(text, patch) : text.trimEnd();
+}
+
 /**
  * Kustomize trims a patch, and with it the last line break of a block scalar at its end. A comment keeps that line
  * break inside.
  */
-function printPatch(patch: Value): string {
-  const text = printYaml(patch, { indent: 2, indentSeq: true });
-  const endsWithLineBreak = String(listScalars(patch).at(-1)).endsWith("\n");
-  return endsWithLineBreak ? `${text}# This line keeps the line break above.` : text.trimEnd();
+function keepLastLineBreak(text: string, patch: Value): string {
+  if (!endsWithLineBreak(patch) || text.trimEnd().endsWith(lineBreakComment)) return text;
+  return `${text}${text.endsWith("\n") ? "" : "\n"}${lineBreakComment}`;
 }
 
-function printJsonPatch(fix: OverlayChanges): string {
-  return printPatch(fix.changes.flatMap((change) => toJsonPatchOperations(fix, change)));
+const lineBreakComment = "# This line keeps the line break above.";
+
+function endsWithLineBreak(patch: Value): boolean {
+  return String(listScalars(patch).at(-1)).endsWith("\n");
+}
+
+function listJsonPatchOperations(fix: OverlayChanges): readonly Value[] {
+  return fix.changes.flatMap((change) => toJsonPatchOperations(fix, change));
 }
 
 /**

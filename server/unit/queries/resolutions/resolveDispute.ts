@@ -17,6 +17,7 @@ import {
   adviseOnDispute,
   describeContestedField,
   dropsOwnEdit,
+  findAdoption,
   listProposals,
   orderIntents,
   selectAdvisedIntents,
@@ -141,14 +142,8 @@ function toResolution(
   return { ...trial.preview, intent, isRecommended, dropsEdit, nextApply, laterEdit, otherConflicts };
 }
 
-function describeDispute({
-  snapshot,
-  kind,
-  field,
-  leftovers,
-  authorship,
-  habit,
-}: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
+function describeDispute(dispute: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
+  const { snapshot, kind, field, leftovers, authorship, habit } = dispute;
   const { path, live = null, sent = null, managers } = field;
   const showsValues =
     (kind === "conflict" || kind === "overwrite") &&
@@ -165,6 +160,7 @@ function describeDispute({
     kind,
     changedBy: authorship.changedBy,
     evidence: authorship.evidence,
+    adoption: findAdoption(dispute),
     subject: showsValues ? `${name} (${formatLiveAndFileValues(field.live, field.sent)})` : name,
     fingerprint: printJson([
       ...stableValues,

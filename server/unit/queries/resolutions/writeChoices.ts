@@ -134,7 +134,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const kept = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
-    : keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts }, targets));
+    : keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts, mayEditSharedFiles: true }, targets));
   if (kept === undefined) return { failure: explainUnpatchedManifest(file) };
   const { results, texts, textsBefore } = kept;
   const refusal = results.find((result) => "reason" in result);

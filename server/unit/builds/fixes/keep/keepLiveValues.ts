@@ -1,7 +1,7 @@
 /**
  * Sets or removes fields of a rendered unit by editing its sources, for resolutions, `fix --keep-live` and the quick
- * fix that needs rendering. Invariants: an edit counts only once the unit renders the wanted value with it; no file
- * that is generated, or that another unit uses, is edited.
+ * fix that needs rendering. Invariants: an edit counts only once the unit renders the wanted value with it; no
+ * generated file is edited, and one that another unit uses only with `mayEditSharedFiles`.
  */
 
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
@@ -31,6 +31,7 @@ import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/r
 import type { FileAnalyzer } from "../../../analysis/analysis.ts";
 import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";
+import { writeImageEntry } from "../imageEntry.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
 import type { CandidateTexts } from "../leave/candidate.ts";
 import { findSameObject, hasNewProblem, searchLeavingEdit } from "../leave/search.ts";
@@ -71,6 +72,8 @@ export interface KeepScope {
   readonly analysis: FileAnalyzer;
   readonly build: UnitBuild;
   readonly fileAt: (path: string, text: string) => OpenFile;
+  /** Whether a file that other units use is edited if no other will do. Those units are then named as side effects. */
+  readonly mayEditSharedFiles?: boolean;
   /** The file texts produced by earlier edits. The new edits are made on top of them. */
   readonly earlierTexts: CandidateTexts;
 }
@@ -123,7 +126,11 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
         return { reason: editedUnit.rendering.refusal?.message ?? "the object is no longer rendered" };
       const fixedObject = withLiveValue(object.value, field, snapshot.kind.type, getUpToDateLiveObject(snapshot.live));
       if (equalValues(fixedObject, object.value)) continue;
-      const edit = await searchEdit(scope, { ...target, field, unit: editedUnit, object, fixedObject }, editedTexts);
+      const edit = await searchOwnOrSharedEdit(
+        scope,
+        { ...target, field, unit: editedUnit, object, fixedObject },
+        editedTexts,
+      );
       if ("reason" in edit) return edit;
       editedUnit = edit.edited;
       editedTexts = new Map([...editedTexts, ...edit.texts]);
@@ -151,6 +158,32 @@ function render({ build, earlierTexts }: KeepScope, ...edits: readonly Candidate
   });
 }
 
+async function searchOwnOrSharedEdit(
+  scope: KeepScope,
+  change: PendingChange,
+  texts: CandidateTexts,
+): Promise<VerifiedEdit | { readonly reason: string }> {
+  const sharedCandidates: Candidate[] = [];
+  async function* listOwnCandidates(): AsyncGenerator<Candidate> {
+    for await (const candidate of listCandidates(scope, change, texts))
+      if (listOtherUsers(scope, candidate).length === 0) yield candidate;
+      else sharedCandidates.push(candidate);
+  }
+  const ownEdit = await searchEdit(scope, change, texts, listOwnCandidates());
+  const [firstShared] = sharedCandidates;
+  if (!("reason" in ownEdit) || firstShared === undefined) return ownEdit;
+  if (!scope.mayEditSharedFiles)
+    return { reason: `the file that sets it also serves ${formatList(listOtherUsers(scope, firstShared))}` };
+  const edit = await searchEdit(scope, change, texts, sharedCandidates);
+  return "reason" in edit ? edit : { ...edit, sideEffects: [...listOtherUsers(scope, edit), ...edit.sideEffects] };
+}
+
+/** Names the other units that use a file which the edit changes. */
+function listOtherUsers({ build }: KeepScope, { texts, neutralFile }: Candidate): readonly string[] {
+  const files = [...texts.keys()].filter((file) => file !== neutralFile);
+  return [...new Set(files.flatMap((file) => build.listOtherUnitNamesUsing(file)))];
+}
+
 /**
  * Renders the candidate edits in turn, and returns the first that gives the wanted value. An edit that adds a list item
  * at another position than in the live object is returned only if no other works.
@@ -159,21 +192,16 @@ async function searchEdit(
   scope: KeepScope,
   change: PendingChange,
   texts: CandidateTexts,
+  candidates: AsyncIterable<Candidate> | Iterable<Candidate>,
 ): Promise<VerifiedEdit | { readonly reason: string }> {
   const { build } = scope;
   const { unit, object, objectIndex, snapshot } = change;
   let reason: string | undefined;
   let reorderingEdit: VerifiedEdit | undefined;
-  for await (const candidate of listCandidates(scope, change, texts)) {
+  for await (const candidate of candidates) {
     const generatedFile = [...candidate.texts.keys()].find((file) => isGeneratedFile(unit.rendering.files.get(file)));
     if (generatedFile !== undefined) {
       reason ??= `${explainGeneratedFile(generatedFile)}, and no other file was found that can override it`;
-      continue;
-    }
-    const files = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
-    const otherUnitNames = [...new Set(files.flatMap((file) => build.listOtherUnitNamesUsing(file)))];
-    if (otherUnitNames.length > 0) {
-      reason ??= `the file that sets it also serves ${formatList(otherUnitNames)}`;
       continue;
     }
     const edited = await render(scope, texts, candidate.texts);
@@ -248,7 +276,7 @@ async function* listCandidates(
   texts: CandidateTexts,
 ): AsyncGenerator<Candidate> {
   const { unit, object, snapshot, field, fixedObject } = change;
-  yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, false));
+  yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, edit.isGuess === true));
   if (unit.release !== undefined && !snapshot.object.hasMaskedValues)
     yield* guessChartValueEdits({ unit, object, fixedObject, change: field, type: snapshot.kind.type }).map((edit) =>
       toCandidate(edit, true),
@@ -272,7 +300,10 @@ function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
  * the field is set in a file of the user's that is not shared. Otherwise an override in an overlay patch or a values
  * file comes first.
  */
-function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: PendingChange): readonly EditedText[] {
+function listTracedEdits(
+  { analysis, build, fileAt }: KeepScope,
+  change: PendingChange,
+): readonly (EditedText & { readonly isGuess?: true })[] {
   const { unit, object, snapshot, field, fixedObject } = change;
   const { files } = unit.rendering;
   const isChart = build.release !== undefined;
@@ -297,7 +328,11 @@ function listTracedEdits({ analysis, build, fileAt }: KeepScope, change: Pending
     changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap),
   };
   const override = buildOverlayOrValuesEdit(overrideFix, files);
-  const overrides = override === undefined ? [] : [override];
+  // An entry in `images` applies to every container with that image, so it counts only if it changes no other.
+  const imageEntry = isChart || object.chartEntry !== undefined ? undefined : writeImageEntry(fix, files);
+  const overrides = [imageEntry && { ...imageEntry, isGuess: true as const }, override].filter(
+    (edit) => edit !== undefined,
+  );
   // Try a patch even if a later transformer might override it: the trial rendering will show that.
   const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
   const patches = mayPatch ? [writeOverlayPatch(overrideFix, files), writeOverlayJsonPatch(overrideFix, files)] : [];

@@ -1,0 +1,194 @@
+/** What a resolution writes into an overlay. Each result is built by the real kustomize. */
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { parse, parseAllDocuments, stringify } from "yaml";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { cli } from "../../support/cli.ts";
+import { readFixture } from "../../support/fixture.ts";
+import { folderWith } from "../../support/folder.ts";
+
+const web = `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: web
+  namespace: shop
+spec:
+  selector:
+    matchLabels: {app: web}
+  template:
+    metadata:
+      labels: {app: web}
+    spec:
+      tolerations: [{key: pool}]
+      containers:
+        - name: proxy
+          image: proxy:1
+        - name: app
+          image: app:1
+          args: [--fast]
+          resources:
+            limits:
+              memory: 64Mi
+          env:
+            - name: ZONE
+              value: north
+            - name: MODE
+              value: fast
+            - name: LAST
+              value: "1"
+`;
+
+/** Replaces values of the manifest by those of `kubectl edit`. */
+function printLive(manifest: string, edits: readonly (readonly [string, string])[]): string {
+  const edited = edits.reduce((text, [from, to]) => text.replace(from, `${to} # @kubectl-edit=Update`), manifest);
+  const owned = edited.replace(/^( *(?:- )?\w+: [^#\n]+)$/gm, (line) =>
+    /^(?:apiVersion|kind| {2}name| {2}namespace):/.test(line) ? line : `${line} # @kubectl`,
+  );
+  const live = readFixture(`//- manifest\n${manifest}//- live\n${owned}`).snapshots[0]?.live;
+  return live?.state === "live" ? printJson(live.live.object) : expect.unreachable();
+}
+
+function setUp(files: Readonly<Record<string, string>>, live: string) {
+  const { root } = folderWith({
+    "base/kustomization.yaml": "resources: [web.yaml]\n",
+    "base/web.yaml": web,
+    "dev/kustomization.yaml": "resources: [../base]\n",
+    "prod/kustomization.yaml": "resources:\n- ../base\n",
+    "live.json": live,
+    ...files,
+  });
+  const read = (name = "prod/kustomization.yaml"): string => readFileSync(path.join(root, name), "utf8");
+  const build = (overlay = "prod") =>
+    parseAllDocuments(execFileSync("kubectl", ["kustomize", path.join(root, overlay)], { encoding: "utf8" })).map(
+      (document) => document.toJS(),
+    );
+  const resolve = async (flags: string, overlay = "prod"): Promise<string> =>
+    (await cli(`resolve -k ${overlay} --server-side --live live.json ${flags}`, { cwd: root })).stdout;
+  const takeTheirs = (...names: readonly string[]): Promise<string> =>
+    resolve(`--write ${names.map((name) => `--choose ${name}=take-theirs`).join(" ")}`);
+  return { read, build, resolve, takeTheirs };
+}
+
+const hotfixes = [
+  ["app:1", "app:2"],
+  ["[--fast]", "[--slow]"],
+  ["64Mi", "1Gi"],
+  ["value: fast", "value: slow"],
+] as const;
+const withHotfixes = (edits: readonly (readonly [string, string])[]): unknown =>
+  parse(edits.reduce((text, [from, to]) => text.replace(from, to), web));
+
+test("four hotfixes become an images entry and one patch, which keeps the order of all lists", async () => {
+  const { read, build, takeTheirs } = setUp({}, printLive(web, hotfixes));
+  expect(await takeTheirs("image", "args", "memory", "value")).not.toContain("also");
+  const { images, patches } = parse(read());
+  expect(images).toEqual([{ name: "app", newTag: "2" }]);
+  expect(patches).toHaveLength(1);
+  expect(parse(patches[0].patch).spec.template.spec.containers).toEqual([
+    { name: "proxy" },
+    {
+      name: "app",
+      args: ["--slow"],
+      resources: { limits: { memory: "1Gi" } },
+      env: [{ name: "ZONE" }, { name: "MODE", value: "slow" }],
+    },
+  ]);
+  expect(build()).toEqual([withHotfixes(hotfixes)]);
+});
+
+test.each(["- path: web.yaml\n", "- path: web.yaml\n  target: {kind: Deployment, name: web}\n"])(
+  "the patch file of %j is extended, and keeps its comment",
+  async (entry) => {
+    const patch =
+      "# Production\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web, namespace: shop}\nspec:\n  paused: false\n";
+    const kustomization = `resources:\n- ../base\npatches:\n${entry}`;
+    const edits = hotfixes.slice(2);
+    const files = { "prod/kustomization.yaml": kustomization, "prod/web.yaml": patch };
+    const { read, build, takeTheirs } = setUp(files, printLive(web, edits));
+    await takeTheirs("memory", "value");
+    expect(read()).toBe(kustomization);
+    expect(read("prod/web.yaml").startsWith(patch)).toBe(true);
+    expect(build()).toMatchObject([withHotfixes(edits)]);
+  },
+);
+
+test("an image that another container has too is set by the patch", async () => {
+  const twins = web.replace("proxy:1", '"app:1"');
+  const { read, build, takeTheirs } = setUp(
+    { "base/web.yaml": twins },
+    printLive(twins, [["image: app:1", "image: app:2"]]),
+  );
+  await takeTheirs("image");
+  expect(parse(read()).images).toBeUndefined();
+  expect(build()).toEqual([parse(twins.replace("image: app:1", "image: app:2"))]);
+});
+
+test("an images entry that only renames gets the tag", async () => {
+  const files = {
+    "prod/kustomization.yaml": stringify({
+      resources: ["../base"],
+      images: [{ name: "app", newName: "mirror:5000/app" }],
+    }),
+  };
+  const { read, takeTheirs } = setUp(files, printLive(web, [["app:1", "mirror:5000/app:2"]]));
+  await takeTheirs("image");
+  expect(parse(read()).images).toEqual([{ name: "app", newName: "mirror:5000/app", newTag: "2" }]);
+});
+
+test("a list of maps that kustomize does not merge gets a JSON patch, so that the base's items still arrive", async () => {
+  const edits = [["[{key: pool}]", "[{key: pool}, {key: spot}]"]] as const;
+  const { read, build, takeTheirs } = setUp({}, printLive(web, edits));
+  await takeTheirs("tolerations");
+  expect(parse(parse(read()).patches[0].patch)).toEqual([
+    { op: "add", path: "/spec/template/spec/tolerations/-", value: { key: "spot" } },
+  ]);
+  expect(build()).toEqual([withHotfixes(edits)]);
+});
+
+test("a later choice extends the object's JSON patch", async () => {
+  const earlier = [{ op: "add", path: "/spec/paused", value: false }];
+  const patches = [{ target: { kind: "Deployment", name: "web" }, patch: stringify(earlier) }];
+  const files = { "prod/kustomization.yaml": stringify({ resources: ["../base"], patches }) };
+  const { read, takeTheirs } = setUp(files, printLive(web, [["[{key: pool}]", "[{key: pool}, {key: spot}]"]]));
+  await takeTheirs("tolerations");
+  expect(parse(read()).patches.map(({ patch }: { patch: string }) => parse(patch))).toMatchObject([
+    [...earlier, { op: "add", value: { key: "spot" } }],
+  ]);
+});
+
+test("a key goes below entries that are commented out", async () => {
+  const kustomization = "resources:\n- ../base\n# - ../monitoring\n\n# Later:\n#- ../backup\n";
+  const { read, takeTheirs } = setUp({ "prod/kustomization.yaml": kustomization }, printLive(web, [["64Mi", "1Gi"]]));
+  await takeTheirs("memory");
+  expect(read().startsWith(`${kustomization}patches:\n`)).toBe(true);
+});
+
+test("a generator of a shared base is overridden in the overlay", async () => {
+  const generator = "configMapGenerator:\n- name: settings\n  namespace: shop\n  literals: [level=info, zone=north]\n";
+  const files = {
+    "base/kustomization.yaml": `${generator}generatorOptions: {disableNameSuffixHash: true}\n`,
+    "prod/kustomization.yaml": "resources:\n- ../base\nnamePrefix: prod-\n",
+  };
+  const settings =
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: prod-settings\n  namespace: shop\ndata:\n  level: info\n  zone: north\n";
+  const { read, build, takeTheirs } = setUp(files, printLive(settings, [["info", "debug"]]));
+  await takeTheirs("level");
+  expect(parse(parse(read()).patches[0].patch)).toMatchObject({
+    metadata: { name: "settings" },
+    data: { level: "debug" },
+  });
+  expect([build()[0].data.level, build("dev")[0].data.level]).toEqual(["debug", "info"]);
+});
+
+test("if the deployed kustomization is a base itself, its file is offered with those who also get the edit", async () => {
+  const { read, resolve } = setUp({}, printLive(web, [["64Mi", "1Gi"]]));
+  const output = await resolve("--yes", "base");
+  expect(output).toMatch(
+    /Take theirs: .*\(the edit also changes dev and prod\), which also affects Deployment shop\/web of dev/,
+  );
+  expect(output).not.toContain("(recommended)");
+  await resolve("--write --choose memory=take-theirs", "base");
+  expect(read("base/web.yaml")).toBe(web.replace("64Mi", "1Gi"));
+});
