@@ -19,7 +19,7 @@ const belowFrontEnds = [
 const ownershipLayers = ["model", "owners", "wording", "prediction", "refusals", "consequences"].map(
   (name) => `shared/ownership/${name}/`,
 );
-const belowMasking = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "manifest"].map(
+const belowMasking = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "hunks", "manifest"].map(
   (name) => `shared/${name}/`,
 );
 const belowOwnership = [...belowMasking, "shared/masking/"];
@@ -37,7 +37,16 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/apply/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/"],
   "shared/clientside/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/apply/"],
   "shared/yaml/": ["shared/util/", "shared/fieldpath/"],
-  "shared/manifest/": ["shared/util/", "shared/fieldpath/", "shared/schema/", "shared/typed/", "shared/yaml/", "yaml"],
+  "shared/hunks/": ["shared/util/", "shared/fieldpath/", "shared/inputLimits.ts", "node-diff3"],
+  "shared/manifest/": [
+    "shared/util/",
+    "shared/fieldpath/",
+    "shared/hunks/",
+    "shared/schema/",
+    "shared/typed/",
+    "shared/yaml/",
+    "yaml",
+  ],
   "shared/masking/": belowMasking,
   ...Object.fromEntries(
     ownershipLayers.map((layer, index) => [

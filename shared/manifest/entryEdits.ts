@@ -6,8 +6,10 @@
  */
 import { equalValues } from "../fieldpath/compare.ts";
 import { field } from "../fieldpath/pathElement.ts";
-import { isCollection, isList, isMap, type Value, type ValueList, type ValueMap, valueAt } from "../fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value, type ValueList, type ValueMap } from "../fieldpath/value.ts";
+import { pairItems } from "../hunks/pairItems.ts";
 import type { CollectionEntry, CollectionNode, ListNode, MapNode, YamlNode } from "../yaml/node.ts";
+import { buildBlockScalarEdit } from "./blockScalars.ts";
 import { buildEntryRemovalEdits } from "./dropFields.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
 import type { TextEdit } from "./model.ts";
@@ -69,9 +71,10 @@ function listMapEdits(source: EditedSource, map: MapNode, wanted: ValueMap): rea
 
 function listItemEdits(source: EditedSource, list: ListNode, wanted: ValueList): readonly TextEdit[] | undefined {
   const items = list.value ?? [];
-  const changes = pairChangedItems(items, wanted).flatMap(([index, value]) => {
+  const changes = [...pairItems(items, wanted, { fallsBackToPosition: true })].flatMap(([index, wantedIndex]) => {
     const entry = list.entries[index];
-    return entry === undefined ? [] : editEntry(source, list, entry, value);
+    const value = wanted[wantedIndex] ?? null;
+    return entry === undefined || equalValues(items[index] ?? null, value) ? [] : editEntry(source, list, entry, value);
   });
   if (changes.length > 0) return changes;
   if (equalValues(items, wanted.slice(0, items.length))) {
@@ -85,7 +88,7 @@ function listItemEdits(source: EditedSource, list: ListNode, wanted: ValueList):
     return buildEntryRemovalEdits(
       source.text,
       list,
-      new Set(list.entries.filter((_, index) => removedIndexes.includes(index))),
+      new Set(removedIndexes.flatMap((index) => list.entries[index] ?? [])),
     );
   const edit = buildListRewriteEdit(source, list, wanted);
   if (edit !== undefined) return [edit];
@@ -103,42 +106,6 @@ export function findExtraItems(longer: ValueList, shorter: ValueList): readonly 
   return longer.length - extraIndexes.length === shorter.length ? extraIndexes : undefined;
 }
 
-/** The longest list for `pairChangedItems`, which takes quadratic time. */
-const maxPairedItems = 500;
-
-/**
- * Finds the list items that are edited in place rather than removed. Each pair has the item's index and its new value.
- */
-export function pairChangedItems(items: ValueList, wanted: ValueList): readonly (readonly [number, Value])[] {
-  if (Math.max(items.length, wanted.length) > maxPairedItems) return [];
-  const oldItems = new Map(items.entries());
-  const newItems = [...wanted.entries()].filter(([, value]) => {
-    const equalEntry = [...oldItems].find(([, item]) => equalValues(item, value));
-    if (equalEntry !== undefined) oldItems.delete(equalEntry[0]);
-    return equalEntry === undefined;
-  });
-  return newItems.flatMap(([newIndex, value]) => {
-    const isInSamePlace = (index: number): boolean => index === newIndex && items.length === wanted.length;
-    const [best] = [...oldItems]
-      .map(([index, item]) => ({ index, score: rateLikeness(item, value, isInSamePlace(index)) }))
-      .toSorted((a, b) => b.score - a.score);
-    if (best === undefined || best.score === 0) return [];
-    oldItems.delete(best.index);
-    return [[best.index, value] as const];
-  });
-}
-
-/**
- * Scores how likely `other` is an edited version of `item`. Maps with different names score 0, so that the YAML
- * comments of one item do not move to another.
- */
-function rateLikeness(item: Value, other: Value, isInSamePlace: boolean): number {
-  if (!isMap(item) || !isMap(other)) return Number(isInSamePlace);
-  if (!equalValues(valueAt(item, "name") ?? null, valueAt(other, "name") ?? null)) return 0;
-  const equalEntries = [...item].filter(([key, value]) => other.has(key) && equalValues(value, other.get(key) ?? null));
-  return 2 * equalEntries.length + Number(isInSamePlace);
-}
-
 function editEntry(
   source: EditedSource,
   parent: CollectionNode,
@@ -146,6 +113,8 @@ function editEntry(
   value: Value,
 ): readonly TextEdit[] {
   if (entry.value.uses.length > 0) return [];
+  const lineEdit = source.allowsBlocks ? buildBlockScalarEdit(source.text, entry.value, value) : undefined;
+  if (lineEdit !== undefined) return [lineEdit];
   return listNextEdits(source, entry.value, value) ?? replaceValue(source, parent, entry, value);
 }
 

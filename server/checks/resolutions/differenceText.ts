@@ -1,18 +1,17 @@
 /**
- * Describes one difference between two versions of an object. For an atomic list or map it lists the inner changes, and
- * for a long text it shows the part that differs.
+ * Describes one difference between two versions of an object. For an atomic list or map, or a text of several lines,
+ * it lists the hunks.
  */
 
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
-import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { isCollection, isList, isMap } from "../../../shared/fieldpath/value.ts";
+import { isCollection } from "../../../shared/fieldpath/value.ts";
+import { type Hunk, listHunks } from "../../../shared/hunks/hunks.ts";
 import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { maxPairedItems, pairItems } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { getItemDisplayName } from "../../../shared/ownership/wording/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
+import { formatHunkPlace, formatLineNumbers, formatLines } from "../../../shared/ownership/wording/hunkText.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
@@ -27,10 +26,11 @@ export function describeDifference({ path, before, after }: DifferingField): str
   if (before === undefined) return `adds ${name}${describeValue(after)}`;
   if (after === undefined) return `deletes ${name}${describeValue(before)}`;
   if (!showsValues) return `updates ${name}`;
-  if (!isCollection(before) || !isCollection(after)) return `changes ${name} ${describeReplacement(before, after)}`;
-  const parts = listInnerChanges("", before, after);
-  const hiddenCount = parts.length - maxInnerChanges;
-  const shownParts = parts.slice(0, maxInnerChanges);
+  const hunks = listHunks({ live: before, file: after });
+  if (hunks.every((hunk) => hunk.kind === "value" && hunk.path.length === 0))
+    return `changes ${name} ${describeReplacement(before, after)}`;
+  const hiddenCount = hunks.length - maxInnerChanges;
+  const shownParts = hunks.slice(0, maxInnerChanges).map(describeHunk);
   if (hiddenCount > 0) shownParts.push(`and ${hiddenCount} more`);
   return `changes ${name}: ${shownParts.join("; ")}`;
 }
@@ -51,31 +51,21 @@ function describeReplacement(before: Value, after: Value): string {
   return beforeText === afterText ? `to another value ${afterText}` : `from ${beforeText} to ${afterText}`;
 }
 
-function listInnerChanges(name: string, before: Value | undefined, after: Value | undefined): readonly string[] {
-  if (before === undefined) return [`adds ${name}`];
-  if (after === undefined) return [`removes ${name}`];
-  if (equalValues(before, after)) return [];
-  const nameChild = (key: string): string => (name === "" ? key : `${name}.${key}`);
-  if (isMap(before) && isMap(after))
-    return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
-      listInnerChanges(nameChild(key), before.get(key), after.get(key)),
-    );
-  if (!isList(before) || !isList(after) || Math.max(before.length, after.length) > maxPairedItems)
-    return [`${name} ${describeReplacement(before, after)}`.trimStart()];
-  const indexesBefore = pairItems(after, before);
-  const keptIndexes = new Set(indexesBefore.values());
-  const changes = [
-    ...before
-      .filter((_, index) => !keptIndexes.has(index))
-      .map((item) => `removes ${nameChild(getItemDisplayName(item))}`),
-    ...after.flatMap((item, index) => {
-      const itemBefore = before[indexesBefore.get(index) ?? -1];
-      return listInnerChanges(
-        isCollection(item) || itemBefore === undefined ? nameChild(getItemDisplayName(item)) : name,
-        itemBefore,
-        item,
-      );
-    }),
-  ];
-  return changes.length > 0 ? changes : [`reorders ${name === "" ? "the items" : name}`];
+/** The hunk's `live` side is the value before, and its `file` side the value after. */
+function describeHunk(hunk: Hunk): string {
+  const { kind, path, items, live: before, file: after } = hunk;
+  const place = formatHunkPlace(hunk);
+  if (kind === "order") return `reorders ${place || "the items"}`;
+  if (kind === "lines") {
+    const lines = `${formatLineNumbers(hunk)}${place && ` of ${place}`}`;
+    const [beforeText, afterText] = formatLines(hunk);
+    if (before === undefined) return `adds ${lines} (${afterText})`;
+    return after === undefined ? `removes ${lines} (${beforeText})` : `${lines} from ${beforeText} to ${afterText}`;
+  }
+  if (before === undefined) return `adds ${place}`;
+  if (after === undefined) return `removes ${place}`;
+  // The two values say which item of a list of scalars it is.
+  const isItem = path.at(-1)?.kind === "index";
+  const name = isItem ? formatHunkPlace({ path: path.slice(0, -1), items: items.slice(0, -1) }) : place;
+  return `${name} ${describeReplacement(before, after)}`.trimStart();
 }

@@ -6,9 +6,9 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection, isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { pairItems } from "../../../shared/hunks/pairItems.ts";
 import { findAccessTopic, isSelectorKey } from "../../../shared/ownership/model/accessRules.ts";
 import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { maxPairedItems, pairItems } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 
 /** What a rule covers if it lacks the key. */
 const scopesByKey: ReadonlyMap<string, string> = new Map(
@@ -52,7 +52,7 @@ function listLifted(keys: readonly string[], before: Value | undefined, after: V
   if (isEmptied(before, after)) return describeEmptiedField(keys, after);
   if (isMap(before) && isMap(after))
     return [...before].flatMap(([key, value]) => listLifted([...keys, key], value, after.get(key)));
-  if (!isList(before) || !isList(after) || Math.max(before.length, after.length) > maxPairedItems) return [];
+  if (!isList(before) || !isList(after)) return [];
   const pairs = pairItems(before, after);
   const gainsEmptyItem = after.some(isEmptyMap) && !before.some(isEmptyMap);
   return [

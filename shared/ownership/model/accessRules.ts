@@ -6,6 +6,7 @@
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { isList, isMap, stringAt, type Value } from "../../fieldpath/value.ts";
+import { diffLines, isMultiLineText } from "../../hunks/lines.ts";
 
 export type AccessTopic = "permissions" | "traffic";
 
@@ -78,7 +79,21 @@ export function differsInAccessRules(
   if (isAtOrBelow(path, fieldPath("metadata")) || isAtOrBelow(path, fieldPath("status"))) return false;
   if (findAccessTopic(object) !== undefined) return true;
   if (path.some((step) => step.kind === "field" && isAccessKey(step.name))) return true;
+  if (isMultiLineText(value) && typeof otherValue === "string")
+    return differsInRuleText(object, path, value, otherValue);
   return !equalValues(listNestedRules(value), listNestedRules(otherValue));
+}
+
+/** The words that mark a configuration file, or a line of one, as being about access. */
+const accessWords =
+  /rbac|polic|acl(?![a-z])|auth|hba|role|users|sudoers|allow|deny|grant|permi|whitelist|firewall|verbs/i;
+
+/** Whether a text holds access rules by its name, as `aws-auth` and `policy.csv` do, or differs in one by its words. */
+function differsInRuleText(object: Value, path: FieldPath, text: string, otherText: string): boolean {
+  const key = path.at(-1);
+  const names = [stringAt(object, "metadata", "name") ?? "", key?.kind === "field" ? key.name : ""];
+  const lines = diffLines(text, otherText).flatMap(({ before, after }) => [...before.lines, ...after.lines]);
+  return [...names, ...lines].some((words) => accessWords.test(words));
 }
 
 function listNestedRules(value: Value | undefined): readonly Value[] {

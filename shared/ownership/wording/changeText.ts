@@ -3,15 +3,25 @@
  */
 
 import { equalValues, isSubsetOf } from "../../fieldpath/compare.ts";
-import { sortKeysRecursively } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { isList, isMap, listScalars, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
-import { memoize } from "../../util/collections.ts";
+import { isCollection, isList, isMap, type Value, type ValueList, type ValueMap } from "../../fieldpath/value.ts";
+import { alignItems, haveSameOrder } from "../../hunks/alignItems.ts";
+import { listHunks } from "../../hunks/hunks.ts";
+import { isMultiLineText } from "../../hunks/lines.ts";
+import { getOrCompute, groupBy, memoize } from "../../util/collections.ts";
 import { formatList, pluralize } from "../../util/text.ts";
 import { findNotationDifferences, type NotationDifference } from "../model/compareValues.ts";
 import { type DefaultsContext, withDefaults } from "../model/defaults.ts";
 import { composeFindingMessage, type FindingStatement } from "../model/finding.ts";
 import { shortenDifferingValues } from "./differingText.ts";
+import {
+  formatLineNumbers,
+  formatLines,
+  getItemDisplayName,
+  type NestedItemName,
+  nameNestedItem,
+  quoteName,
+} from "./hunkText.ts";
 import { formatShortFieldPath, formatShortValue } from "./words.ts";
 
 /** A field's live value and its value in the manifest. */
@@ -91,11 +101,26 @@ export function formatLiveAndFileValues(live: Value | undefined, sent: Value | u
     const format = (value: Value | undefined): string => (value === undefined ? "none" : formatShortValue(value, 40));
     return `live ${format(live)}, file ${format(sent)}`;
   }
+  const differingLines = describeDifferingLines(live, sent);
+  if (differingLines !== undefined) return differingLines;
   const [liveText, manifestText] = shortenDifferingValues(live, sent);
   return `live ${liveText}, file ${manifestText}`;
 }
 
-const maxItemNameLength = 40;
+const maxNamedLineHunks = 2;
+
+/** Such as `line 2: live "size=40", file "size=10"`. Undefined unless the values are texts that differ by lines. */
+function describeDifferingLines(live: Value, sent: Value): string | undefined {
+  if (!isMultiLineText(live) || !isMultiLineText(sent)) return undefined;
+  const hunks = listHunks({ file: sent, live });
+  if (hunks[0]?.kind !== "lines") return undefined;
+  const phrases = hunks.slice(0, maxNamedLineHunks).map((hunk) => {
+    const [liveText, fileText] = formatLines(hunk);
+    return `${formatLineNumbers(hunk)}: live ${liveText}, file ${fileText}`;
+  });
+  const hiddenCount = hunks.length - phrases.length;
+  return [...phrases, ...(hiddenCount > 0 ? [`and ${hiddenCount} more`] : [])].join("; ");
+}
 
 /**
  * Explains why the API server treats two equivalent values (1024Mi and 1Gi) as different, and advises which to write.
@@ -150,9 +175,11 @@ const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
   defaults: "defaults that the cluster filled in",
 };
 
-/** The names of the list items or map keys that the file omits, adds or changes. */
+/** The names of the map keys, or of the list items at any depth, that the file omits, adds or changes. */
 export interface CollectionChanges {
   readonly noun: "item" | "key";
+  /** The noun for each name that belongs to an item of a nested list, such as "path". */
+  readonly nestedNouns?: ReadonlyMap<string, string>;
   readonly lacks: readonly string[];
   readonly addedNames: readonly string[];
   readonly changeDescriptions: readonly string[];
@@ -194,86 +221,83 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
 }
 
 function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
-  const unpairedSentItems = new Map(sent.entries());
-  const sentIndexes: (number | undefined)[] = live.map(() => undefined);
-  const pairItems = (findSentIndex: (liveItem: Value) => number | undefined): void => {
-    for (const [index, liveItem] of live.entries()) {
-      sentIndexes[index] ??= findSentIndex(liveItem);
-      unpairedSentItems.delete(sentIndexes[index] ?? -1);
-    }
-  };
-  // Equal items are paired first, since an item with few fields can be a subset of several live items.
-  for (const matches of [equalValues, isSubsetOf])
-    pairItems((liveItem) => {
-      for (const [index, item] of unpairedSentItems) if (matches(item, liveItem)) return index;
-      return undefined;
-    });
-  const indexesByIdentity = new Map([...unpairedSentItems].map(([index, item]) => [getItemIdentity(item), index]));
-  pairItems((liveItem) => {
-    const index = indexesByIdentity.get(getItemIdentity(liveItem));
-    return unpairedSentItems.has(index ?? -1) ? index : undefined;
-  });
-  const pairs: { readonly index: number; readonly live: Value; readonly sent: Value }[] = [];
+  const items = alignItems([], sent, live, { knowsBase: false });
+  const nestedNouns = new Map<string, string>();
+  const lacks: string[] = [];
+  const addedNames: string[] = [];
+  const changeDescriptions: string[] = [];
   const reducedItems: ReducedItem[] = [];
-  for (const [liveIndex, liveItem] of live.entries()) {
-    const index = sentIndexes[liveIndex];
-    if (index === undefined) continue;
-    const sentItem = sent[index] ?? null;
-    pairs.push({ index, live: liveItem, sent: sentItem });
-    if (isMap(liveItem) && isMap(sentItem) && listMissingKeys(liveItem, sentItem).length > 0)
-      reducedItems.push({ name: getItemDisplayName(liveItem), live: liveItem, sent: sentItem });
+  for (const indexes of items.toSorted((a, b) => a.live - b.live)) {
+    const liveItem = live[indexes.live];
+    const sentItem = sent[indexes.file];
+    if (liveItem === undefined) addedNames.push(getItemDisplayName(sentItem ?? null));
+    else if (sentItem === undefined) lacks.push(getItemDisplayName(liveItem));
+    else {
+      if (isMap(liveItem) && isMap(sentItem) && listMissingKeys(liveItem, sentItem).length > 0)
+        reducedItems.push({ name: getItemDisplayName(liveItem), live: liveItem, sent: sentItem });
+      for (const { change, noun, name } of listChangesInItem(liveItem, sentItem)) {
+        ({ lacks, addedNames, changeDescriptions })[change].push(name);
+        nestedNouns.set(name, noun);
+      }
+    }
   }
   return {
     noun: "item",
-    lacks: [...new Set(live.filter((_, index) => sentIndexes[index] === undefined).map(getItemDisplayName))],
-    addedNames: [...new Set([...unpairedSentItems.values()].map(getItemDisplayName))],
-    changeDescriptions: pairs
-      .filter((pair) => !isSubsetOf(pair.sent, pair.live))
-      .map((pair) => describeChangedItem(pair.live, pair.sent)),
+    nestedNouns,
+    lacks: [...new Set(lacks)],
+    addedNames: [...new Set(addedNames)],
+    changeDescriptions,
     reducedItems,
-    isReordered: pairs.some(({ index }, position) => index < (pairs[position - 1]?.index ?? 0)),
+    isReordered: !haveSameOrder(items, "file", "live"),
   };
 }
 
-function describeChangedItem(live: Value, sent: Value): string {
-  return typeof sent === "string"
-    ? shortenDifferingValues(live, sent).join(" to ")
-    : `${getItemDisplayName(sent)}${describeChangedKeys(live, sent)}`;
+interface ChangeInItem extends NestedItemName {
+  readonly change: "lacks" | "addedNames" | "changeDescriptions";
 }
 
-/** A key that is equal for the old and new version of an atomic list's item, such as `--log=info` and `--log=debug`. */
-export function getItemIdentity(item: Value): string {
-  // An item without a name goes by its first value, and the server orders an item's keys differently from the file.
-  const flag = typeof item === "string" ? /^[\w.-]+=/.exec(item)?.[0] : undefined;
-  return flag ?? getItemDisplayName(sortKeysRecursively(item));
-}
-
-/** A message suffix that names the changed keys: " (its schema and served)". */
-function describeChangedKeys(live: Value, sent: Value): string {
-  if (!isMap(live) || !isMap(sent)) return "";
-  const keys = [...sent].filter(([key, value]) => !isSubsetOf(value, live.get(key) ?? null)).map(([key]) => key);
-  return keys.length === 0 ? "" : ` (its ${formatList(keys)})`;
+/** Lists the nested items that the file's item lacks, adds or changes, and the item itself if its own values differ. */
+function listChangesInItem(live: Value, sent: Value): readonly ChangeInItem[] {
+  if (isSubsetOf(sent, live)) return [];
+  if (!isCollection(sent))
+    return [{ change: "changeDescriptions", noun: "item", name: shortenDifferingValues(live, sent).join(" to ") }];
+  const outerItem = { noun: "item", name: getItemDisplayName(sent) };
+  const changes: ChangeInItem[] = [];
+  const changedItems = new Map<string, { readonly noun: string; readonly keys: Set<string> }>();
+  for (const hunk of listHunks({ file: sent, live })) {
+    // A key that only the live item has may be a default. `describeDroppedItemFields` decides that.
+    if (hunk.kind === "value" && hunk.file === undefined) continue;
+    // The lists in a CRD's schema describe one type, and are no items that somebody could lose.
+    const [firstStep] = hunk.path;
+    const nestedItem =
+      firstStep?.kind === "field" && firstStep.name === "schema" ? undefined : nameNestedItem(sent, hunk);
+    if (hunk.kind === "item" && nestedItem !== undefined) {
+      changes.push({ ...nestedItem, change: hunk.file === undefined ? "lacks" : "addedNames" });
+      continue;
+    }
+    const { noun, name } = nestedItem ?? outerItem;
+    const step = nestedItem ? hunk.path[hunk.path.findLastIndex(({ kind }) => kind === "index") + 1] : firstStep;
+    const { keys } = getOrCompute(changedItems, name, () => ({ noun, keys: new Set<string>() }));
+    if (step?.kind === "field") keys.add(step.name);
+  }
+  for (const [name, { noun, keys }] of changedItems) {
+    const keysText = keys.size === 0 ? "" : ` (its ${formatList([...keys].sort())})`;
+    changes.push({ change: "changeDescriptions", noun, name: name + keysText });
+  }
+  return changes;
 }
 
 /**
- * Names list items or map keys for a message: `the item "dedicated"`, `the keys "a" and "b"`. Descriptions of several
- * words stay unquoted.
+ * Names list items or map keys for a message: `the item "dedicated"`, `the keys "a" and "b"`, or `the path "/api" of
+ * shop.example.com`.
  */
-export function describeItemsOrKeys({ noun }: Pick<CollectionChanges, "noun">, names: readonly string[]): string {
-  const quotedNames = names.map((name) => (/^[\w./:-]+$/.test(name) ? `"${name}"` : name));
-  return `the ${pluralize(names.length, noun, `${noun}s`)} ${formatList(quotedNames)}`;
+export function describeItemsOrKeys(
+  { noun, nestedNouns }: Pick<CollectionChanges, "noun" | "nestedNouns">,
+  names: readonly string[],
+): string {
+  const phrases = [...groupBy(names, (name) => nestedNouns?.get(name) ?? noun)].map(
+    ([groupNoun, group]) =>
+      `the ${pluralize(group.length, groupNoun, `${groupNoun}s`)} ${formatList(group.map(quoteName))}`,
+  );
+  return formatList(phrases);
 }
-
-/** A list item's display name: its name or key, a rule's subject, or else its first value. */
-export function getItemDisplayName(item: Value): string {
-  const nameValue = isMap(item) ? itemNameKeys.map((key) => item.get(key)).find((value) => value !== undefined) : item;
-  const isNamed = isList(nameValue)
-    ? nameValue.every((value) => typeof value === "string")
-    : typeof nameValue === "string";
-  const name = isNamed ? (isList(nameValue) ? nameValue : [nameValue]).join(", ") : String(listScalars(item)[0] ?? "");
-  return name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name)
-    ? name
-    : formatShortValue(item, maxItemNameLength);
-}
-
-const itemNameKeys: readonly string[] = ["name", "key", "host", "resources", "nonResourceURLs", "path", "type"];

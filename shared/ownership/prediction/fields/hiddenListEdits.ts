@@ -8,6 +8,7 @@ import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../../fieldpath/value.ts";
+import { listHunks } from "../../../hunks/hunks.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
@@ -44,7 +45,7 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   const liveList = valueAtPath(live.live.object, path, kind.type);
   const sent = valueAtPath(object.value, path, kind.type);
   if (managers.length === 0 || !isList(liveList) || !isList(sent)) return undefined;
-  const compareWithLive = (list: ValueList): readonly Change[] => listChanges(list, liveList, toJqPath(path));
+  const compareWithLive = (list: ValueList): readonly Change[] => listChanges(list, liveList, path);
   const sentChanges = compareWithLive(sent);
   if (countEdits(sentChanges) === 0) return { managers, edit: "none", editedIndex: 0, narrowerPaths: [] };
 
@@ -119,48 +120,20 @@ function selectPaths(changedPaths: readonly (string | undefined)[]): readonly st
   return jqPaths.length <= maxSelectors && jqPaths.every((jqPath) => jqPath !== undefined) ? jqPaths : [];
 }
 
-function listChanges(
-  written: Value | undefined,
-  live: Value | undefined,
-  jqPath: string | undefined,
-): readonly Change[] {
-  if (isList(written) && isList(live)) return listItemChanges(written, live, jqPath);
-  if (isMap(written) && isMap(live))
-    return [...new Set([...written.keys(), ...live.keys()])].flatMap((key) =>
-      listChanges(written.get(key), live.get(key), appendKey(jqPath, key)),
-    );
-  return equalValues(written ?? null, live ?? null)
-    ? []
-    : [{ kind: written === undefined ? "addedField" : "value", jqPath }];
+function listChanges(written: ValueList, live: ValueList, listPath: FieldPath): readonly Change[] {
+  return listHunks({ file: written, live }, { fallsBackToPosition: true }).flatMap((hunk): readonly Change[] => {
+    const jqPath = toJqPath([...listPath, ...hunk.path]);
+    if (hunk.kind === "order") return [];
+    if (hunk.path.at(-1)?.kind !== "index") return [{ kind: hunk.file === undefined ? "addedField" : "value", jqPath }];
+    // A scalar item that was changed counts as replaced, since a path to it would select every item.
+    const condition = toJqCondition(hunk.live);
+    const lostItem: Change = { kind: "lostItem", jqPath: undefined };
+    const addedItem: Change = { kind: "addedItem", jqPath: jqPath && condition && `${jqPath} | select(${condition})` };
+    return [...(hunk.file === undefined ? [] : [lostItem]), ...(hunk.live === undefined ? [] : [addedItem])];
+  });
 }
 
-/**
- * Pairs equal items first, then items with the same name or key, then the remaining items without a name in their
- * order.
- */
-function listItemChanges(written: ValueList, live: ValueList, jqPath: string | undefined): readonly Change[] {
-  const unpairedLiveItems = live.slice(0, maxItems);
-  const take = (matches: (liveItem: Value) => boolean): Value | undefined => {
-    const index = unpairedLiveItems.findIndex(matches);
-    return index < 0 ? undefined : unpairedLiveItems.splice(index, 1)[0];
-  };
-  const changedItems = written
-    .slice(0, maxItems)
-    .filter((item) => take((liveItem) => equalValues(item, liveItem)) === undefined);
-  const changes = changedItems.flatMap((item): readonly Change[] => {
-    const liveItem = take((other) => isMap(item) && isMap(other) && toJqCondition(item) === toJqCondition(other));
-    return liveItem === undefined
-      ? [{ kind: "lostItem", jqPath: undefined }]
-      : listChanges(item, liveItem, jqPath && `${jqPath}[]`);
-  });
-  const additions = unpairedLiveItems.map((item): Change => {
-    const condition = toJqCondition(item);
-    return { kind: "addedItem", jqPath: jqPath && condition && `${jqPath}[] | select(${condition})` };
-  });
-  return [...changes, ...additions];
-}
-
-function toJqCondition(item: Value): string | undefined {
+function toJqCondition(item: Value | undefined): string | undefined {
   const key = ["name", "key"].find((candidate) => /^[\w./-]{1,100}$/.test(stringAt(item, candidate) ?? ""));
   return key && `.${key} == "${stringAt(item, key)}"`;
 }

@@ -18,7 +18,7 @@ import { isEditedByUser, mergeChange } from "./mergeBase.ts";
 
 /**
  * Who changed a field since it was last applied. `me`: only the file changed. `them`: only the live value changed.
- * `both-apart`: both changed a list or map, in different places. `both-same`: both changed the same value.
+ * `both-apart`: both changed a list, map or text, in different places. `both-same`: both changed the same value.
  */
 export type ChangedBy = "me" | "them" | "both-apart" | "both-same" | "unknown";
 
@@ -32,9 +32,10 @@ export interface Authorship {
    */
   readonly hasOwnEdit: boolean;
   /**
-   * For a list or map, the three-way merge of the file's value and the live value. The file wins where both changed the
+   * For a list, map or text, the three-way merge of the file's value and the live one. The file wins where both changed the
    * same value. If the last applied value is unknown, this is the union of the two, without the items that the user has
-   * removed since an earlier version of the file. Undefined if the merge has a `MergeHazard`.
+   * removed since an earlier version of the file. A text is merged only from a proven base.
+   * Undefined if the merge has a `MergeObstacle`.
    */
   readonly merged: Value | undefined;
 }
@@ -45,7 +46,7 @@ export const findAuthorship: (snapshot: Snapshot, change: FieldValueChange) => A
 function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
   const { path } = change;
   const merge = mergeChange(snapshot, change);
-  const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.hazard ? undefined : merge?.value };
+  const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.obstacle ? undefined : merge?.value };
   const fieldBase = findFieldBase(snapshot, path);
   const written = readStoredValue(snapshot, snapshot.object.value, path);
   // A value that the deployer adds or fills in appears in no version of the file, so the file's history cannot show who

@@ -6,6 +6,9 @@
 import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../../fieldpath/value.ts";
+import { isTooLargeToMerge } from "../../../hunks/hunks.ts";
+import { isMultiLineText } from "../../../hunks/lines.ts";
+import { pairItems } from "../../../hunks/pairItems.ts";
 import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
@@ -13,7 +16,7 @@ import { type CollectionChanges, compareCollections, type FieldValueChange } fro
 import { listEarlierValues, readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue, readRecordedManifest } from "./fieldBase.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
-import { type BaseProof, type MergeResult, maxPairedItems, mergeThreeWays, pairItems } from "./threeWayMerge.ts";
+import { type BaseProof, type MergeResult, mergeThreeWays } from "./threeWayMerge.ts";
 
 export { listEarlierValues, readRecordedManifest };
 
@@ -70,16 +73,19 @@ function computeMergeBase(
   const applied = findFieldBase(snapshot, path);
   if (applied.kind === "proven")
     return isTooLargeToMerge(applied.value) ? { base: null, proof: "none" } : { base: applied.value, proof: "applied" };
+  // Any earlier version of a text would merge cleanly with some result, so only a proven one is used.
+  if (typeof sent === "string") return { base: null, proof: "none" };
   // The last applied value is unknown. Merging without a base would restore the items that the user has just removed,
   // so use the earlier version of the file that is closest to the live value as the base.
   const liveItems = toItems(live);
   const [closest] = listEarlierValues(snapshot, path)
     .map((base) => {
       const items = toItems(base);
-      const liveCount = items.filter((item) => liveItems.some((liveItem) => isSubsetOf(item, liveItem))).length;
+      const livePairs = pairItems(items, liveItems);
+      const liveCount = items.filter((item, index) => isSubsetOf(item, liveItems[livePairs.get(index) ?? -1])).length;
       // An earlier version that equals the current file is no evidence, since the user's edit may be older than that
       // version.
-      const fits = !equalValues(base, sent ?? null) && pairItems(items, liveItems).size === items.length;
+      const fits = !equalValues(base, sent ?? null) && livePairs.size === items.length;
       // Prefer a version that still has the items that the user removed. A version that was saved after a merge is
       // closer to the live value, but no longer shows the removal.
       const showsRemoval = fits && pairItems(items, toItems(sent)).size < items.length;
@@ -87,12 +93,6 @@ function computeMergeBase(
     })
     .toSorted((a, b) => Number(b.showsRemoval) - Number(a.showsRemoval) || b.score - a.score);
   return { base: closest?.base ?? null, proof: closest?.fits ? "likely" : "none" };
-}
-
-function isTooLargeToMerge(value: Value | undefined): boolean {
-  if (!isList(value) && !isMap(value)) return false;
-  const children = [...value.values()];
-  return children.length > maxPairedItems || children.some(isTooLargeToMerge);
 }
 
 /** A list's items, or a map's entries as named items. */
@@ -107,25 +107,29 @@ function toItems(value: Value | undefined): ValueList {
   );
 }
 
-/** Merges the other managers' changes into the file's list or map; undefined for other values and very long lists. */
+/** Merges the other managers' changes into the file's list, map or text; undefined for other values. */
 export const mergeChange: (snapshot: Snapshot, change: FieldValueChange) => MergeResult | undefined =
   memoizeByHistory(computeMerge);
 
 function computeMerge(snapshot: Snapshot, change: FieldValueChange): MergeResult | undefined {
   const { path, live, sent } = change;
-  if (!(isList(live) && isList(sent)) && !(isMap(live) && isMap(sent))) return undefined;
-  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return undefined;
+  if (live === undefined || sent === undefined) return undefined;
+  if (![isList, isMap, isMultiLineText].some((isOfType) => isOfType(live) && isOfType(sent))) return undefined;
+  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent))
+    return { value: sent, hasConflict: true, obstacle: { kind: "tooLarge" } };
   const { base, proof } = findMergeBase(snapshot, change);
+  if (typeof sent === "string" && proof === "none") return undefined;
   const result = mergeThreeWays(snapshot, { path, base, file: sent, live }, proof);
   return { ...result, hasConflict: result.hasConflict || proof !== "applied" };
 }
 
 export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange): Value | undefined {
-  return mergeChange(snapshot, change)?.value;
+  const merge = mergeChange(snapshot, change);
+  return merge?.obstacle?.kind === "tooLarge" || merge?.obstacle?.kind === "overlaps" ? undefined : merge?.value;
 }
 
 /**
- * Whether the file's list or map already includes every change that other managers made, as it does after a merge.
+ * Whether the file's list, map or text already includes every change that other managers made, as it does after a merge.
  * Applying the file then makes only the user's own changes.
  */
 export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
@@ -133,13 +137,17 @@ export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange):
   const merged = mergeWithLiveValue(snapshot, change);
   if (merged === undefined || findNotationDifferences(snapshot, path, live, sent) !== undefined) return false;
   if (!equalValues(merged, sent) && findNotationDifferences(snapshot, path, merged, sent) === undefined) return false;
+  if (typeof sent === "string") return mergeChange(snapshot, change)?.hasConflict === false;
   const { base, proof } = findMergeBase(snapshot, change);
   // The file wins where both sides changed the same value, which would hide another manager's change. To rule that out,
   // merge again with the live value winning, and require the same items.
   const items = toItems(merged);
   const reverseItems = toItems(mergeThreeWays(snapshot, { path, base, file: live, live: merged }, "applied").value);
-  const isInReverse = (item: Value): boolean =>
-    reverseItems.some((other) => isSubsetOf(item, other) || isSubsetOf(other, item));
+  const pairs = pairItems(items, reverseItems);
+  const isInReverse = (item: Value, index: number): boolean => {
+    const other = reverseItems[pairs.get(index) ?? -1];
+    return other !== undefined && (isSubsetOf(item, other) || isSubsetOf(other, item));
+  };
   return proof !== "none" && items.length === reverseItems.length && items.every(isInReverse);
 }
 

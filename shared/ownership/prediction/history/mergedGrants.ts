@@ -5,6 +5,7 @@
 
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { isList, isMap, listAt, type Value, type ValueMap, withEntry } from "../../../fieldpath/value.ts";
+import { printContent } from "../../../hunks/pairItems.ts";
 
 /** One value for each field of a rule. A field that is left out stands for all values. */
 type Grant = ReadonlyMap<string, Value>;
@@ -29,8 +30,8 @@ export function grantsTooMuch(kind: string, versions: RuleVersions, isBaseApplie
   const file = readRules(versions.file);
   const live = readRules(versions.live);
   const merged = readRules(versions.merged);
-  const isInBoth = (rule: ValueMap): boolean =>
-    [file, live].every((rules) => rules.some((other) => equalValues(rule, other)));
+  const contents = [file, live].map((rules) => new Set(rules.map(printContent)));
+  const isInBoth = (rule: ValueMap): boolean => contents.every((content) => content.has(printContent(rule)));
   const newRules = merged.filter((rule) => !isInBoth(rule));
   const oldRules = base.filter((rule) => !isInBoth(rule));
   if (newRules.length * oldRules.length > maxComparisons / 100) return true;

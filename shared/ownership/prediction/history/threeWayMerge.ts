@@ -1,10 +1,10 @@
 /**
- * Merges the file's version of an atomic list or map with the live one, from the version that both started with.
+ * Merges the file's version of an atomic list, map or text with the live one, from the version that both started with.
  * Invariant: what the file added, changed or removed since the base stays that way. Where both sides changed one value,
  * the file wins.
  */
 
-import { equalValues, isSubsetOf } from "../../../fieldpath/compare.ts";
+import { equalValues } from "../../../fieldpath/compare.ts";
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import {
   asMap,
@@ -16,10 +16,14 @@ import {
   type ValueList,
   type ValueMap,
 } from "../../../fieldpath/value.ts";
+import { alignItems, haveSameOrder, type ItemIndexes, type Side } from "../../../hunks/alignItems.ts";
+import { isMultiLineText, mergeLines } from "../../../hunks/lines.ts";
+import { resolveSchemaType } from "../../../schema/resolve.ts";
+import { typeAtPath } from "../../../typed/atPath.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import type { DefaultsContext } from "../../model/defaults.ts";
-import { getItemIdentity } from "../../wording/changeText.ts";
 import { grantsTooMuch } from "./mergedGrants.ts";
+import { addsSettingTwice } from "./textMerge.ts";
 
 /**
  * How reliable the base of a three-way merge is. `applied`: the base is what the deployer last applied. `likely`: the
@@ -40,20 +44,23 @@ export interface MergeResult {
   /** Whether the merge drops or may undo a change of the live value. Meaningful only for a base that was applied. */
   readonly hasConflict: boolean;
   /** Set if the value must not be written. */
-  readonly hazard?: MergeHazard | undefined;
+  readonly obstacle?: MergeObstacle | undefined;
 }
 
 /**
- * `empties`: each side removed another part of a list or map, and nothing is left of it. Empty often means "all".
- * `grants`: the merged rules allow something that neither side allowed, or that one side has revoked.
+ * Why a merge must not be written. `empties`: each side removed another part of a list or map, and nothing is left of
+ * it, which often means "all". `grants`: the merged rules allow something that neither side allowed, or that one side
+ * has revoked. `overlaps`: both sides changed the same lines of a text.
  */
-export type MergeHazard = { readonly kind: "empties"; readonly path: FieldPath } | { readonly kind: "grants" };
+export type MergeObstacle =
+  | { readonly kind: "empties"; readonly path: FieldPath }
+  | { readonly kind: "grants" | "overlaps" | "tooLarge" };
 
 interface Merge {
   readonly context: DefaultsContext;
   readonly proof: BaseProof;
   hasConflict: boolean;
-  hazard?: MergeHazard;
+  obstacle?: MergeObstacle;
 }
 
 export function mergeThreeWays(context: DefaultsContext, inputs: MergeInputs, proof: BaseProof): MergeResult {
@@ -63,13 +70,18 @@ export function mergeThreeWays(context: DefaultsContext, inputs: MergeInputs, pr
     !equalValues(value, inputs.file) &&
     grantsTooMuch(context.object.kind, { ...inputs, merged: value }, proof === "applied")
   )
-    merge.hazard ??= { kind: "grants" };
-  return { value, hasConflict: merge.hasConflict, hazard: merge.hazard };
+    merge.obstacle ??= { kind: "grants" };
+  return { value, hasConflict: merge.hasConflict, obstacle: merge.obstacle };
 }
 
 /** Whether the server stores `written` as `stored`: they differ at most in defaults and notation. */
 export function isStoredAs(context: DefaultsContext, path: FieldPath, written: Value, stored: Value): boolean {
   return equalValues(written, stored) || findNotationDifferences(context, path, stored, written) !== undefined;
+}
+
+export function findMergeKeys({ kind }: DefaultsContext, listPath: FieldPath): readonly string[] | undefined {
+  const type = typeAtPath(kind.type, listPath);
+  return type && resolveSchemaType(type)?.list?.keys;
 }
 
 function mergeValues(merge: Merge, { path, base, file, live }: MergeInputs): Value {
@@ -80,11 +92,25 @@ function mergeValues(merge: Merge, { path, base, file, live }: MergeInputs): Val
   if (proof === "applied" && isFileUnchanged) return live;
   const merged = mergeCollections(merge, { path, base, file, live });
   if (merged !== undefined) {
-    if (!hasChildren(merged) && hasChildren(file) && hasChildren(live)) merge.hazard ??= { kind: "empties", path };
+    if (!hasChildren(merged) && hasChildren(file) && hasChildren(live)) merge.obstacle ??= { kind: "empties", path };
     return merged;
   }
   if (proof === "likely" && isFileUnchanged) return live;
+  if (proof !== "none" && isMultiLineText(base) && typeof file === "string" && typeof live === "string")
+    return mergeTexts(merge, base, file, live);
   merge.hasConflict ||= !isStoredAs(context, path, file, live);
+  return file;
+}
+
+/** A text is merged whole or not at all, since a part of the other side's change may be invalid alone. */
+function mergeTexts(merge: Merge, base: string, file: string, live: string): string {
+  const result = mergeLines(base, file, live);
+  if ("text" in result) {
+    merge.hasConflict ||= addsSettingTwice(base, file, live);
+    return result.text;
+  }
+  merge.hasConflict = true;
+  merge.obstacle ??= { kind: result.obstacle };
   return file;
 }
 
@@ -125,20 +151,16 @@ function mergeMaps(merge: Merge, { path, base, file, live }: MergeInputs<ValueMa
   return merged;
 }
 
-/** One item's index in each version of a list; -1 where it is missing. */
-interface ItemIndexes {
-  readonly base: number;
-  readonly file: number;
-  readonly live: number;
-}
-
 /**
  * Merges three versions of a list. Undefined for `args` or `command` if the merge could change the meaning of a
  * positional argument.
  */
 function mergeLists(merge: Merge, { path, base = [], file, live }: MergeInputs<ValueList>): ValueList | undefined {
   const itemPath: FieldPath = [...path, { kind: "index", index: 0 }];
-  const items = alignItems(base, file, live, merge.proof);
+  const items = alignItems(base, file, live, {
+    knowsBase: merge.proof !== "none",
+    mergeKeys: findMergeKeys(merge.context, path),
+  });
   const valuesByItem = new Map<ItemIndexes, Value>();
   for (const item of items) {
     const value = mergeItem(merge, itemPath, base[item.base], file[item.file], live[item.live]);
@@ -183,57 +205,23 @@ function mergeItem(
   return undefined;
 }
 
-/** Finds each item in all three versions of a list. */
-function alignItems(base: ValueList, file: ValueList, live: ValueList, proof: BaseProof): readonly ItemIndexes[] {
-  const baseByFile = pairItems(file, base);
-  const liveByBase = pairItems(base, live);
-  const baseByLive = new Map([...liveByBase].map(([baseIndex, liveIndex]) => [liveIndex, baseIndex]));
-  const pairsThroughBase = new Map<number, number>();
-  for (const [fileIndex, baseIndex] of baseByFile) {
-    const liveIndex = liveByBase.get(baseIndex);
-    if (liveIndex !== undefined) pairsThroughBase.set(fileIndex, liveIndex);
-  }
-  // Pair an item that the file added with one that the cluster added only if their values agree or they have the same
-  // name. For example, two different RBAC rules for the same resource must stay separate.
-  const liveByFile = pairItems(
-    file,
-    live,
-    pairsThroughBase,
-    (item) => proof === "none" || !isMap(item) || item.has("name"),
-  );
-  const fileItems = file.map((_, index): ItemIndexes => {
-    const liveIndex = liveByFile.get(index) ?? -1;
-    return { base: baseByFile.get(index) ?? baseByLive.get(liveIndex) ?? -1, file: index, live: liveIndex };
-  });
-  const pairedLiveIndexes = new Set(liveByFile.values());
-  const liveItems = [...live.keys()]
-    .filter((index) => !pairedLiveIndexes.has(index))
-    .map((index): ItemIndexes => ({ base: baseByLive.get(index) ?? -1, file: -1, live: index }));
-  const pairedBaseIndexes = new Set([...fileItems, ...liveItems].map((item) => item.base));
-  const baseItems = [...base.keys()]
-    .filter((index) => !pairedBaseIndexes.has(index))
-    .map((index): ItemIndexes => ({ base: index, file: -1, live: -1 }));
-  return [...fileItems, ...liveItems, ...baseItems];
-}
-
-type Side = keyof ItemIndexes;
-
-function haveSameOrder(items: readonly ItemIndexes[], side: Side, otherSide: Side): boolean {
-  const common = items.filter((item) => item[side] >= 0 && item[otherSide] >= 0).toSorted((a, b) => a[side] - b[side]);
-  return common.every((item, index) => item[otherSide] > (common[index - 1]?.[otherSide] ?? -1));
-}
-
 /**
  * Sorts the merged items in the order of the `leader` list. An item that `leader` lacks is inserted before the first
  * item that comes after it in the `follower` list.
  */
 function orderItems(items: readonly ItemIndexes[], leader: Side, follower: Side): readonly ItemIndexes[] {
-  const ordered = items.filter((item) => item[leader] >= 0).toSorted((a, b) => a[leader] - b[leader]);
-  for (const item of items.filter((candidate) => candidate[leader] < 0)) {
-    const position = ordered.findIndex((other) => other[follower] > item[follower]);
-    ordered.splice(position < 0 ? ordered.length : position, 0, item);
+  const leaders = items.filter((item) => item[leader] >= 0).toSorted((a, b) => a[leader] - b[leader]);
+  // The next item to insert is the last one of `pending`.
+  const pending = items.filter((item) => item[leader] < 0).toSorted((a, b) => b[follower] - a[follower]);
+  const ordered: ItemIndexes[] = [];
+  for (const item of leaders) {
+    for (let next = pending.at(-1); next !== undefined && next[follower] < item[follower]; next = pending.at(-1)) {
+      ordered.push(next);
+      pending.pop();
+    }
+    ordered.push(item);
   }
-  return ordered;
+  return [...ordered, ...pending.reverse()];
 }
 
 /**
@@ -245,46 +233,4 @@ function mayHaveReplacedOneItem(items: readonly ItemIndexes[], base: ValueList):
   const fileAdds = items.some((item) => item.base < 0 && item.live < 0);
   const liveAdds = items.some((item) => item.base < 0 && item.file < 0);
   return lostItems.some((item) => (isMap(base[item.base]) ? fileAdds || liveAdds : fileAdds && liveAdds));
-}
-
-/** The longest list for `pairItems`, which takes quadratic time. */
-export const maxPairedItems = 500;
-
-/**
- * Maps the indexes of `items` to those of their counterparts: equal items first, then items that only gained fields,
- * then equal names.
- */
-export function pairItems(
-  items: ValueList,
-  others: ValueList,
-  knownPairs: ReadonlyMap<number, number> = new Map(),
-  mayPairByIdentity: (item: Value) => boolean = () => true,
-): ReadonlyMap<number, number> {
-  const pairs = new Map(knownPairs);
-  const taken = new Set(pairs.values());
-  const pairWhere = (matches: (item: Value, other: Value, index: number, otherIndex: number) => boolean): void => {
-    for (const [index, item] of items.entries()) {
-      const match = pairs.has(index)
-        ? -1
-        : others.findIndex((other, otherIndex) => !taken.has(otherIndex) && matches(item, other, index, otherIndex));
-      if (match < 0) continue;
-      pairs.set(index, match);
-      taken.add(match);
-    }
-  };
-  pairWhere((item, other) => equalValues(item, other));
-  pairWhere((item, other) => isSubsetOf(item, other));
-  const ids = items.map(identifyItem);
-  const otherIds = others.map(identifyItem);
-  pairWhere((item, _, index, otherIndex) => ids[index] === otherIds[otherIndex] && mayPairByIdentity(item));
-  return pairs;
-}
-
-/**
- * The key by which list items are paired. Strings and names are used whole, because `getItemIdentity` truncates long
- * ones.
- */
-function identifyItem(item: Value): Value {
-  const name = isMap(item) ? item.get("name") : item;
-  return typeof name === "string" && !/^[\w.-]+=/.test(name) ? name : getItemIdentity(item);
 }

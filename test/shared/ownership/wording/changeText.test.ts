@@ -21,7 +21,7 @@ test.each([
     text,
     'the file is missing the key "pool", adds the key "disk" and changes the key x from 1 to 2',
   ],
-  // Long strings show the differing part, cut at word boundaries; multi-line strings show the whole line.
+  // Long strings show the differing part, cut at word boundaries; multi-line strings name their lines.
   ['"ghcr.io/shop/web:1.4.1"', '"ghcr.io/shop/web:1.5.0"', text, "live …:1.4.1, file …:1.5.0"],
   [
     '"http://catalog-old.shop:8080/v1"',
@@ -33,7 +33,7 @@ test.each([
     '"pool: a\\nlevel: debug\\nsize: 3"',
     '"pool: a\\nlevel: info\\nsize: 3"',
     text,
-    "live …level: debug…, file …level: info…",
+    'line 2: live "level: debug", file "level: info"',
   ],
   ['"short"', '"a text that is longer than that"', text, 'live "short", file "a text that is longer than that"'],
   [

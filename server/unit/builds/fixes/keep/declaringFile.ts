@@ -1,7 +1,7 @@
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../../../../shared/fieldpath/value.ts";
+import { pairItems } from "../../../../../shared/hunks/pairItems.ts";
 import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
-import { pairChangedItems } from "../../../../../shared/manifest/entryEdits.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
@@ -74,11 +74,9 @@ function transferChange(written: Value | undefined, rendered: Value | undefined,
 
 function transferItemChanges(written: ValueList, rendered: ValueList, wanted: ValueList): Value | undefined {
   if (written.length !== rendered.length) return undefined;
-  const pairs = pairChangedItems(rendered, wanted);
-  const items = wanted.map((item) => {
-    const index =
-      pairs.find(([, value]) => value === item)?.[0] ??
-      rendered.findIndex((renderedItem) => equalValues(renderedItem, item));
+  const pairs = pairItems(wanted, rendered, { fallsBackToPosition: true });
+  const items = wanted.map((item, wantedIndex) => {
+    const index = pairs.get(wantedIndex) ?? -1;
     return transferChange(written[index], rendered[index], item);
   });
   return items.every((item) => item !== undefined) ? items : undefined;

@@ -1,0 +1,156 @@
+/**
+ * Pairs the items of two versions of a list. The merge, the edits and the wording all use this one function, so they
+ * agree on which item was changed, added or removed.
+ *
+ * Invariants: the result does not depend on the order of keys, or on how an item is named in messages. Each item is
+ * compared with a bounded number of others, so the time is that of a sort.
+ */
+
+import { equalValues, isSubsetOf } from "../fieldpath/compare.ts";
+import { printJson, sortKeysRecursively } from "../fieldpath/json.ts";
+import { hasChildren, isCollection, isList, isMap, type Value, type ValueList, valueAt } from "../fieldpath/value.ts";
+import { binarySearch, groupBy, groupByEachKey } from "../util/collections.ts";
+import { findIdentity } from "./itemIdentity.ts";
+import { isMultiLineText } from "./lines.ts";
+
+export interface PairingOptions {
+  /** The keys that identify an item by the list's schema. */
+  readonly mergeKeys?: readonly string[] | undefined;
+  readonly knownPairs?: ReadonlyMap<number, number>;
+  /** Whether an item may be paired with one that has other values. By default every item may. */
+  readonly mayDiffer?: (item: Value) => boolean;
+  /** Whether the remaining items of two equally long lists are paired by position, unless their names differ. */
+  readonly fallsBackToPosition?: boolean | undefined;
+}
+
+/**
+ * Maps the indexes of `items` to those of their counterparts in `others`: equal items first, then those that only
+ * gained fields, then by merge key or well-known identity, then by similarity.
+ */
+export function pairItems(
+  items: ValueList,
+  others: ValueList,
+  options: PairingOptions = {},
+): ReadonlyMap<number, number> {
+  const { mergeKeys = [], knownPairs = [], mayDiffer = () => true } = options;
+  const pairs = new Map(knownPairs);
+  const taken = new Set(pairs.values());
+  const pairIfOpen = (index: number, otherIndex: number | undefined): void => {
+    if (otherIndex === undefined || pairs.has(index) || taken.has(otherIndex)) return;
+    pairs.set(index, otherIndex);
+    taken.add(otherIndex);
+  };
+  const listOpenItems = () => [...items.entries()].filter(([index]) => !pairs.has(index));
+  const listOpenOthers = () => [...others.entries()].filter(([index]) => !taken.has(index));
+
+  // Most lists start alike, and comparing is cheaper than printing.
+  for (const [index, item] of items.entries()) {
+    const other = others[index];
+    if (other === undefined || !equalValues(item, other)) break;
+    pairIfOpen(index, index);
+  }
+  if (pairs.size === Math.min(items.length, others.length)) return pairs;
+  const othersByContent = groupBy(listOpenOthers().reverse(), ([, other]) => printContent(other));
+  for (const [index, item] of listOpenItems()) pairIfOpen(index, othersByContent.get(printContent(item))?.pop()?.[0]);
+
+  const toProfile = ([index, item]: readonly [number, Value]): Profile => buildProfile(index, item, mergeKeys);
+  for (const { profile, other, rank } of listMatches(listOpenItems().map(toProfile), listOpenOthers().map(toProfile)))
+    if (rank === ranks.gainedFields || mayDiffer(profile.item)) pairIfOpen(profile.index, other.index);
+
+  if (options.fallsBackToPosition && items.length === others.length)
+    for (const [index, item] of listOpenItems())
+      if (equalValues(valueAt(item, "name") ?? null, valueAt(others[index], "name") ?? null)) pairIfOpen(index, index);
+  return pairs;
+}
+
+/** A text that is the same for equal values. */
+export function printContent(value: Value): string {
+  return printJson(sortKeysRecursively(value));
+}
+
+interface Profile {
+  readonly index: number;
+  readonly item: Value;
+  readonly identity: { readonly key: string; readonly tokens: ReadonlySet<string> } | undefined;
+  /** Each scalar with the keys that lead to it, or each line of a text. */
+  readonly leaves: ReadonlySet<string>;
+}
+
+function buildProfile(index: number, item: Value, mergeKeys: readonly string[]): Profile {
+  const leaves = new Set(isMultiLineText(item) ? item.split("\n").filter(Boolean) : listLeaves(item, ""));
+  const keyValues = mergeKeys.map((key) => valueAt(item, key));
+  if (keyValues.length > 0 && keyValues.every((value) => value !== undefined))
+    return { index, item, leaves, identity: { key: "", tokens: new Set([printJson(keyValues)]) } };
+  const identity = findIdentity(item);
+  const tokens = new Set(identity?.values.map(({ place, value }) => `${place}:${printJson(value)}`));
+  return { index, item, leaves, identity: identity && { key: identity.key, tokens } };
+}
+
+function listLeaves(value: Value, place: string): readonly string[] {
+  if (!isCollection(value) || !hasChildren(value)) return [`${place}=${printJson(value)}`];
+  if (isList(value)) return value.flatMap((item) => listLeaves(item, `${place}[]`));
+  return isMap(value) ? [...value].flatMap(([key, child]) => listLeaves(child, `${place}.${key}`)) : [];
+}
+
+const ranks = { gainedFields: 0, sameIdentity: 1, similar: 2 } as const;
+
+interface Match {
+  readonly profile: Profile;
+  readonly other: Profile;
+  readonly rank: number;
+  /** The share of their leaves that both items have, from 0 to 1. */
+  readonly similarity: number;
+}
+
+/** An item's counterparts are searched by this many of its identity's values, and of its rarest leaves. */
+const maxSearchedTokens = 3;
+
+/** Of the items that share a token, this many on either side of an item's own position are compared with it. */
+const searchRadius = 8;
+
+/** Lists the pairs that may be one item, best first. */
+function listMatches(profiles: readonly Profile[], others: readonly Profile[]): readonly Match[] {
+  const othersByToken = groupByEachKey(others, ({ identity, leaves }) => [...(identity?.tokens ?? []), ...leaves]);
+  const selectRarest = (tokens: Iterable<string>): readonly (readonly Profile[])[] =>
+    [...tokens]
+      .sort()
+      .map((token) => othersByToken.get(token) ?? [])
+      .filter((holders) => holders.length > 0)
+      .sort((a, b) => a.length - b.length)
+      .slice(0, maxSearchedTokens);
+  const matches = profiles.flatMap((profile) => {
+    const groups = [...selectRarest(profile.identity?.tokens ?? []), ...selectRarest(profile.leaves)];
+    const candidates = groups.flatMap((holders) => {
+      const position = binarySearch(0, holders.length, (at) => (holders[at]?.index ?? 0) >= profile.index);
+      return holders.slice(Math.max(0, position - searchRadius), position + searchRadius);
+    });
+    return [...new Set(candidates)].flatMap((other) => rateMatch(profile, other) ?? []);
+  });
+  const getDistance = ({ profile, other }: Match): number => Math.abs(profile.index - other.index);
+  return matches.sort(
+    (a, b) =>
+      a.rank - b.rank ||
+      b.similarity - a.similarity ||
+      getDistance(a) - getDistance(b) ||
+      a.profile.index - b.profile.index ||
+      a.other.index - b.other.index,
+  );
+}
+
+function rateMatch(profile: Profile, other: Profile): Match | undefined {
+  const sharedCount = countShared(profile.leaves, other.leaves);
+  const similarity = (2 * sharedCount) / (profile.leaves.size + other.leaves.size);
+  const match = { profile, other, similarity };
+  if (isSubsetOf(profile.item, other.item)) return { ...match, rank: ranks.gainedFields };
+  const { identity } = profile;
+  if (identity !== undefined && identity.key === other.identity?.key)
+    return countShared(identity.tokens, other.identity.tokens) > 0 ? { ...match, rank: ranks.sameIdentity } : undefined;
+  return similarity >= 0.5 || isSubsetOf(other.item, profile.item) ? { ...match, rank: ranks.similar } : undefined;
+}
+
+function countShared(tokens: ReadonlySet<string>, otherTokens: ReadonlySet<string>): number {
+  if (tokens.size > otherTokens.size) return countShared(otherTokens, tokens);
+  let count = 0;
+  for (const token of tokens) if (otherTokens.has(token)) count++;
+  return count;
+}

@@ -1,0 +1,38 @@
+/** Splits a contested field into hunks, and says who made each. Only a report that shows them needs this. */
+
+import { equalValues } from "../../../fieldpath/compare.ts";
+import { valueAt } from "../../../fieldpath/value.ts";
+import { type Hunk, listHunks } from "../../../hunks/hunks.ts";
+import { findServerDefault } from "../../model/defaults.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import type { FieldValueChange } from "../../wording/changeText.ts";
+import { findAuthorship } from "./authorship.ts";
+import { findFieldBase } from "./fieldBase.ts";
+import { memoizeByHistory } from "./memoizeByHistory.ts";
+import { findMergeKeys, isStoredAs } from "./threeWayMerge.ts";
+
+/** Defaults and notation make no hunk. The hunks' paths start at the field. Memoized. */
+export const listFieldHunks: (snapshot: Snapshot, change: FieldValueChange) => readonly Hunk[] =
+  memoizeByHistory(computeHunks);
+
+function computeHunks(snapshot: Snapshot, change: FieldValueChange): readonly Hunk[] {
+  const { path, sent, live } = change;
+  const { changedBy } = findAuthorship(snapshot, change);
+  const fieldBase = findFieldBase(snapshot, path);
+  const base = changedBy !== "unknown" && fieldBase.kind === "proven" ? fieldBase.value : undefined;
+  const hunks = listHunks(
+    { base, file: sent, live },
+    {
+      findMergeKeys: (listPath) => findMergeKeys(snapshot, [...path, ...listPath]),
+      isStoredAs: (innerPath, written, stored) => isStoredAs(snapshot, [...path, ...innerPath], written, stored),
+      isDefault(innerPath, map) {
+        const key = innerPath.at(-1);
+        const fieldDefault = findServerDefault(snapshot, [...path, ...innerPath], map);
+        if (key?.kind !== "field" || typeof fieldDefault === "string") return false;
+        return equalValues(fieldDefault.value, valueAt(map, key.name) ?? null);
+      },
+    },
+  );
+  // The field's authorship has more evidence than its base, such as who owns a default.
+  return changedBy === "me" || changedBy === "them" ? hunks.map((hunk) => ({ ...hunk, changedBy })) : hunks;
+}

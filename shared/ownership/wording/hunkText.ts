@@ -1,0 +1,97 @@
+/** Names list items and hunks for messages: the route, the peer, the line. */
+
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { isCollection, isList, isMap, listScalars, type Value } from "../../fieldpath/value.ts";
+import type { Hunk } from "../../hunks/hunks.ts";
+import { findIdentity, listIdentityValues } from "../../hunks/itemIdentity.ts";
+import { shortenDifferingValues } from "./differingText.ts";
+import { formatShortValue } from "./words.ts";
+
+const maxNameLength = 40;
+
+/** A list item's display name: its name or key, a rule's subject, or else its first value. */
+export function getItemDisplayName(item: Value): string {
+  const identity = isMap(item) ? findIdentity(item) : undefined;
+  const subject = isMap(item) && identity !== undefined ? item.get(identity.key) : item;
+  const name =
+    isList(subject) && !subject.some(isCollection)
+      ? subject.join(", ")
+      : String(listIdentityValues(subject)[0]?.value ?? listScalars(item)[0] ?? "");
+  return name.length <= maxNameLength && /^[\w./:, -]+$/.test(name) ? name : formatShortValue(item, maxNameLength);
+}
+
+/** Quotes a name unless it has several words or quotes of its own. */
+export function quoteName(name: string): string {
+  return /^[\w./:-]+$/.test(name) ? `"${name}"` : name;
+}
+
+/** What an item of a nested list is called, by the list's key. Each noun has a regular plural. */
+const nounsByListKey: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    path: ["paths"],
+    peer: ["from", "to"],
+    port: ["ports"],
+    verb: ["verbs"],
+    resource: ["resources"],
+    name: ["resourceNames"],
+    group: ["apiGroups"],
+    host: ["hosts", "hostnames"],
+    backend: ["backendRefs"],
+    route: ["route", "routes", "match", "matches"],
+    rule: ["rules"],
+    value: ["values"],
+  }).flatMap(([noun, keys]) => keys.map((key) => [key, noun] as const)),
+);
+
+export interface NestedItemName {
+  readonly noun: string;
+  /** Such as `"/webhooks" of shop.example.com`. */
+  readonly name: string;
+}
+
+/** Names the innermost item of a hunk that lies within `outerItem`. Undefined if the hunk is in no nested list. */
+export function nameNestedItem(outerItem: Value, { path, items }: Hunk): NestedItemName | undefined {
+  const item = items.at(-1);
+  if (item === undefined) return undefined;
+  const listKey = findLastKey(
+    path.slice(
+      0,
+      path.findLastIndex(({ kind }) => kind === "index"),
+    ),
+  );
+  const noun = nounsByListKey.get(listKey ?? "");
+  const owner = getItemDisplayName(items.at(-2) ?? outerItem);
+  const place = noun !== undefined || listKey === undefined ? owner : `${owner}.${listKey}`;
+  return { noun: noun ?? "item", name: `${quoteName(getItemDisplayName(item))} of ${place}` };
+}
+
+function findLastKey(path: FieldPath): string | undefined {
+  const step = path.findLast(({ kind }) => kind === "field");
+  return step?.kind === "field" ? step.name : undefined;
+}
+
+/** Names a hunk's place in its field, with each list item by its name: "shop.example.com.http.paths./api". */
+export function formatHunkPlace({ path, items }: Pick<Hunk, "path" | "items">): string {
+  const itemNames = items.map(getItemDisplayName);
+  return path.map((step) => (step.kind === "field" ? step.name : itemNames.shift())).join(".");
+}
+
+/** Such as "line 3" or "lines 3 to 5", counted in the file, or in the live text if only that has the lines. */
+export function formatLineNumbers({ file, live, line }: Hunk): string {
+  const start = (file === undefined ? line?.live : line?.file) ?? 1;
+  const lineCount = String(file ?? live)
+    .replace(/\n$/, "")
+    .split("\n").length;
+  return lineCount === 1 ? `line ${start}` : `lines ${start} to ${start + lineCount - 1}`;
+}
+
+/** Shortens the live lines of a hunk and those of the file. A side without lines is "none". */
+export function formatLines({ live, file }: Hunk): readonly [string, string] {
+  const liveText = String(live ?? "");
+  const fileText = String(file ?? "");
+  const format = (text: string): string => formatShortValue(text.trim(), maxNameLength);
+  if (live === undefined) return ["none", format(fileText)];
+  if (file === undefined) return [format(liveText), "none"];
+  const isToldApart = format(liveText) !== format(fileText);
+  return isToldApart ? [format(liveText), format(fileText)] : shortenDifferingValues(liveText, fileText);
+}
