@@ -33,6 +33,7 @@ import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit, isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
+import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
@@ -93,6 +94,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
   const obstacles = [
     ...(speech.isRecommended ? [] : describeObstacles(speech, intents)),
+    ...(speech.isRecommended ? [] : mentionMergeObstacle(dispute)),
     ...mentionOwnOldEntry(dispute),
   ];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
@@ -342,6 +344,11 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   return [
     `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`,
   ];
+}
+
+function mentionMergeObstacle(dispute: Dispute): readonly string[] {
+  const reason = explainMergeObstacle(dispute);
+  return reason === undefined ? [] : [`No merge is offered: ${reason}`];
 }
 
 /**

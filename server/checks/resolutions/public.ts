@@ -33,6 +33,8 @@ export { listConsequencesOfApply } from "./applyConsequences.ts";
 export type { Consequence } from "./consequences.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
+export { listDisputeHunks } from "./disputeHunks.ts";
+export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { listProposals } from "./proposals.ts";

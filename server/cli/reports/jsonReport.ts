@@ -32,6 +32,7 @@ import type {
   UnappliedChange,
 } from "../../unit/types/public.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
+import { type JsonHunk, toJsonHunk } from "../resolve/hunkJson.ts";
 import { areAllDisputesTried } from "../resolve/recipeSteps.ts";
 import type { JsonResolution } from "../resolve/resolutionJson.ts";
 import { toJsonResolution } from "../resolve/resolutionJson.ts";
@@ -125,10 +126,11 @@ export interface JsonFinding {
   readonly managers: readonly JsonManager[];
   readonly certainty: PredictionCertainty;
   /**
-   * `changedBy` and `resolutions` are set for a finding about a field that another manager owns. They are omitted if
-   * the run has too many such findings for `check` to try their resolutions.
+   * `changedBy`, `hunks` and `resolutions` are set for a finding about a field that another manager owns. They are
+   * omitted if the run has too many such findings for `check` to try their resolutions.
    */
   readonly changedBy?: ChangedBy;
+  readonly hunks?: readonly JsonHunk[];
   readonly resolutions?: readonly JsonResolution[];
 }
 
@@ -283,10 +285,11 @@ function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFindin
 function toJsonDispute(
   { getFileName }: PlanRun,
   { dispute }: PlanFinding,
-): Pick<JsonFinding, "changedBy" | "resolutions"> {
+): Pick<JsonFinding, "changedBy" | "hunks" | "resolutions"> {
   if (dispute === undefined) return {};
   return {
     changedBy: dispute.changedBy,
+    hunks: dispute.hunks.map(toJsonHunk),
     resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
   };
 }

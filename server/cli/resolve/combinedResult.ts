@@ -20,6 +20,7 @@ import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { failsApply, listDisputedFields, namesField } from "./choices.ts";
+import { toJsonHunk } from "./hunkJson.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
 import { describeDisputedField, describeLeftOutField, findLineNumber } from "./resolutionText.ts";
 import { judgeResult, type Verdict } from "./verdict.ts";
@@ -147,6 +148,7 @@ export function buildResultJson(
       managers: finding.managers.map(toJsonManager),
       changedBy: dispute.changedBy,
       evidence: dispute.evidence,
+      hunks: dispute.hunks.map(toJsonHunk),
       chosen: dispute.chosen ?? null,
       resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
     })),

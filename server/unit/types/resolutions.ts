@@ -3,6 +3,7 @@
  * simulation.
  */
 
+import type { Hunk } from "../../../shared/hunks/hunks.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
@@ -42,9 +43,11 @@ export interface DisputeReport {
   readonly subject: string;
   /** Differs between two plans if the field has changed in a way that bears on the choice. It is not for output. */
   readonly fingerprint: string;
+  /** The places in which the two values differ, with paths that start at the object. Secret values are tokens. */
+  readonly hunks: readonly Hunk[];
   /** The resolutions that passed their simulation, with the recommended one first. */
   readonly resolutions: readonly Resolution[];
-  /** The reason why an intent is missing from `resolutions`, for each intent that had steps but failed. */
+  /** The reason why an intent is missing from `resolutions`, for an intent that failed or a withheld merge. */
   readonly failures: ReadonlyMap<Intent, string>;
   readonly chosen: Intent | undefined;
 }

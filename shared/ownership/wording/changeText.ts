@@ -15,8 +15,7 @@ import { type DefaultsContext, withDefaults } from "../model/defaults.ts";
 import { composeFindingMessage, type FindingStatement } from "../model/finding.ts";
 import { shortenDifferingValues } from "./differingText.ts";
 import {
-  formatLineNumbers,
-  formatLines,
+  describeDifferingLines,
   getItemDisplayName,
   type NestedItemName,
   nameNestedItem,
@@ -101,25 +100,11 @@ export function formatLiveAndFileValues(live: Value | undefined, sent: Value | u
     const format = (value: Value | undefined): string => (value === undefined ? "none" : formatShortValue(value, 40));
     return `live ${format(live)}, file ${format(sent)}`;
   }
-  const differingLines = describeDifferingLines(live, sent);
+  const areTexts = isMultiLineText(live) && isMultiLineText(sent);
+  const differingLines = areTexts ? describeDifferingLines(listHunks({ file: sent, live })) : undefined;
   if (differingLines !== undefined) return differingLines;
   const [liveText, manifestText] = shortenDifferingValues(live, sent);
   return `live ${liveText}, file ${manifestText}`;
-}
-
-const maxNamedLineHunks = 2;
-
-/** Such as `line 2: live "size=40", file "size=10"`. Undefined unless the values are texts that differ by lines. */
-function describeDifferingLines(live: Value, sent: Value): string | undefined {
-  if (!isMultiLineText(live) || !isMultiLineText(sent)) return undefined;
-  const hunks = listHunks({ file: sent, live });
-  if (hunks[0]?.kind !== "lines") return undefined;
-  const phrases = hunks.slice(0, maxNamedLineHunks).map((hunk) => {
-    const [liveText, fileText] = formatLines(hunk);
-    return `${formatLineNumbers(hunk)}: live ${liveText}, file ${fileText}`;
-  });
-  const hiddenCount = hunks.length - phrases.length;
-  return [...phrases, ...(hiddenCount > 0 ? [`and ${hiddenCount} more`] : [])].join("; ");
 }
 
 /**

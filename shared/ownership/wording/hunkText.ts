@@ -4,6 +4,7 @@ import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { isCollection, isList, isMap, listScalars, type Value } from "../../fieldpath/value.ts";
 import type { Hunk } from "../../hunks/hunks.ts";
 import { findIdentity, listIdentityValues } from "../../hunks/itemIdentity.ts";
+import { formatList } from "../../util/text.ts";
 import { shortenDifferingValues } from "./differingText.ts";
 import { formatShortValue } from "./words.ts";
 
@@ -62,7 +63,9 @@ export function nameNestedItem(outerItem: Value, { path, items }: Hunk): NestedI
   const noun = nounsByListKey.get(listKey ?? "");
   const owner = getItemDisplayName(items.at(-2) ?? outerItem);
   const place = noun !== undefined || listKey === undefined ? owner : `${owner}.${listKey}`;
-  return { noun: noun ?? "item", name: `${quoteName(getItemDisplayName(item))} of ${place}` };
+  const name = getItemDisplayName(item);
+  // A rule without a name of its own goes by its first peer or port.
+  return { noun: noun ?? "item", name: name === place ? quoteName(name) : `${quoteName(name)} of ${place}` };
 }
 
 function findLastKey(path: FieldPath): string | undefined {
@@ -94,4 +97,26 @@ export function formatLines({ live, file }: Hunk): readonly [string, string] {
   if (file === undefined) return [format(liveText), "none"];
   const isToldApart = format(liveText) !== format(fileText);
   return isToldApart ? [format(liveText), format(fileText)] : shortenDifferingValues(liveText, fileText);
+}
+
+const maxNamedLineHunks = 2;
+
+/**
+ * Such as `line 2: live "size=40", file "size=10"; you changed line 7`. The user knows their own edits, so those get
+ * only their line numbers, unless nothing else differs. Undefined unless the hunks are those of one text.
+ */
+export function describeDifferingLines(hunks: readonly Hunk[]): string | undefined {
+  if (hunks[0]?.kind !== "lines" || hunks[0].path.length > 0) return undefined;
+  const otherHunks = hunks.filter(({ changedBy }) => changedBy !== "me");
+  const quotedHunks = otherHunks.length > 0 ? otherHunks : hunks;
+  const phrases = quotedHunks.slice(0, maxNamedLineHunks).map((hunk) => {
+    const [liveText, fileText] = formatLines(hunk);
+    return `${formatLineNumbers(hunk)}: live ${liveText}, file ${fileText}`;
+  });
+  if (quotedHunks.length > phrases.length) phrases.push(`and ${quotedHunks.length - phrases.length} more`);
+  if (quotedHunks.length < hunks.length)
+    phrases.push(
+      `you changed ${formatList(hunks.filter(({ changedBy }) => changedBy === "me").map(formatLineNumbers))}`,
+    );
+  return phrases.join("; ");
 }

@@ -3,6 +3,8 @@ import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
+import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
+import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { beforeFirstApplyManager } from "../../../../shared/ownership/owners/managerTable.ts";
@@ -10,6 +12,7 @@ import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { findAuthorship } from "../../../../shared/ownership/prediction/history/authorship.ts";
+import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
@@ -19,6 +22,7 @@ import {
   formatLiveAndFileValues,
   listLiveOnlyFields,
 } from "../../../../shared/ownership/wording/changeText.ts";
+import { describeDifferingLines } from "../../../../shared/ownership/wording/hunkText.ts";
 import {
   formatOwnerNames,
   formatShortFieldPath,
@@ -122,12 +126,19 @@ export function locateConflict(
   };
 }
 
+function formatConflictingValues(snapshot: Snapshot, conflict: FieldConflict): string {
+  const { live, sent } = conflict;
+  const areTexts = isMultiLineText(live) && isMultiLineText(sent);
+  const differingLines = areTexts ? describeDifferingLines(listFieldHunks(snapshot, conflict)) : undefined;
+  return differingLines ?? formatLiveAndFileValues(live, sent);
+}
+
 /** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
 export function describeConflict(
   snapshot: Snapshot,
   conflict: FieldConflict,
   fieldName: string = formatShortFieldPath(conflict.path),
-  valuesText: string = formatLiveAndFileValues(conflict.live, conflict.sent),
+  valuesText: string = formatConflictingValues(snapshot, conflict),
 ): string {
   const { path, managers, live, sent } = conflict;
   const ownerNames = formatOwnerNames(snapshot, managers);
@@ -193,7 +204,8 @@ export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly M
 /** Up to five related locations for the file's changes inside an atomic list or map. */
 function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
-    const addedItems = [...sent.entries()].filter(([, item]) => !live.some((liveItem) => equalValues(liveItem, item)));
+    const liveContents = new Set(live.map(printContent));
+    const addedItems = [...sent.entries()].filter(([, item]) => !liveContents.has(printContent(item)));
     return addedItems.slice(0, 5).map(([index]) => ({
       path: [...path, { kind: "index", index }],
       message: "this item is new or differs from the cluster",

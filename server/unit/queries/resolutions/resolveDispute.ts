@@ -17,7 +17,9 @@ import {
   adviseOnDispute,
   describeContestedField,
   dropsOwnEdit,
+  explainMergeObstacle,
   findAdoption,
+  listDisputeHunks,
   listProposals,
   orderIntents,
   selectAdvisedIntents,
@@ -77,7 +79,14 @@ export async function resolveDispute(
     return result === undefined ? [] : toResolution(objects, result, intent === recommended);
   });
   const choice = chosen && passed.get(chosen)?.choice;
-  const report: DisputeReport = { ...describeDispute(dispute), resolutions, failures, chosen: choice?.proposal.intent };
+  const mergeObstacle = explainMergeObstacle(dispute);
+  const report: DisputeReport = {
+    ...describeDispute(dispute),
+    hunks: listDisputeHunks(dispute),
+    resolutions,
+    failures: mergeObstacle === undefined ? failures : new Map(failures).set("merge", mergeObstacle),
+    chosen: choice?.proposal.intent,
+  };
   const { build, file } = target.object.scope;
   const isEditedInPlace = build === undefined && !isGeneratedFile(file.text);
   const contested = describeContestedField(dispute, recommended, failures, isEditedInPlace);
@@ -142,7 +151,7 @@ function toResolution(
   return { ...trial.preview, intent, isRecommended, dropsEdit, nextApply, laterEdit, otherConflicts };
 }
 
-function describeDispute(dispute: Dispute): Omit<DisputeReport, "resolutions" | "failures" | "chosen"> {
+function describeDispute(dispute: Dispute): Omit<DisputeReport, "hunks" | "resolutions" | "failures" | "chosen"> {
   const { snapshot, kind, field, leftovers, authorship, habit } = dispute;
   const { path, live = null, sent = null, managers } = field;
   const showsValues =

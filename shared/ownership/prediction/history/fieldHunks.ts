@@ -1,4 +1,4 @@
-/** Splits a contested field into hunks, and says who made each. Only a report that shows them needs this. */
+/** Splits a contested field into hunks, and says who made each. */
 
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { valueAt } from "../../../fieldpath/value.ts";

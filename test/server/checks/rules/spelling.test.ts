@@ -120,7 +120,7 @@ data:
     );
     checkDiagnostics(
       policy(
-        "  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the item 80 (its ports)\n  - ports:\n    - port: 80\n      protocol: UDP",
+        '  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the port "80" (its protocol)\n  - ports:\n    - port: 80\n      protocol: UDP',
         "other",
       ),
     );

@@ -1,0 +1,13 @@
+/** The hunks of a dispute. They are computed on request, so a keystroke does not pay for them. */
+
+import type { Hunk } from "../../../shared/hunks/hunks.ts";
+import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
+import type { Dispute } from "./model.ts";
+
+/** The paths of these hunks start at the object, since a dispute about extra fields covers several. */
+export function listDisputeHunks({ snapshot, kind, field, leftovers }: Dispute): readonly Hunk[] {
+  const changes = kind === "extra" ? leftovers.map(({ path, live }) => ({ path, live })) : [field];
+  return changes.flatMap((change) =>
+    listFieldHunks(snapshot, change).map((hunk) => ({ ...hunk, path: [...change.path, ...hunk.path] })),
+  );
+}
