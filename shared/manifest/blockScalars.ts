@@ -1,4 +1,4 @@
-/** Changes the text of a block scalar in place, so that its header, its comment and its indentation stay as they are. */
+/** Changes the text of a block scalar in place, so that its header, comment and indentation stay. */
 
 import type { Value } from "../fieldpath/value.ts";
 import type { YamlNode } from "../yaml/node.ts";

@@ -32,10 +32,10 @@ export interface Authorship {
    */
   readonly hasOwnEdit: boolean;
   /**
-   * For a list, map or text, the three-way merge of the file's value and the live one. The file wins where both changed the
-   * same value. If the last applied value is unknown, this is the union of the two, without the items that the user has
-   * removed since an earlier version of the file. A text is merged only from a proven base.
-   * Undefined if the merge has a `MergeObstacle`.
+   * For a list, map or text, the three-way merge of the file's value and the live one. The file wins where both changed
+   * the same value. If the last applied value is unknown, this is the union of the two, without the items that the user
+   * has removed since an earlier version of the file. A text is merged only from a proven base. Undefined if the merge
+   * has a `MergeObstacle`.
    */
   readonly merged: Value | undefined;
 }

@@ -129,8 +129,8 @@ export function mergeWithLiveValue(snapshot: Snapshot, change: FieldValueChange)
 }
 
 /**
- * Whether the file's list, map or text already includes every change that other managers made, as it does after a merge.
- * Applying the file then makes only the user's own changes.
+ * Whether the file's list, map or text already includes every change that other managers made, as it does after a
+ * merge. Applying the file then makes only the user's own changes.
  */
 export function hasOnlyOwnChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
   const { path, live = null, sent = null } = change;
