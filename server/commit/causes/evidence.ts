@@ -71,7 +71,7 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
 
 /** Weighs an edit by whether it is below the failing field, or has names and values that the failure quotes. */
 export function createFailureWeigher(
-  { object, path: field, detail, advice = "" }: PlanFinding,
+  { object, path: field, detail, advice = "", causeKeys }: PlanFinding,
   canReach: (edit: Edit) => boolean,
 ): (edit: Edit) => number {
   const words = new Set(detail.toLowerCase().match(/[\w@-]+(?:[.:][\w@-]+)*/g));
@@ -98,6 +98,7 @@ export function createFailureWeigher(
       return advice.includes(` ${edit.keys[1]} `) && !wasForOtherNamespace ? 0.5 : 0;
     }
     if (!canReach(edit)) return 0;
+    if (causeKeys !== undefined) return weighForValue(edit, causeKeys);
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
     if (isQuoted(edit.before) && isQuoted(edit.after)) return 3;
     // A match of only the new value is weak evidence. Ignore it if the finding is about a field outside `metadata`,
@@ -106,6 +107,14 @@ export function createFailureWeigher(
       ? 1
       : 0;
   };
+}
+
+/** Weighs an edit of a release's values by whether it is at, below or above the value at `valueKeys`. */
+function weighForValue({ keys, after }: Edit, valueKeys: readonly string[]): number {
+  const editKeys = keys.slice(keys.findLastIndex((key) => /^values(?:Object|Inline)?$/.test(key)) + 1);
+  const mapKeys = editKeys.at(-1) === "enabled" ? editKeys.slice(0, -1) : editKeys;
+  const overlaps = mapKeys.every((key, index) => key === (valueKeys[index] ?? key));
+  return overlaps ? 1 + Number(mapKeys.length > 0) + Number(after === false) : 0;
 }
 
 /**

@@ -77,6 +77,7 @@ export async function createCauseFinder(
   const causesById = new Map<ObjectId, Cause | undefined>();
   const isDeleted = (file: string): boolean => !texts.has(file) && !run.texts.files.includes(file);
   const repositoryRoot = change?.revision.root;
+  const takesSecretValues = listValueSources(run.unit.deployer).some(({ kind }) => kind === "Secret");
   const objectsById = new Map(run.objects.map((planned) => [getObjectId(planned.object), planned]));
   const newObjects = run.objects.flatMap(({ object, removal, live }) =>
     removal || live?.state === "live" ? [] : object,
@@ -104,7 +105,9 @@ export async function createCauseFinder(
     const isRemoval = before !== undefined && after === undefined;
     const removed = isRemoval ? nameRemovedEntry(edit) : undefined;
     const note = removed && `${removed} was removed next to this line`;
-    const mayBeSecret = mayBeSecretEdit(keys, isRemoval);
+    // A file without a kind may be what a secretGenerator reads.
+    const mayBeGenerated = takesSecretValues && stringAt(edit.document, "kind") === undefined;
+    const mayBeSecret = mayBeGenerated || mayBeSecretEdit(keys, isRemoval);
     if (range !== undefined) return { file, range, note, removed, edit, mayBeSecret };
     if (!isDeleted(file)) return undefined;
     const referrer = findHeaviest(allEdits, (other) =>

@@ -24,6 +24,8 @@
  *   `writtenObjects.ts` where the build lacks them, and `removedDeployers.ts` derives a cascading deletion from the
  *   base where the cluster has no inventory.
  *
+ * `unknownCharts.ts` judges a release whose chart is unknown by its values alone.
+ *
  * `inputChanges.ts` shows the changed inputs of what was not rendered. Env files, helper templates and Jsonnet are read
  * only roughly, so an equal outline of them proves nothing.
  *
@@ -59,7 +61,7 @@ import { findChangedDocumentation } from "./documentation.ts";
 import { openInputSets } from "./inputSets.ts";
 import { dropFilesListedOnOtherSide } from "./listedFiles.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
-import { indexNamesakes } from "./namesakes.ts";
+import { findRenamedSelfApplier, indexNamesakes } from "./namesakes.ts";
 import { findReach, haveSameDeclaration, isReferenceable, listDifferingObjects } from "./reach.ts";
 import { createUnitUses, type UnitUses } from "./unitUse.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
@@ -93,6 +95,8 @@ export interface UnitChanges {
    * not look that object up.
    */
   findUnresolvedChange(unit: ApplyUnit): string | undefined;
+  /** Whether a Secret that the unit refers to changes, or a variable in its deployer object. */
+  hasChangedValueSource(unit: ApplyUnit): boolean;
   readonly uses: UnitUses;
   readonly records: BuildRecords;
   /** The changed documentation files, such as a README. They count as inputs only if a build reads them. */
@@ -162,7 +166,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     movedUnitsById.get(unit.id) ??
     findFormerRelease(sides, unit) ??
     findFormerOfLiveUnit(base, unit) ??
-    namesakes.findMoved(unit);
+    namesakes.findMoved(unit) ??
+    findRenamedSelfApplier(sides, unit);
   const records = await createBuildRecords(sides);
 
   /**
@@ -191,7 +196,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   }
 
   /**
-   * Whether a Secret that the unit refers to changed. Helm values in a Secret are never read, so no rendering shows it.
+   * Whether a Secret that the unit refers to changed. Its Helm values are masked or unread, so no rendering shows it.
    */
   const hasChangedSecret = ({ declaration }: ApplyUnit): boolean =>
     declaration?.references?.some((reference) => reference.startsWith("Secret ") && reach.hasChanged(reference)) ===
@@ -277,6 +282,8 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
 
   const comparisonsById = new Map<string, Promise<Comparison>>();
   const affectedIds = new Set<string>();
+  /** The units whose deployer object has a variable that changes. */
+  const resubstitutedIds = new Set<string>();
   const changedObjects: Value[] = [];
   async function visit(pair: UnitPair): Promise<readonly UnitPair[]> {
     const { isAffected, children, changedVariables, unresolvedInputs, ...comparison } = await getOrCompute(
@@ -288,8 +295,10 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
     if (reference !== undefined) unresolvedChangesById.set(pair.unit.id, reference);
     if (isAffected || reference !== undefined || (hasChangedProject(pair.unit) && !comparison.failsToBuild))
       affectedIds.add(pair.unit.id);
-    for (const { unit, isNewChild } of children)
-      if (isNewChild || usesVariable(unit.declaration?.value ?? null, changedVariables)) affectedIds.add(unit.id);
+    for (const { unit, isNewChild } of children) {
+      if (usesVariable(unit.declaration?.value ?? null, changedVariables)) resubstitutedIds.add(unit.id);
+      if (isNewChild || resubstitutedIds.has(unit.id)) affectedIds.add(unit.id);
+    }
     changedObjects.push(...comparison.changedObjects);
     return children.filter((child) => affectedIds.has(child.unit.id) || needsComparison(child));
   }
@@ -338,6 +347,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
       return isReconfigured(unit) ? "configuration" : undefined;
     },
     findUnresolvedChange: ({ id }) => unresolvedChangesById.get(id),
+    hasChangedValueSource: (unit) => resubstitutedIds.has(unit.id) || hasChangedSecret(unit),
     uses,
     records,
     documentation,

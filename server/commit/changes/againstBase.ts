@@ -34,7 +34,7 @@ import { type DoubtContext, settleObjectFailures, settleUnitFailures } from "../
 import { settleFinishedJobs } from "../simulation/finishedJobs.ts";
 import type { FindClusterView } from "../simulation/simulateBase.ts";
 import { withSimulatedCluster } from "../simulation/simulatedCluster.ts";
-import { settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
+import { doubtUnchangedObjects, settleUnchangedUnknowns } from "../simulation/unchangedUnknowns.ts";
 import { settleUnlistedEntries } from "../simulation/unlistedEntries.ts";
 import { settleRepeatedChanges, settleUnreadCreations } from "../simulation/unreadChanges.ts";
 import { accountForFiles } from "./accountForFiles.ts";
@@ -45,6 +45,7 @@ import type { Sides } from "./changedInputs.ts";
 import { noteNewExemptions } from "./dataKinds.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
+import { hasUnreadValues, haveOtherUnreadValues } from "./releaseValues.ts";
 import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
 import { withUnresolvedChange } from "./unresolvedInputs.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
@@ -86,6 +87,12 @@ export function createBaseComparison(
     );
   }
 
+  const usesChangedCiphertext = ({ id }: ApplyUnit): boolean =>
+    revision.changedFiles.some(
+      (file) =>
+        head.inputTexts.get(file)?.includes("ENC[") && head.catalog.findUnitsUsing(file).some((user) => user.id === id),
+    );
+
   async function settleUnknowns(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit> {
     const unresolvedChange = changes.findUnresolvedChange(unit);
     if (unresolvedChange !== undefined) return withUnresolvedChange(prediction, unresolvedChange);
@@ -94,15 +101,21 @@ export function createBaseComparison(
     if (unit.source.kind === "chart" && records.hasUnprovenChanges(unit)) return prediction;
     const plan =
       prediction.gaps.length === 0 ? prediction : markUntouchedGaps(prediction, sides, findClusterView?.(unit).own);
+    const own = findClusterView?.(unit).own;
+    // `own.note` is set if the base did not build, and the simulated cluster has an earlier commit instead.
+    if (own?.outcome !== "built" || own.note !== undefined) return plan;
     const hasUnknowns =
       plan.gaps.some(({ cause }) => cause === "encrypted") ||
       plan.objects.some(({ action }) => action === "notChecked");
-    const own = hasUnknowns ? findClusterView?.(unit).own : undefined;
-    // `own.note` is set if the base did not build, and the simulated cluster has an earlier commit instead.
-    if (own?.outcome !== "built" || own.note !== undefined) return plan;
-    if (unit.source.kind === "files") return settleUnchangedUnknowns(plan, revision, undefined);
+    if (unit.source.kind === "files") return hasUnknowns ? settleUnchangedUnknowns(plan, revision, undefined) : plan;
+    if (!hasUnknowns && unit.source.kind !== "chart") return plan;
     const [before, after] = await Promise.all([renderFormer(unit), head.render(unit, { trace: "objects" })]);
-    return before === undefined ? plan : settleUnchangedUnknowns(plan, revision, { before, after });
+    if (before === undefined) return plan;
+    const hasUnreadChange =
+      hasUnreadValues(after) &&
+      (changes.hasChangedValueSource(unit) || haveOtherUnreadValues(before, after) || usesChangedCiphertext(unit));
+    if (hasUnreadChange) return doubtUnchangedObjects(plan, after);
+    return hasUnknowns ? settleUnchangedUnknowns(plan, revision, { before, after }) : plan;
   }
 
   /**

@@ -8,7 +8,7 @@ import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deploye
 import { groupBy } from "../../../shared/util/collections.ts";
 import { uniqueById } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, isSyncHook } from "../../repository/deployers/public.ts";
-import type { Release } from "../../repository/render/public.ts";
+import { type DeclaredRelease, type Release, toDeclaredRelease } from "../../repository/render/public.ts";
 import { buildUnit, getOrAddSelection, type UnitTree } from "../selection/unitTree.ts";
 import { listMissingObjects } from "../simulation/baseGaps.ts";
 import { type ObjectVersion, toVersion } from "./objectVersions.ts";
@@ -25,6 +25,8 @@ export interface Deployment {
   /** The unit, with its deployer object as built. */
   readonly unit: ApplyUnit;
   readonly release: Release | undefined;
+  /** The releases that it declares, rendered or not. */
+  readonly releases: readonly DeclaredRelease[];
   /** Hooks are left out, since no inventory has them. */
   readonly objects: readonly DeployedObject[];
   readonly children: readonly ApplyUnit[];
@@ -38,7 +40,8 @@ export interface Deployment {
 export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): Promise<Deployment> {
   const { rendered, children } = await buildUnit(tree, { ...getOrAddSelection(tree, declaredUnit), isWhole: true });
   const { unit = declaredUnit, release, rendering } = rendered ?? {};
-  if (rendering?.refusal?.failure !== undefined) return { unit, release, objects: [], children: [], outcome: "fails" };
+  if (rendering?.refusal?.failure !== undefined)
+    return { unit, release, releases: [], objects: [], children: [], outcome: "fails" };
   const isUnbuilt = rendered === undefined || rendering?.refusal !== undefined;
   const outcome = isUnbuilt ? "unbuilt" : listMissingObjects(rendered).length > 0 ? "partial" : "complete";
   const renderedObjects = (rendering?.objects ?? []).map(({ value, sources }) =>
@@ -51,6 +54,7 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
   const leftOutChildren = leftOutFiles.flatMap((file) => listUnitsDeclaredIn(tree, file));
 
   const defaultNamespace = release?.namespace ?? findDefaultNamespace(unit);
+  const releases = rendered?.declaredReleases ?? (release ? [toDeclaredRelease(release, rendering?.refusal)] : []);
   const isHook = (value: Value): boolean =>
     isSyncHook(unit, value) || (unit.source.kind === "chart" && describeHelmOrArgoHook(value) !== undefined);
   const objects = [
@@ -60,6 +64,7 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
   return {
     unit,
     release,
+    releases: releases.map((declared) => ({ ...declared, namespace: declared.namespace ?? defaultNamespace })),
     objects: objects
       .filter(({ value }) => !isHook(value))
       .map((object) => withDefaultNamespace(object, defaultNamespace)),

@@ -5,7 +5,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { formatKindAndName, toWorkingTreePath } from "../../io/files/public.ts";
+import { formatKindAndName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { areOtherEnvironments, createRootFinder, getDestinationId, looksSetAside } from "../placement/environments.ts";
 import type { UnitTree } from "../selection/unitTree.ts";
@@ -74,6 +74,26 @@ export function indexNamesakes({ head, base, revision }: Sides): Namesakes {
       return former !== undefined && !sharesRoot(unit, former);
     },
   };
+}
+
+/**
+ * Finds the former name of a generated unit that applies its own generator. The unit of the base syncs the edited
+ * generator, which then replaces it with `unit`.
+ */
+export function findRenamedSelfApplier({ head, base, revision }: Sides, unit: ApplyUnit): ApplyUnit | undefined {
+  const { declaration, declaredAt } = unit;
+  if (unit.deployer?.generatedBy === undefined) return undefined;
+  if (!head.catalog.findUnitsUsing(declaredAt.file).some(({ id }) => id === unit.id)) return undefined;
+  const formerFile = toMountPath(revision, declaredAt.file);
+  return base.catalog
+    .findUnitsUsing(formerFile)
+    .find(
+      (former) =>
+        former.declaredAt.file === formerFile &&
+        former.declaration?.objectKey === declaration?.objectKey &&
+        getDestinationId(former) === getDestinationId(unit) &&
+        !head.selections.has(former.id),
+    );
 }
 
 export function getClusterIdentity(unit: ApplyUnit): string {

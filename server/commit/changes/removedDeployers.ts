@@ -7,7 +7,7 @@
 import { asMap, type Value, withEntry } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import { judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { isDataLoss, judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { PrunedObject } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -23,6 +23,7 @@ import {
   getToolProfile,
   hasCascadingDeletion,
   listTrackingMetadata,
+  resolvePrunedObjects,
 } from "../../repository/deployers/public.ts";
 import type { ChangedFile } from "../../unit/types/public.ts";
 import { areOtherEnvironments, looksSetAside } from "../placement/environments.ts";
@@ -37,6 +38,7 @@ import { deploySame, getClusterIdentity } from "./namesakes.ts";
 import { readWrittenObjects } from "./objectVersions.ts";
 import { isUnreadableText } from "./removedObjects.ts";
 import { listDeclarationAppliers } from "./rivalDeclarations.ts";
+import { describeStorage, listUnknownReleases, type UnknownRelease, unknownClaim } from "./unknownCharts.ts";
 
 export interface CascadedObject extends PrunedObject {
   readonly key: ObjectKey;
@@ -45,6 +47,8 @@ export interface CascadedObject extends PrunedObject {
   readonly isRemote: boolean;
   /** Whether the object is missing from its unit's build output. */
   readonly isLeftOut: boolean;
+  /** Set for a deployer object that stands for the data of its release, whose chart is unknown. */
+  readonly standsForRelease?: true;
 }
 
 interface RemovedUnit {
@@ -57,6 +61,8 @@ interface Cascade {
   readonly objects: readonly CascadedObject[];
   /** The generated deployer objects that are deleted together with their generator. */
   readonly generatedKeys: readonly ObjectKey[];
+  /** The releases whose charts are unknown. One that asks for storage is also in `objects`, as its deployer object. */
+  readonly unknownReleases: readonly UnknownRelease[];
   /** Whether a unit could not be rendered in full. */
   readonly isIncomplete: boolean;
 }
@@ -69,9 +75,11 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
   const generatedKeysByUnitId = new Map<string, ObjectKey>();
   let isIncomplete = false;
   const objectsByUnitId = new Map<string, readonly CascadedObject[]>();
+  const releasesByUnitId = new Map<string, readonly UnknownRelease[]>();
   async function visit(removed: RemovedUnit): Promise<readonly RemovedUnit[]> {
     const { unit } = removed;
-    const { release, children, outcome, ...deployment } = await findDeployment(base, unit);
+    const deployment = await findDeployment(base, unit);
+    const { release, children, outcome } = deployment;
     if (deployment.unit.deployer === undefined) return [];
     const deployer = placeDeployer(deployment.unit.deployer);
     const controller = storeController(deployer);
@@ -103,7 +111,26 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
         cascades: children.some((child) => isDeletedWith(child, key)),
       };
     });
-    objectsByUnitId.set(unit.id, objects);
+    const countsClaims = isDataLoss(judge(unknownClaim, [unit.declaredAt.file]));
+    const releases = (await listUnknownReleases(base, deployment, controller.key)).map((unknown) => ({
+      ...unknown,
+      storage: unknown.storage.filter(({ isKept }) => countsClaims && !isKept),
+    }));
+    const storing = releases.find(({ storage }) => storage.length > 0);
+    const standIn: CascadedObject | undefined = storing && {
+      ...cascade.policy,
+      ...origin,
+      cause: storing.problem.message,
+      key: controller.key,
+      live: controller.value,
+      dataFate: { kind: "atRisk", reason: describeStorage(storing) },
+      deployedBy: unit,
+      isRemote: removed.isRemote,
+      isLeftOut: false,
+      standsForRelease: true,
+    };
+    releasesByUnitId.set(unit.id, releases);
+    objectsByUnitId.set(unit.id, standIn === undefined ? objects : [...objects, standIn]);
     return children
       .filter((child) => objects.some(({ key }) => isDeletedWith(child, key)))
       .map((child) => ({ unit: child, isRemote: removed.isRemote || isRemote(child) }));
@@ -121,6 +148,7 @@ export async function followCascade(base: UnitTree, units: readonly ApplyUnit[],
   return {
     objects: visitedIds.flatMap((id) => objectsByUnitId.get(id) ?? []),
     generatedKeys: visitedIds.flatMap((id) => generatedKeysByUnitId.get(id) ?? []),
+    unknownReleases: visitedIds.flatMap((id) => releasesByUnitId.get(id) ?? []),
     isIncomplete,
   };
 }
@@ -205,6 +233,17 @@ export function listRemovedRoots({ head, base, revision }: Sides, changes: UnitC
   return [...base.selections.values()]
     .map(({ unit }) => unit)
     .filter((unit) => isRemoved(unit) && wasAppliedByHand(unit));
+}
+
+/** Whether a unit applies its own deployer object, and deletes it once its files no longer have it. */
+export function prunesItself(base: UnitTree, unit: ApplyUnit): boolean {
+  const { deployer } = unit;
+  if (deployer === undefined || deployer.generatedBy !== undefined) return false;
+  const [pruned] = resolvePrunedObjects({ controller: deployer }, [deployer.value]);
+  const appliesItself = listDeclarationAppliers(base, unit).some(
+    ({ id, isBootstrap }) => isBootstrap || id === unit.id,
+  );
+  return appliesItself && pruned !== undefined && pruned.notPrunedReason === undefined;
 }
 
 function isRemote({ deployer }: ApplyUnit): boolean {

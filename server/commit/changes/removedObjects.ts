@@ -92,8 +92,14 @@ export async function reportRemovedObjects(
     else if (!context.isSimulated && !mayBeLeftOut) undeletedNames.push(formatObjectKey(key));
     else {
       const deletion = context.isSimulated && mayBeLeftOut ? planDeletionBesideGap(plan, version, context) : undefined;
+      const reason = resolvePrunedObjects({ controller: unit.deployer }, [value])[0]?.notPrunedReason;
       if (deletion === "kept") unapplied.push(change);
       else if (deletion !== undefined) objects.push(deletion);
+      else if (reason !== undefined && context.isSimulated && !nameContainsPlaceholder(key.name))
+        unapplied.push({
+          ...change,
+          note: `${unit.name} no longer has ${formatObjectKey(key)}, which stays in the cluster: ${reason}`,
+        });
       else if (!nameContainsPlaceholder(key.name) || plan.gaps.length === 0)
         gaps.push(describeUnpredictedRemoval(plan, key));
     }

@@ -6,8 +6,9 @@
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
+import { isDataLoss } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { DataFate } from "../../../shared/ownership/model/data.ts";
-import { memoize } from "../../../shared/util/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { deletionLosesData, findAbandonedClaims } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toWorkingTreePath } from "../../io/files/public.ts";
@@ -30,14 +31,20 @@ import {
   listFindings,
   willUnitFail,
 } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
+import type { Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 import { areOtherEnvironments, createRootFinder, getDestinationId } from "../placement/environments.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import type { UnitChanges } from "./affectedUnits.ts";
 import type { Sides } from "./changedInputs.ts";
 import { judgeDataInChange } from "./dataKinds.ts";
 import { type DeployedObject, type Deployment, findDeployment } from "./deployedObjects.ts";
-import { type CascadedObject, followCascade, isDeletedWith, listRemovedRoots } from "./removedDeployers.ts";
+import {
+  type CascadedObject,
+  followCascade,
+  isDeletedWith,
+  listRemovedRoots,
+  prunesItself,
+} from "./removedDeployers.ts";
 import {
   isUnreadableText,
   type PossibleDeletion,
@@ -45,10 +52,18 @@ import {
   unrenderedPartCondition,
 } from "./removedObjects.ts";
 import { type DiffRequest, withRenderedDiff } from "./renderedDiff.ts";
+import {
+  findDroppedStorage,
+  isAboutUninstall,
+  isBlindReinstall,
+  type UnknownRelease,
+  unknownClaim,
+  withUnknownData,
+} from "./unknownCharts.ts";
 
 export interface DataAccount {
   /**
-   * Adds to `run` the possible deletions that its prediction missed. `runs` are the predictions of all units in the
+   * Adds to `run` the possible deletions and losses that its prediction missed. `runs` are the predictions of all units in the
    * same commit.
    */
   complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit>;
@@ -211,7 +226,12 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       const losses = (await followDeletion(departure.key, before.children)).filter(
         (cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key),
       );
-      if (losses.length > 0 || deletionLosesData(departure)) losing.push({ departure, losses });
+      const own = losses.find(({ key }) => getObjectId(key) === getObjectId(departure.key));
+      if (losses.length > 0 || deletionLosesData(departure))
+        losing.push({
+          departure: own?.dataFate ? { ...departure, dataFate: own.dataFate } : departure,
+          losses: losses.filter((loss) => loss !== own),
+        });
     }
     return losing;
   }
@@ -224,7 +244,41 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     );
   }
 
-  async function complete(
+  /** Says in the finding about each uninstall what is known of the data of a release whose chart is unknown. */
+  async function explainUninstalls(run: PredictedUnit): Promise<PredictedUnit> {
+    // A real cluster's inventories take precedence. Where one is missing, the plan has a gap.
+    const isListed = !isSimulated && run.gaps.every(({ cause }) => cause !== "unknown-input");
+    const isDeleted = ({ action, removal }: PlannedObject): boolean =>
+      action === "delete" && removal?.cascades === true && removal.owner === undefined;
+    const owners = run.objects.filter((planned) => (isDeleted(planned) && !isListed) || isBlindReinstall(planned));
+    if (owners.length === 0) return run;
+    const former = head.selections.has(run.unit.id) ? changes.findFormerUnit(run.unit) : undefined;
+    const children = former ? (await findDeployment(base, former)).children : listUngeneratedUnits(run.unit);
+    const releasesByFinding = new Map<PlanFinding, UnknownRelease[]>();
+    const findings = listFindings([run]);
+    for (const planned of owners) {
+      const finding = findings.find((candidate) => isAboutUninstall(candidate, planned.object));
+      const units = children.filter((child) => isDeletedWith(child, getStoredKey(planned)));
+      if (finding === undefined || units.length === 0) continue;
+      const { unknownReleases } = await followCascade(base, units, judge);
+      getOrCompute(releasesByFinding, finding, () => []).push(...unknownReleases);
+    }
+    const explain = <F extends PlanFinding>(finding: F): F =>
+      withUnknownData(finding, releasesByFinding.get(finding) ?? []);
+    return { ...run, objects: run.objects.map((planned) => ({ ...planned, findings: planned.findings.map(explain) })) };
+  }
+
+  async function addDroppedStorage(run: PredictedUnit): Promise<PredictedUnit> {
+    const { unit, gaps } = run;
+    const isCompared = gaps.length > 0 && changes.affectedIds.has(unit.id) && !isForOtherCluster(run) && isInUse(unit);
+    const former = isCompared ? changes.findFormerUnit(unit) : undefined;
+    if (former === undefined || !isDataLoss(judge(unknownClaim, [unit.declaredAt.file]))) return run;
+    const [before, after] = await Promise.all([findDeployment(base, former), findDeployment(head, unit)]);
+    const findings = await findDroppedStorage(sides, run, before, after);
+    return findings.length === 0 ? run : { ...run, findings: [...run.findings, ...findings] };
+  }
+
+  async function addDeletions(
     run: PredictedUnit,
     runs: readonly PredictedUnit[],
     request: DiffRequest,
@@ -259,6 +313,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     }
     for (const owner of owners)
       for (const cascaded of await followDeletion(owner.object, children)) {
+        if (cascaded.standsForRelease) continue;
         if (cascaded.isRemote) add(planDeletion({ ...cascaded, race: otherClusterCondition }, owner));
         else if (
           isSimulated &&
@@ -278,7 +333,14 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   async function planRemovedRoot(root: ApplyUnit): Promise<readonly PredictedUnit[]> {
     const location = locateFileStart(toWorkingTreePath(revision, root.declaredAt.file));
     const race = `It stays only if nobody deletes the ${stringAt(root.deployer?.generatedBy ?? root.deployer?.value, "kind")} from the cluster`;
-    const objects = (await listLossesOf(root)).map((loss) => planDeletion({ ...loss, race }, location));
+    // A root that prunes itself does not wait for its successor to take its objects over.
+    const objects = prunesItself(base, root)
+      ? (await followCascade(base, [root], judge)).objects
+          .filter(deletionLosesData)
+          .map((loss) =>
+            planDeletion({ ...loss, race: `${root.name} applies this change, and so prunes itself` }, location),
+          )
+      : (await listLossesOf(root)).map((loss) => planDeletion({ ...loss, race }, location));
     return objects.length === 0 ? [] : [toOwnPlan(`removed:${root.id}`, root, location, objects)];
   }
 
@@ -313,7 +375,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   }
 
   return {
-    complete,
+    complete: async (run, runs, request) =>
+      addDeletions(await addDroppedStorage(await explainUninstalls(run)), runs, request),
     planOtherCluster,
     planRemovedRoots: () => flatMapUnits(listRemovedRoots(sides, changes), planRemovedRoot),
   };

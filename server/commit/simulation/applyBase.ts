@@ -106,6 +106,9 @@ export async function applyUnit(
   const { deployer } = unit;
   const keys = objects.map(({ key }) => key);
   if (isRemoved && gaps.length > 0) keys.push(unknownObjectKey);
+  const { records } = getToolProfile(unit);
+  const isOnlyUnrendered = outcome === "unknown" && inputGap === undefined;
+  const partialStatus = deployer && isOnlyUnrendered ? records?.createUnrenderedStatus?.(deployer) : undefined;
   const applied: AppliedUnit = {
     unit,
     objects: [...objects, ...chartCrds],
@@ -114,7 +117,7 @@ export async function applyUnit(
     hooks: new Set(rendering?.objects.flatMap(({ value }) => (isSyncHook(unit, value) ? printJson(value) : []))),
     controller: deployer && {
       ...storeController(deployer),
-      status: isComplete || isRemoved ? getToolProfile(unit).records?.createStatus(deployer, keys, release) : undefined,
+      status: isComplete || isRemoved ? records?.createStatus(deployer, keys, release) : partialStatus,
     },
     release:
       rendered && isComplete && storesRelease(unit, release)

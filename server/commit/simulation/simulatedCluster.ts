@@ -38,7 +38,7 @@ export interface AppliedUnit {
   readonly hooks?: ReadonlySet<string>;
   /** Set if the unit does not build in the base. The text tells the user which earlier commit is used instead. */
   readonly note?: string;
-  /** Its deployer object. `status` is undefined if its inventory is unknown. */
+  /** Its deployer object. `status` is undefined, or lacks the inventory, if that is unknown. */
   readonly controller: (AppliedObject & { readonly status: Value | undefined }) | undefined;
   readonly release: (StoredRelease & { readonly name: string }) | undefined;
 }

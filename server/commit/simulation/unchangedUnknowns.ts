@@ -66,3 +66,32 @@ export function settleUnchangedUnknowns(
     ],
   };
 }
+
+const unreadChange = {
+  cause: "unknown-input",
+  reason: "it depends on values that changed, and that are hidden or not read",
+  nextStep: "Compare with the deployer's own diff",
+} as const;
+
+/**
+ * Marks the objects with unknown fields as not checked, for a release whose unread values have changed. Those fields
+ * have the same placeholder on both sides, and so look unchanged.
+ */
+export function doubtUnchangedObjects(plan: PredictedUnit, { rendering }: RenderedUnit): PredictedUnit {
+  const names = new Set(
+    rendering.objects.flatMap(({ value, unknownInputs = [] }) =>
+      unknownInputs.length > 0 ? formatKindAndName(value) : [],
+    ),
+  );
+  const doubt = (planned: PlannedObject): PlannedObject =>
+    planned.action === "unchanged" && !planned.removal && names.has(`${planned.object.kind} ${planned.object.name}`)
+      ? {
+          ...planned,
+          action: "notChecked",
+          verdict: "undecided",
+          notChecked: unreadChange,
+          notJudged: [unreadChange.reason],
+        }
+      : planned;
+  return { ...plan, objects: plan.objects.map(doubt) };
+}

@@ -6,6 +6,7 @@ import type { HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { DeployerObject, FileRole } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitFindingDraft } from "../deployers/unitRuleFinding.ts";
+import type { DeclaredRelease } from "../render/declaredRelease.ts";
 import type { LookupRequest } from "../render/helm/lookups.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";
@@ -81,6 +82,8 @@ export interface RenderedUnit {
   readonly deployer: DeployerObject | undefined;
   /** The Helm release, if the unit renders a chart. */
   readonly release?: Release;
+  /** The releases that the deployer object declares, even if they were not rendered. */
+  readonly declaredReleases?: readonly DeclaredRelease[];
   readonly rendering: Rendering;
   /**
    * The objects that its deployer looked up, such as its source, by kind and name. The value is undefined if none was

@@ -24,6 +24,7 @@ import {
   createKustomizationUnit,
   createUnusedValuesUnit,
   isSameDeclaration,
+  redeclaresItself,
   withDeclaration,
 } from "./units.ts";
 
@@ -178,6 +179,9 @@ export function createUnitFinder(files: WorkspaceFiles, { only }: OverlaySelecti
       )
         return undefined;
       const writtenDeclaration = findIndexedDeclaration(builtDeclaration);
+      // The parent is rendered with this version of its object. A written object is a unit of its own in any case.
+      if (!writtenDeclaration && parent.declaration && redeclaresItself(parent.declaration, builtDeclaration))
+        return undefined;
       const [firstInstance, secondInstance] =
         writtenDeclaration === undefined ? [] : findUnitsOfDeclaration(writtenDeclaration);
       if (firstInstance !== undefined && firstInstance.parent === undefined) return firstInstance;

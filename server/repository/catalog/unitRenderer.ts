@@ -42,7 +42,7 @@ import type { UnitCatalog, UnitRenderContext } from "./model.ts";
 import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
 import { listRequiredObjects } from "./requiredObjects.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
-import { getUnitEntryFile, toChartSource, withDeclaration } from "./units.ts";
+import { getUnitEntryFile, redeclaresItself, toChartSource, withDeclaration } from "./units.ts";
 import { createUnitWorkspace, type RenderRecord, recordSourceTexts } from "./unitWorkspace.ts";
 import { createDeployerObjectReader, locateClusterOnlyObject } from "./writtenObjects.ts";
 
@@ -254,8 +254,10 @@ export function createUnitRenderer(
       : reader.findDeclaringObject(writtenDeclaration, text);
     const outcome = await renderFromDeployerObject(object);
     // A deployer object may apply the folder that contains it, as after a bootstrap. The folder's kustomization may
-    // then patch the deployer object, so render again if the built spec differs.
-    const patchedObject = listRenderedDeployerObjects(outcome.rendering).find(isDeclaringObject);
+    // then patch the deployer object, or its chart may have a template for it, so render again if the built spec differs.
+    const builtObjects = listRenderedDeployerObjects(outcome.rendering);
+    const patchedObject =
+      builtObjects.find(isDeclaringObject) ?? (await findOwnTemplate(writtenDeclaration, builtObjects));
     if (
       patchedObject === undefined ||
       equalValues(valueAt(patchedObject.object.value, "spec") ?? null, valueAt(object.value, "spec") ?? null)
@@ -263,6 +265,18 @@ export function createUnitRenderer(
       return outcome;
     recordSourceTexts(patchedObject.object, outcome.rendering, texts);
     return renderFromDeployerObject(patchedObject.locate());
+  }
+
+  async function findOwnTemplate(
+    own: ApplyDeclaration,
+    builtObjects: readonly RenderedDeployerObject[],
+  ): Promise<RenderedDeployerObject | undefined> {
+    const built = builtObjects.find(({ object }) => formatKindAndName(object.value) === formatKindAndName(own.value));
+    const [declaration] = built
+      ? await files.index.readDeclarations({ ...built, value: built.object.value }, built.file)
+      : [];
+    const isTemplated = declaration !== undefined && finder.findIndexedDeclaration(declaration) === undefined;
+    return isTemplated && redeclaresItself(own, declaration) ? built : undefined;
   }
 
   async function renderUnitSource(
@@ -292,6 +306,7 @@ export function createUnitRenderer(
       revisions: openRevisions(recorder?.sources),
       notes: [],
       omissionsByMessage: new Map(),
+      releasesById: new Map(),
     };
     const refuse = (error: unknown): RenderOutcome => ({
       unit: record.builtDeployer ? { ...requestedUnit, deployer: record.builtDeployer } : requestedUnit,
@@ -336,6 +351,7 @@ export function createUnitRenderer(
       ...(record.isPinned && { isPinned: true }),
       ...(record.checkDeployer && !record.isSourceUncertain && { deployerFindings: record.checkDeployer(rendering) }),
       referencedObjects: record.referencedObjects,
+      ...(record.releasesById.size > 0 && { declaredReleases: [...record.releasesById.values()] }),
       deployerInputs: new Set(texts.keys()),
       ...(release && { release }),
       rendering:

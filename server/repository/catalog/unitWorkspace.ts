@@ -20,6 +20,7 @@ import type { LocalRevisions } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { markUnresolvedValues } from "../deployers/chartValues.ts";
 import type { UnitWorkspace } from "../deployers/discovery.ts";
+import { type DeclaredRelease, toDeclaredRelease } from "../render/declaredRelease.ts";
 import { describeReadError } from "../render/kustomize/inputFiles.ts";
 import { toLocatedValue } from "../render/kustomize/sources.ts";
 import { hasLocalCrlf } from "../render/lineEnds.ts";
@@ -38,6 +39,7 @@ export interface RenderRecord {
   /** What each remote Git branch or version range resolved to. */
   readonly notes: string[];
   readonly omissionsByMessage: Map<string, RenderProblem>;
+  readonly releasesById: Map<string, DeclaredRelease>;
   readonly revisions: LocalRevisions;
   isSourceUncertain?: true;
   isPinned?: true;
@@ -138,8 +140,13 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     return throwRenderError(rendering.refusal);
   }
 
+  function declareRelease(release: DeclaredRelease): void {
+    record.releasesById.set(JSON.stringify([release.name, release.chartFolder, release.chartId]), release);
+  }
+
   return {
     repository,
+    declareRelease,
     unsavedTexts: open,
     hasUnknownVariables,
     parentObject: ancestorUnits[0]?.deployer?.value,
@@ -216,9 +223,11 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
       if (resolution.note !== undefined) record.notes.push(resolution.note);
       return resolution.path;
     },
-    buildKustomization: (...request) => inputs.buildKustomization(...request).then(throwIfRefused),
+    buildKustomization: (source, overrides, generatedFiles) =>
+      inputs.buildKustomization(source, { ...overrides, declareRelease }, generatedFiles).then(throwIfRefused),
     async renderChart(request) {
       const { release, rendering } = await inputs.renderChart(request);
+      declareRelease(toDeclaredRelease(request, rendering.refusal));
       return { release, rendering: markUnresolvedValues(throwIfRefused(rendering), hasUnknownVariables) };
     },
   };

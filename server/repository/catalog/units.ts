@@ -3,6 +3,7 @@
 import path from "node:path";
 import {
   type ApplyDeclaration,
+  formatKindAndName,
   limitExceededCode,
   type ReadRefusal,
   type UnindexedPath,
@@ -16,6 +17,7 @@ import {
   type UnitSource,
 } from "../deployers/applyUnit.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
+import { findDestination } from "../deployers/registry.ts";
 
 /** The unit of `kubectl apply -k FOLDER`. */
 export function createKustomizationUnit(folder: string, repositoryRoots: readonly string[]): ApplyUnit {
@@ -121,6 +123,21 @@ export function withDeclaration(
 /** Whether two declarations, as written or as rendered, come from the same object in the same file. */
 export function isSameDeclaration(a: ApplyDeclaration, b: ApplyDeclaration): boolean {
   return a.file === b.file && a.objectKey === b.objectKey && a.variant === b.variant;
+}
+
+/**
+ * Whether `built`, from the rendering of the unit of `own`, is that unit's own deployer object with the same sources.
+ * `own` was then applied only once, to bootstrap the cluster.
+ */
+export function redeclaresItself(own: ApplyDeclaration, built: ApplyDeclaration): boolean {
+  const [first, second] = [own.deployer, built.deployer];
+  if (first === undefined || second === undefined || first.generatedBy || second.generatedBy) return false;
+  return (
+    formatKindAndName(first.value) === formatKindAndName(second.value) &&
+    (first.namespace ?? second.namespace) === (second.namespace ?? first.namespace) &&
+    findDestination(first.value) === undefined &&
+    JSON.stringify(own.sources) === JSON.stringify(built.sources)
+  );
 }
 
 function toUnitSource({ name, sources, renderBlocker }: ApplyDeclaration): UnitSource {

@@ -3,6 +3,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader, GitSource, Repository } from "../../io/files/public.ts";
 import type { RemoteSource } from "../../io/remoteSources/public.ts";
+import type { DeclaredRelease } from "../render/declaredRelease.ts";
 import type { Release } from "../render/helm/release.ts";
 import type { DeployerBuildOptions } from "../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../render/locatedValues.ts";
@@ -100,6 +101,8 @@ export interface UnitWorkspace {
     generatedFiles?: ReadonlyMap<string, string>,
   ): Promise<Rendering>;
   renderChart(release: ReleaseRequest): Promise<Required<RenderingWithRelease>>;
+  /** Records a release. `renderChart` does so itself, and a later record of the same release replaces an earlier one. */
+  declareRelease(release: DeclaredRelease): void;
 }
 
 /** A folder of this repository or of a fetched one. */

@@ -79,4 +79,6 @@ export interface ControllerRecords {
   listTrackingAnnotations?(controller: ControllerObject, key: ObjectKey): Readonly<Record<string, string>>;
   /** Creates the status of a controller object that has applied these objects. */
   createStatus(controller: ControllerObject, keys: readonly ObjectKey[], release: Release | undefined): Value;
+  /** Creates the part of the status that follows from the controller object alone, if there is one. */
+  createUnrenderedStatus?(controller: ControllerObject): Value | undefined;
 }

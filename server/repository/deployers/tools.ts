@@ -7,7 +7,7 @@ import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deploye
 import { createArgoSequence } from "./applySequence.ts";
 import type { ApplyUnit } from "./applyUnit.ts";
 import { createArgoStatus, listArgoTrackingAnnotations } from "./argo/appliedState.ts";
-import { createFluxStatus, listFluxOwnerLabels } from "./flux/appliedState.ts";
+import { createFluxStatus, createUnrenderedFluxStatus, listFluxOwnerLabels } from "./flux/appliedState.ts";
 import type { ToolProfile } from "./toolProfile.ts";
 
 const profilesByTool: Readonly<Record<ApplyUnit["tool"], ToolProfile>> = {
@@ -42,7 +42,11 @@ const profilesByTool: Readonly<Record<ApplyUnit["tool"], ToolProfile>> = {
       overwritesCrds: true,
       patchAdvice: "with a patch in postRenderers of the HelmRelease",
     },
-    records: { listTrackingLabels: listFluxOwnerLabels, createStatus: createFluxStatus },
+    records: {
+      listTrackingLabels: listFluxOwnerLabels,
+      createStatus: createFluxStatus,
+      createUnrenderedStatus: createUnrenderedFluxStatus,
+    },
   },
   argo: {
     displayName: "Argo CD",

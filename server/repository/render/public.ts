@@ -11,6 +11,7 @@
  * values or the time.
  */
 
+export { type DeclaredRelease, toDeclaredRelease } from "./declaredRelease.ts";
 export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
 export { plansHooks } from "./helm/hooks.ts";
 export { type LookupRequest, unservedApiAnswer } from "./helm/lookups.ts";

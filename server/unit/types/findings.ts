@@ -46,6 +46,8 @@ interface InPlan extends Finding, SourceLocation {
    * that value only if it is `empty`, since any other value may be secret.
    */
   readonly causeValue?: DisablingChartValue["causeValue"] | undefined;
+  /** The key path of the chart value whose edit causes a finding about a whole release. */
+  readonly causeKeys?: readonly string[] | undefined;
   /** Set if the base of the change has this finding too. */
   readonly isPreexisting?: true;
   /** Set by the editor for an error that the base has too, if it keeps one of the user's changes from being applied. */

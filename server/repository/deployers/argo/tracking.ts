@@ -160,6 +160,15 @@ function isUntrackedKind(request: ApplyRequest): boolean {
   return identifyObject(request).kind === "CustomResourceDefinition";
 }
 
+/** Whether a CRD lacks any mark by which Argo CD could track it. Its manifest may bring such a mark along. */
+export function isUntrackedCrd(liveObject: Value | undefined, config: DeployerConfig): boolean {
+  return (
+    liveObject !== undefined &&
+    isUntrackedKind({ manifest: liveObject, live: undefined }) &&
+    findTrackingApplication(liveObject, config) === undefined
+  );
+}
+
 function hasArgoFieldManager({ live }: Pick<ApplyRequest, "live">): boolean {
   return live?.managedFields.some(({ manager }) => getManagerTool(manager) === "argo") === true;
 }

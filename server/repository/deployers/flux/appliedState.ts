@@ -1,8 +1,9 @@
 /** What Flux's controllers record when they have applied a unit. */
-import { fromPlainJson, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { fromPlainJson, someString, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { ControllerObject } from "../deployer.ts";
+import { composeReleaseName } from "./helmReleaseDiscovery.ts";
 
 export function listFluxOwnerLabels({
   value,
@@ -45,4 +46,28 @@ export function createFluxStatus(
       ],
     }),
   });
+}
+
+/**
+ * Creates the status of a HelmRelease whose chart is unknown. It has no inventory, but names the release, which is
+ * enough to predict a reinstall.
+ */
+export function createUnrenderedFluxStatus({ value, name, namespace }: ControllerObject): Value | undefined {
+  const readOption = (...keys: readonly string[]): string | undefined => stringAt(value, "spec", ...keys) || undefined;
+  if (stringAt(value, "kind") !== "HelmRelease" || namespace === undefined) return undefined;
+  const isFromHelmRepository = readOption("chart", "spec", "sourceRef", "kind") === "HelmRepository";
+  const status = fromPlainJson({
+    storageNamespace: readOption("storageNamespace") ?? namespace,
+    history: [
+      {
+        name: composeReleaseName(name, readOption("releaseName"), readOption("targetNamespace")),
+        namespace: readOption("targetNamespace") ?? namespace,
+        chartName: (isFromHelmRepository && readOption("chart", "spec", "chart")?.split("/").at(-1)) || null,
+        chartVersion: null,
+        version: 1,
+        status: "deployed",
+      },
+    ],
+  });
+  return someString(status, (text) => text.includes("${")) ? undefined : status;
 }

@@ -6,10 +6,12 @@ import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../.
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { joinWithin } from "../../../io/files/public.ts";
 import { normalizeVersion, pinOciChartAdvice } from "../../../io/remoteSources/public.ts";
+import { toDeclaredRelease } from "../../render/declaredRelease.ts";
 import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { ChartIdentity, Rendering } from "../../render/model.ts";
 import { readVersionField, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
+import type { ReleaseRequest } from "../applyUnit.ts";
 import { toOciChartSource, toRemoteChart, toRemoteChartSource } from "../chartValues.ts";
 import { toControllerObject } from "../deployer.ts";
 import type { UnitDiscovery, UnitWorkspace } from "../discovery.ts";
@@ -18,6 +20,7 @@ import { refuseUnknownOptions } from "../uncertainty.ts";
 import { listFluxOwnerLabels } from "./appliedState.ts";
 import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
 import { readReleaseValues } from "./releaseValues.ts";
+import { renderWithSecretValues } from "./secretValues.ts";
 import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
 import { computeValuesDigest } from "./valuesDigest.ts";
 
@@ -72,13 +75,21 @@ export const helmReleaseDiscovery: UnitDiscovery = {
   async render({ name, deployer }, object, workspace) {
     const spec = fieldAt(object, "spec") ?? object;
     const targetNamespace = stringAt(spec.value, "targetNamespace") || undefined;
-    const chart = await resolveChart(spec, deployer?.namespace, workspace);
     const values = await readReleaseValues(spec, deployer?.namespace, workspace);
+    const target = {
+      name: composeReleaseName(name, stringAt(spec.value, "releaseName"), targetNamespace),
+      namespace: targetNamespace ?? deployer?.namespace,
+    };
+    const chart = await resolveChart(spec, deployer?.namespace, workspace).catch((error: unknown) => {
+      const request = { ...target, chart: "", values: values.sources };
+      workspace.declareRelease(toDeclaredRelease(request, toRenderProblem(error)));
+      throw error;
+    });
     const crdUpgradePolicy = stringAt(spec.value, "upgrade", "crds") || "Create";
     const identifyChart = (metadata: Pick<ChartIdentity, "name" | "version">): ChartIdentity => ({
       ...metadata,
       versionSuffix: classifyVersionSuffix(spec.value, chart),
-      valuesDigest: computeValuesDigest(values),
+      valuesDigest: computeValuesDigest(values.sources),
       isLocal: chart.remote === undefined,
     });
     async function addChartToFailure(error: unknown): Promise<never> {
@@ -91,25 +102,22 @@ export const helmReleaseDiscovery: UnitDiscovery = {
         metadata ? { ...problem, failure: { ...problem.failure, chart: identifyChart(metadata) } } : problem,
       );
     }
-    const { release, rendering } = await workspace
-      .renderChart({
-        ...chart,
-        values: [...chart.values, ...values],
-        flags: [],
-        refusesDuplicateKeys: true,
-        name: composeReleaseName(name, stringAt(spec.value, "releaseName"), targetNamespace),
-        namespace: targetNamespace ?? deployer?.namespace,
-        ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
-        // The deprecated skipCRDs counts only where crds is not set.
-        skipsCrds:
-          (stringAt(spec.value, "install", "crds") ||
-            (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) === "Skip",
-        skipsHooksOn: (["install", "upgrade"] as const).filter(
-          (operation) => valueAt(spec.value, operation, "disableHooks") === true,
-        ),
-        skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
-      })
-      .catch(addChartToFailure);
+    const request: ReleaseRequest = {
+      ...chart,
+      ...target,
+      flags: [],
+      refusesDuplicateKeys: true,
+      ...(crdUpgradePolicy !== "Skip" && { upgradesCrds: crdUpgradePolicy === "Create" ? "create" : "replace" }),
+      // The deprecated skipCRDs counts only where crds is not set.
+      skipsCrds:
+        (stringAt(spec.value, "install", "crds") || (valueAt(spec.value, "install", "skipCRDs") === true && "Skip")) ===
+        "Skip",
+      skipsHooksOn: (["install", "upgrade"] as const).filter(
+        (operation) => valueAt(spec.value, operation, "disableHooks") === true,
+      ),
+      skipSchemaValidation: valueAt(spec.value, "upgrade", "disableSchemaValidation") === true,
+    };
+    const { release, rendering } = await renderWithSecretValues(request, values, workspace).catch(addChartToFailure);
     const identity = rendering.chart && identifyChart(rendering.chart);
     return {
       release: { ...release, ...(identity && { identity }) },

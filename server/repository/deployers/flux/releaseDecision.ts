@@ -104,7 +104,8 @@ function findUninstall(manifest: Value, live: Value, renderedChartName?: string)
 /** Decides whether helm-controller upgrades the release. Undefined if any input that it compares is unknown. */
 function decideUpgrade(manifest: Value, live: Value, chart: DecisionRequest["chart"]): UnitDecision | undefined {
   const lastRelease = findLatestSnapshot(live);
-  if (lastRelease === undefined || chart === undefined) return undefined;
+  if (lastRelease === undefined || chart === undefined || valueAt(lastRelease, "chartVersion") === null)
+    return undefined;
   const upgradeBecause = (reason: string): UnitDecision => ({ action: "upgrade", cause: "changed", reason });
   const isStalled = listAt(live, "status", "conditions").some(
     (condition) => stringAt(condition, "reason") === "RetriesExceeded" && stringAt(condition, "status") === "True",

@@ -1,11 +1,18 @@
 /**
  * The values of a HelmRelease. Counterpart in Go: `ChartValuesFromReferences` of Flux's pkg/chartutil.
- * Invariant: no value of a Secret is passed on, even where the repository holds it in plain text.
+ * Invariant: the values of a Secret are rendered only through `secretValues.ts`, which masks them.
  */
 
-import { stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
+import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
 import type { ValuesSource } from "../../render/helm/release.ts";
-import type { LocatedValue } from "../../render/locatedValues.ts";
+import {
+  type LocatedValue,
+  locateGeneratedText,
+  parseIfValid,
+  parseLocatedDocuments,
+} from "../../render/locatedValues.ts";
 import { throwFailureAt } from "../../render/refusals.ts";
 import { convertSetFlagToValues, isSopsEncrypted, parseSetFlagKeys, readInlineValues } from "../chartValues.ts";
 import type { UnitWorkspace } from "../discovery.ts";
@@ -13,17 +20,30 @@ import { fieldAt, itemsAt, parseEmbeddedYaml } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 import { isDeletedOptionalSource } from "./inputs.ts";
 
+export interface ReleaseValues {
+  /** All sources, in increasing precedence. */
+  readonly sources: readonly ValuesSource[];
+  /** The same, with the values of Secrets as unknown ones. */
+  readonly sourcesWithoutSecrets: readonly ValuesSource[];
+  /** The values in `sources` that come from Secrets. */
+  readonly secretValues: readonly Value[];
+}
+
 export async function readReleaseValues(
   spec: LocatedValue,
   namespace: string | undefined,
   workspace: UnitWorkspace,
-): Promise<readonly ValuesSource[]> {
+): Promise<ReleaseValues> {
   const values: ValuesSource[] =
     valueAt(spec.value, "upgrade", "preserveValues") === true ? [{ unknown: "the last release" }] : [];
+  const secretsByUnknownSource = new Map<ValuesSource, LocatedValue>();
   const unknownTargetPaths: ValuesSource[] = [];
   for (const reference of itemsAt(spec, "valuesFrom")) {
     if (isDeletedOptionalSource(reference.value, workspace)) continue;
-    values.push(...(await readValuesReference(reference, namespace, workspace)));
+    const sources = await readValuesReference(reference, namespace, workspace);
+    const secret = await readGeneratedSecret(reference, namespace, workspace);
+    if (secret !== undefined) for (const source of sources) secretsByUnknownSource.set(source, secret);
+    values.push(...sources);
     const targetPath = stringAt(reference.value, "targetPath");
     const keys = targetPath ? parseSetFlagKeys(targetPath) : [];
     // If a `targetPath` and an inline value set the same key, treat the key's value as unknown. Which of the two wins
@@ -31,7 +51,37 @@ export async function readReleaseValues(
     if (keys.length > 0 && valueAt(spec.value, "values", ...keys) !== undefined)
       unknownTargetPaths.push({ unknown: `the targetPath ${targetPath}`, paths: [keys] });
   }
-  return [...values, ...readInlineValues(fieldAt(spec, "values"), workspace), ...unknownTargetPaths];
+  values.push(...readInlineValues(fieldAt(spec, "values"), workspace), ...unknownTargetPaths);
+  return {
+    sources: values.map((source) => {
+      const part = secretsByUnknownSource.get(source);
+      return part === undefined ? source : { part, text: workspace.getFileText(part) };
+    }),
+    sourcesWithoutSecrets: values,
+    secretValues: [...secretsByUnknownSource.values()].map(({ value }) => value),
+  };
+}
+
+/**
+ * Reads the values of a Secret that a secretGenerator makes of a plain file. They are located at `reference`, so that
+ * no finding or fix points into that file. A Secret that is written out may be a mere example, and is not read.
+ */
+async function readGeneratedSecret(
+  reference: LocatedValue,
+  namespace: string | undefined,
+  workspace: UnitWorkspace,
+): Promise<LocatedValue | undefined> {
+  const readOption = (key: string): string | undefined => stringAt(reference.value, key) || undefined;
+  if (readOption("kind") !== "Secret") return undefined;
+  const secret = await workspace.findObject("Secret", readOption("name") ?? "", namespace);
+  const dataField = fieldAt(secret, "data", readOption("valuesKey") ?? "values.yaml");
+  if (dataField?.text.fileText === undefined) return undefined;
+  const text = Buffer.from(String(dataField.value), "base64").toString("utf8");
+  if (text.includes("ENC[") || isLockedByGitCrypt(text) || isLfsPointer(text)) return undefined;
+  const anchor = { ...reference, text: locateGeneratedText(reference) };
+  if (readOption("targetPath") !== undefined) return convertTargetPath(reference, text, anchor);
+  const [document] = parseIfValid(() => parseLocatedDocuments(text, anchor.text)) ?? [];
+  return isMap(document?.value) ? document : undefined;
 }
 
 async function readValuesReference(
@@ -66,11 +116,16 @@ async function readValuesReference(
   if (isSopsEncrypted(text)) return unknownValues;
   if (targetPath === undefined)
     return parseEmbeddedYaml(dataField).flatMap((valuesDocument) => readInlineValues(valuesDocument, workspace));
+  const locatedValues = convertTargetPath(reference, text, dataField);
+  return locatedValues === undefined ? unknownValues : readInlineValues(locatedValues, workspace);
+}
+
+/** Puts `text` at the reference's `targetPath`. Undefined if that needs Helm's own parser. */
+function convertTargetPath(reference: LocatedValue, text: string, source: LocatedValue): LocatedValue | undefined {
+  const targetPath = stringAt(reference.value, "targetPath") ?? "";
   const isLiteral = valueAt(reference.value, "literal") === true;
   const isQuoted = !isLiteral && /^(["']).*\1$/s.test(text);
-  const locatedValues =
-    !isLiteral && text.includes(",")
-      ? undefined
-      : convertSetFlagToValues(targetPath, isQuoted ? text.slice(1, -1) : text, dataField, isLiteral || isQuoted);
-  return locatedValues === undefined ? unknownValues : readInlineValues(locatedValues, workspace);
+  return !isLiteral && text.includes(",")
+    ? undefined
+    : convertSetFlagToValues(targetPath, isQuoted ? text.slice(1, -1) : text, source, isLiteral || isQuoted);
 }

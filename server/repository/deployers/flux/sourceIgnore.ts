@@ -15,7 +15,7 @@ interface IgnoreRule {
   readonly isNegated: boolean;
 }
 
-/** Those of Flux's default exclusions that can match YAML. */
+/** Those of Flux's default exclusions that can match YAML. They hold only while the source has no pattern of its own. */
 const defaultIgnorePatterns = [
   ...[".github/", ".circleci/", ".travis.yml", ".gitlab-ci.yml", "appveyor.yml", ".drone.yml", "cloudbuild.yaml"],
   ...["codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml"],
@@ -45,8 +45,18 @@ export function createIgnoreMatcher(
     ]);
   const defaultRules = parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation);
   const specRules = parseRules(specIgnore, sourceRoot, errorLocation);
+  /** Flux collects the patterns of all folders, so one that lies far from the file also ends the defaults. */
+  async function hasRulesElsewhere(): Promise<boolean> {
+    const { top, listAllFiles } = workspace.repository;
+    const names = sourceRoot === top ? await listAllFiles() : [];
+    for (const name of names.filter((candidate) => path.posix.basename(candidate) === ".sourceignore"))
+      if ((await readOwnRules(path.dirname(path.join(top, name)))).length > 0) return true;
+    return false;
+  }
   return async (file) => {
-    const rules = [...defaultRules, ...(await loadRules(path.dirname(file))), ...specRules];
+    const rules = [...(await loadRules(path.dirname(file))), ...specRules];
+    if (rules.length === 0)
+      return defaultRules.some((rule) => ruleMatchesFile(rule, file)) && !(await hasRulesElsewhere());
     if (rules.length > maxIgnoreRules)
       throwRenderErrorAt(errorLocation, `its source has more than ${maxIgnoreRules} ignore patterns`, listingAdvice);
     return rules.findLast((rule) => ruleMatchesFile(rule, file))?.isNegated === false;

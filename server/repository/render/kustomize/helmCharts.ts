@@ -13,6 +13,7 @@ import {
   withEntry,
 } from "../../../../shared/fieldpath/value.ts";
 import { isWithin, pathExists } from "../../../io/files/public.ts";
+import { toDeclaredRelease } from "../declaredRelease.ts";
 import type { Release, ValuesSource } from "../helm/release.ts";
 import type { ChartOptions } from "../helm/renderer.ts";
 import {
@@ -87,6 +88,10 @@ export function createChartInflater(
         );
       const release = await toRelease(chart, overrides);
       const rendering = await helm.render(release, { ...helmOptions, top });
+      // Without these options, the chart names its objects after itself, and the deployer supplies the namespace.
+      const name = stringAt(entry.value, "releaseName") || (stringAt(entry.value, "name") ?? "");
+      const namespace = stringAt(entry.value, "namespace") || chart.namespace;
+      overrides?.declareRelease?.(toDeclaredRelease({ ...release, name, namespace }, rendering.refusal));
       if (rendering.refusal !== undefined) throwRenderError(rendering.refusal);
       const isSkipped = ({ value }: RenderedObject): boolean =>
         valueAt(entry.value, "skipTests") === true &&

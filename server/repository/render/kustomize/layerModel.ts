@@ -3,6 +3,7 @@
 import path from "node:path";
 import { collectReachable } from "../../../../shared/util/collections.ts";
 import type { GitSource } from "../../../io/files/public.ts";
+import type { DeclaredRelease } from "../declaredRelease.ts";
 import { type LocatedValue, listItems } from "../locatedValues.ts";
 
 export type KustomizationFields = ReadonlyMap<string, LocatedValue>;
@@ -46,6 +47,8 @@ export interface KustomizeReadOptions {
 
 /** How a deployer builds a folder differently from `kubectl kustomize`. */
 export interface DeployerBuildOptions extends Pick<KustomizeReadOptions, "loadsOutsideRoot"> {
+  /** Is called for each entry of `helmCharts`, even if the build is then refused. */
+  declareRelease?(release: DeclaredRelease): void;
   /** The field of the deployer's object that names the folder to build. */
   readonly declaration: LocatedValue;
   /** Edits the folder's own kustomization. */

@@ -4,7 +4,7 @@
  * its retention settings, because `retention.ts` reads those for every kind.
  */
 
-import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { hasChildren, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import type { DataFate } from "../../model/data.ts";
 import { readObjectRetention } from "./retention.ts";
 import { listStorageRequests } from "./storageRequests.ts";
@@ -69,6 +69,20 @@ const deletesBackupByFinalizer: OperatorModel = (object) =>
     ? { kind: "lost", suffix: " with the stored backup" }
     : noData;
 
+/** A store that names a zone uses the zone's pools, and deleting it only takes it out of the zone. */
+const deletesOwnCephPools: OperatorModel = (object) =>
+  stringAt(object, "spec", "zone", "name")
+    ? { kind: "retained", reason: "its pools belong to its zone", isInVolumes: false }
+    : deletesUnlessRetained("its pools")(object);
+
+/** Unlike a store, a zone preserves its pools by default. It deletes only those that it defines itself. */
+const deletesCephZonePools: OperatorModel = (object) => {
+  const definesPools = ["dataPool", "metadataPool"].some((key) => hasChildren(valueAt(object, "spec", key)));
+  return definesPools && valueAt(object, "spec", "preservePoolsOnDelete") === false
+    ? { kind: "lost", suffix: " with its pools" }
+    : { kind: "retained", reason: "its pools are retained", isInVolumes: false };
+};
+
 /** The operator models, keyed by `Kind.group`. A key that is only an API group covers the group's unlisted kinds. */
 const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, OperatorModel>([
   // CloudNativePG and Crunchy own their claims. Zalando deletes them unless its own configuration says otherwise.
@@ -105,7 +119,8 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
   ["CephCluster.ceph.rook.io", () => ({ kind: "atRisk", reason: "it stands for a storage cluster" })],
   ["CephBlockPool.ceph.rook.io", () => ({ kind: "lost", suffix: " with its pool" })],
   ["CephFilesystem.ceph.rook.io", deletesUnlessRetained("its pools")],
-  ["CephObjectStore.ceph.rook.io", deletesUnlessRetained("its pools")],
+  ["CephObjectStore.ceph.rook.io", deletesOwnCephPools],
+  ["CephObjectZone.ceph.rook.io", deletesCephZonePools],
   ["Volume.longhorn.io", () => ({ kind: "lost", suffix: " with its replicas" })],
   ["Backup.longhorn.io", () => ({ kind: "atRisk", reason: "it stands for a stored backup" })],
 

@@ -29,6 +29,14 @@ export function isStorageKey(key: string): boolean {
   return storageKeyPattern.test(key);
 }
 
+export function isSkippedKey(key: string): boolean {
+  return skippedKeyPattern.test(key);
+}
+
+export function isClaimTemplateKey(key: string): boolean {
+  return claimTemplateKeyPattern.test(key);
+}
+
 export function listStorageRequests(object: Value): readonly StorageRequest[] {
   const requests: StorageRequest[] = [];
   function visit(value: Value, parentKey: string, retention: Retention | undefined): void {
@@ -44,11 +52,11 @@ export function listStorageRequests(object: Value): readonly StorageRequest[] {
   return requests;
 }
 
-function isSwitchedOff(fields: ValueMap): boolean {
+export function isSwitchedOff(fields: ValueMap): boolean {
   return fields.get("enabled") === false || fields.get("ephemeral") === true || fields.get("type") === "ephemeral";
 }
 
-function asksForStorage(fields: ValueMap, parentKey: string): boolean {
+export function asksForStorage(fields: ValueMap, parentKey: string): boolean {
   if (["claimName", "existingClaim"].some((key) => fields.get(key))) return false;
   if (claimTemplateKeyPattern.test(parentKey) && hasChildren(fields)) return true;
   if (parentKey === "persistence" && fields.get("enabled") === true) return true;
@@ -61,7 +69,7 @@ function asksForStorage(fields: ValueMap, parentKey: string): boolean {
 }
 
 /** A variable counts as a size, since the deployer may substitute one. */
-function isSize(value: Value): boolean {
+export function isSize(value: Value): boolean {
   return (
     typeof value === "string" &&
     (value.startsWith("${") || (quantityPattern.test(value) && Number.parseFloat(value) > 0))

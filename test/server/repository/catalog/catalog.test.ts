@@ -94,10 +94,10 @@ test.each([
   [{ ".sourceignore": "old/" }, ["b", "a"]],
   [{ ".sourceignore": "/*\n!/app/old/deep" }, ["d"]],
   [{ ".sourceignore": "*.yaml", "app/old/.sourceignore": "!c.yaml" }, ["b", "c"]],
-  [
-    { "git.yaml": deployerObject("GitRepository", "own", "ignore: deep"), "app/.sops.yaml": "creation_rules: []" },
-    ["b", "a", "c"],
-  ],
+  [{ "git.yaml": deployerObject("GitRepository", "own", "ignore: deep") }, ["b", "a", "c"]],
+  [{ "app/.sops.yaml": configMap("e"), ".sourceignore": "# no pattern" }, ["b", "a", "c", "d"]],
+  [{ "app/.sops.yaml": configMap("e"), ".sourceignore": "old/" }, ["b", "e", "a"]],
+  [{ "app/.sops.yaml": configMap("e"), "docs/.sourceignore": "*.md" }, ["b", "e", "a", "c", "d"]],
 ])("Flux ignores by %j", async (more, names) => {
   const it = await openCatalog({
     ...folder,

@@ -3,7 +3,7 @@ import { isMap, listAt, stringAt, type Value, valueAt } from "../../../../../sha
 import type { Protection, PrunePolicy } from "../../../../../shared/ownership/model/applyPolicy.ts";
 import { type DeployerConfig, describeController } from "../../deployer.ts";
 import { compareOptionsKey, readCompareOptions } from "../comparison.ts";
-import { findLabelCopier } from "../tracking.ts";
+import { findLabelCopier, isUntrackedCrd } from "../tracking.ts";
 import { isVersionAtLeast } from "../version.ts";
 import { readAppSyncOptions, readObjectSyncOptions, syncOptionsKey } from "./syncOptions.ts";
 
@@ -97,9 +97,10 @@ export function hasOwner(live: Value | undefined): boolean {
  * For an object that the Application tracks but has no manifest for, returns the reason why Argo CD neither prunes it
  * nor reports the Application as OutOfSync. Undefined if there is no such reason.
  */
-export function findReasonNotExtra({ controller }: DeployerConfig, live: Value | undefined): string | undefined {
+export function findReasonNotExtra(config: DeployerConfig, live: Value | undefined): string | undefined {
   if (hasOwner(live)) return "it has an owner reference, and goes only with its owner";
-  const spec = valueAt(controller?.value, "spec");
+  if (isUntrackedCrd(live, config)) return "Argo CD does not track CRDs";
+  const spec = valueAt(config.controller?.value, "spec");
   const isDestination =
     stringAt(live, "kind") === "Namespace" &&
     stringAt(live, "metadata", "name") === stringAt(spec, "destination", "namespace");

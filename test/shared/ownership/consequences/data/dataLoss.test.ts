@@ -31,6 +31,8 @@ const casesByFate: Readonly<Record<string, readonly Case[]>> = {
     ["KafkaNodePool.kafka.strimzi.io", { storage: { volumes: [{ size: "1Gi" }, { size: "1Gi", deleteClaim: true }] } }],
     ["Prometheus.monitoring.coreos.com", { storage: claimTemplate, persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }],
     ["CephFilesystem.ceph.rook.io", { preserveFilesystemOnDelete: false }],
+    ["CephObjectZone.ceph.rook.io", { preservePoolsOnDelete: false, dataPool: { replicated: { size: 3 } } }],
+    ["CephObjectStore.ceph.rook.io", { zone: { name: "" } }],
     ["Volume.longhorn.io"],
   ],
   atRisk: [
@@ -67,6 +69,9 @@ const casesByFate: Readonly<Record<string, readonly Case[]>> = {
     ["KafkaTopic.kafka.strimzi.io", {}, annotate("strimzi.io/managed", "false")],
     ["Prometheus.monitoring.coreos.com", { storage: claimTemplate }],
     ["CephObjectStore.ceph.rook.io", { preservePoolsOnDelete: true }],
+    ["CephObjectStore.ceph.rook.io", { zone: { name: "east" } }],
+    ["CephObjectZone.ceph.rook.io", { dataPool: { replicated: { size: 3 } } }],
+    ["CephObjectZone.ceph.rook.io", { preservePoolsOnDelete: false, sharedPools: { dataPoolName: "data" } }],
     ["Redis.redis.redis.opstreelabs.in", { storage: { keepAfterDelete: true, ...claimTemplate } }],
     ["Bucket.s3.aws.upbound.io", { deletionPolicy: "Orphan", managementPolicies: ["*"] }],
     ["Bucket.s3.aws.upbound.io", { deletionPolicy: "Delete", managementPolicies: ["Observe"] }],

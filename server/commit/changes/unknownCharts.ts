@@ -1,0 +1,195 @@
+/**
+ * Reports what a change does to the data of a release whose chart is unknown, as when it was not fetched. Only the
+ * deployer's object and the values are read. They cannot prove a loss, so each is reported as possible.
+ */
+
+import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
+import {
+  listStorageValues,
+  listSwitchedOffStorage,
+  type StorageValue,
+} from "../../../shared/ownership/consequences/data/chartStorage.ts";
+import { type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { capitalize, formatList } from "../../../shared/util/text.ts";
+import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../repository/deployers/public.ts";
+import { type RenderProblem, startsWithKeys } from "../../repository/render/public.ts";
+import { createUnitFinding } from "../../unit/builds/public.ts";
+import { losesData } from "../../unit/plan/public.ts";
+import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";
+import type { UnitTree } from "../selection/unitTree.ts";
+import type { Sides } from "./changedInputs.ts";
+import type { Deployment } from "./deployedObjects.ts";
+import { type ReleaseWithValues, readReleaseValues } from "./releaseValues.ts";
+
+/** A release of the base whose chart is unknown. */
+export interface UnknownRelease {
+  readonly name: string;
+  /** The deployer object that installed it. */
+  readonly owner: ObjectKey;
+  readonly problem: RenderProblem;
+  readonly storage: readonly StorageValue[];
+}
+
+/** Stands for the claims of an unknown chart, when asking what a deployer or the project config does with them. */
+export const unknownClaim = fromPlainJson({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: {} });
+
+export async function listUnknownReleases(
+  tree: UnitTree,
+  { releases }: Deployment,
+  owner: ObjectKey,
+): Promise<readonly UnknownRelease[]> {
+  const unknownReleases: UnknownRelease[] = [];
+  for (const release of releases) {
+    const { name, problem } = release;
+    if (problem === undefined) continue;
+    const { values } = await readReleaseValues(tree, release);
+    unknownReleases.push({ name, owner, problem, storage: listStorageValues(values) });
+  }
+  return unknownReleases;
+}
+
+/** Such as "the values of db ask for storage in persistence". */
+export function describeStorage({ name, storage }: Pick<UnknownRelease, "name" | "storage">): string {
+  const paths = formatPaths(storage);
+  return `the values of ${name} ask for storage${paths && ` in ${paths}`}`;
+}
+
+/** Lists the outermost key paths. */
+function formatPaths(storage: readonly StorageValue[]): string {
+  const outermost: (readonly string[])[] = [];
+  for (const { keys } of storage.filter(({ keys }) => keys.length > 0).slice(0, 100))
+    if (!outermost.some((other) => startsWithKeys(keys, other))) outermost.push(keys);
+  return formatList(outermost.map((keys) => keys.join(".")));
+}
+
+/** Whether a finding says that this deployer object is deleted, or that its release is installed again. */
+export function isAboutUninstall({ code, object, lostObjects }: PlanFinding, key: ObjectKey): boolean {
+  const subjects = code === reinstallsRelease.code ? [object] : code === removesObject.code ? lostObjects : [];
+  return subjects?.some((subject) => subject?.kind === key.kind && subject.name === key.name) === true;
+}
+
+/** Adds to the finding about an uninstall what is known of the releases' data. */
+export function withUnknownData<F extends PlanFinding>(finding: F, releases: readonly UnknownRelease[]): F {
+  const storing = releases.filter(({ storage }) => storage.length > 0);
+  const [first = releases[0], ...others] = storing;
+  if (first === undefined || finding.verdict === "keeps") return finding;
+  const { message, nextStep } = first.problem;
+  const advice = [finding.advice, nextStep && `To see what is deleted: ${lowerFirst(nextStep)}`].filter(Boolean);
+  if (storing.length === 0) {
+    const detail = `${finding.detail}. Its data is unknown, since ${message}`;
+    return rewordFinding(finding, { detail, advice: advice.join(". "), command: finding.command });
+  }
+  const more = others.length === 0 ? "" : ` (as do those of ${formatList(others.map(({ name }) => name))})`;
+  return rewordFinding(finding, {
+    verdict: "mayLoseData",
+    dataLoss: true,
+    lostObjects: storing.map(({ owner }) => owner),
+    detail: `${finding.detail}. ${capitalize(describeStorage(first))}${more}, and ${message}`,
+    advice: advice.join(". "),
+    command: finding.command,
+  });
+}
+
+/** Whether the object's release is installed again, and no inventory says which of its objects hold data. */
+export function isBlindReinstall({ findings, uninstalledKeys = [] }: PlannedObject): boolean {
+  const isBlind = (finding: PlanFinding): boolean => finding.code === reinstallsRelease.code && !losesData(finding);
+  return uninstalledKeys.length === 0 && findings.some(isBlind);
+}
+
+/**
+ * Reports the storage that a unit which stays takes from its releases: by switching it off, or by dropping or renaming
+ * a release whose objects it prunes.
+ */
+export async function findDroppedStorage(
+  { base, head }: Sides,
+  { unit }: PredictedUnit,
+  before: Deployment,
+  after: Deployment,
+): Promise<readonly UnitFinding[]> {
+  const isUnknown = [...before.releases, ...after.releases].some(({ problem }) => problem !== undefined);
+  // A unit that was refused before it came to its releases may still have all of them.
+  const isListed = after.outcome !== "unbuilt" || after.releases.some(({ problem }) => problem !== undefined);
+  if (!isUnknown || !isListed || after.outcome === "fails") return [];
+  const config = { controller: after.unit.deployer, release: after.release };
+  const [pruned] = resolvePrunedObjects(config, [unknownClaim]);
+  if (pruned === undefined || pruned.notPrunedReason !== undefined) return [];
+  const { storesRelease } = getToolProfile(unit).charts;
+  const releases = await Promise.all(after.releases.map((release) => readReleaseValues(head, release)));
+  const findings: UnitFinding[] = [];
+  for (const declared of before.releases) {
+    const former = await readReleaseValues(base, declared);
+    // Where Helm stores a release, the unit has only that one, and a new name is reported as a reinstall.
+    const successor = storesRelease ? releases[0] : releases.find((release) => haveSameObjects(former, release));
+    const problem = former.problem ?? successor?.problem;
+    if (problem === undefined || (storesRelease && !isSameRelease(former, successor, config))) continue;
+    const storage = successor ? listDroppedStorage(former, successor) : listStorageValues(former.values);
+    const lost = storage.filter(({ isKept }) => !(isKept && storesRelease));
+    if (lost.length === 0) continue;
+    const cause = successor
+      ? `its values switch off the storage in ${formatPaths(lost)}`
+      : `${describeDeparture(former, before, releases)}. ${capitalize(describeStorage({ ...former, storage: lost }))}`;
+    const statement: FindingStatement = {
+      verdict: "mayLoseData",
+      dataLoss: true,
+      detail: `delete the claims of release ${former.name}: ${cause}, and ${problem.message}`,
+      advice: `Back up the data first${problem.nextStep ? `. To see what is deleted: ${lowerFirst(problem.nextStep)}` : ""}`,
+    };
+    const draft = { ...statement, rule: removesObject, ...unit.declaredAt };
+    const { file } = unit.declaredAt;
+    const finding = createUnitFinding(draft, head.getRuleConfig(file), head.inputTexts.get(file));
+    if (finding !== undefined) findings.push({ ...finding, ...(successor && { causeKeys: lost[0]?.keys }) });
+  }
+  return findings;
+}
+
+function isSameRelease(
+  former: ReleaseWithValues,
+  release: ReleaseWithValues | undefined,
+  config: Parameters<typeof findDeployer>[0],
+): boolean {
+  return release !== undefined && (!findDeployer(config)?.mayReinstall || former.name === release.name);
+}
+
+/** Whether two releases give their objects the same names. `fullnameOverride` replaces the release's name in them. */
+function haveSameObjects(former: ReleaseWithValues, release: ReleaseWithValues): boolean {
+  const getPrefix = ({ values, name }: ReleaseWithValues): string => stringAt(values, "fullnameOverride") || name;
+  return former.namespace === release.namespace && getPrefix(former) === getPrefix(release);
+}
+
+function describeDeparture(
+  former: ReleaseWithValues,
+  before: Deployment,
+  releases: readonly ReleaseWithValues[],
+): string {
+  const moved = releases.find(({ name, namespace }) => name === former.name && namespace !== former.namespace);
+  if (moved !== undefined) return `its namespace changes from ${former.namespace} to ${moved.namespace}`;
+  if (releases.some(({ name }) => name === former.name)) return "its fullnameOverride changes";
+  const [added, other] = releases.filter(({ name }) => !before.releases.some((release) => release.name === name));
+  return added === undefined || other !== undefined
+    ? `it is no longer part of ${before.unit.name}`
+    : `its name changes from ${former.name} to ${added.name}`;
+}
+
+function listDroppedStorage(former: ReleaseWithValues, release: ReleaseWithValues): readonly StorageValue[] {
+  const formerStorage = listStorageValues(former.values);
+  const formerPaths = new Set(formerStorage.map(({ keys }) => keys.join()));
+  const gained = listStorageValues(release.values).filter(({ keys }) => !formerPaths.has(keys.join()));
+  const gainedNames = new Set(gained.map(({ keys }) => keys.at(-1)));
+  // An omitted value may have moved: to a source that is not read, to another parent, or to a new version's keys.
+  const hasMoved = ({ keys }: StorageValue): boolean =>
+    release.unreadCount > former.unreadCount ||
+    gainedNames.has(keys.at(-1)) ||
+    (gained.length > 0 && former.chartId !== release.chartId);
+  const isOfDroppedDependency = ({ keys: [key = ""] }: StorageValue): boolean =>
+    former.dependencyKeys.includes(key) && !release.dependencyKeys.includes(key);
+  return [
+    ...formerStorage.filter(isOfDroppedDependency),
+    ...listSwitchedOffStorage(former.values, release.values, (storage) => !hasMoved(storage)),
+  ];
+}
+
+function lowerFirst(text: string): string {
+  return text.charAt(0).toLowerCase() + text.slice(1);
+}

@@ -1,0 +1,87 @@
+/**
+ * Renders a HelmRelease with the values of a generated Secret. Invariant: outside a Secret, the rendering shows no text
+ * of those values that the release does not also show without them.
+ */
+
+import { asMap, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
+import { unknownValuePlaceholder } from "../../render/helm/values.ts";
+import { RenderError, type RenderedObject, type Rendering } from "../../render/model.ts";
+import type { ReleaseRequest } from "../applyUnit.ts";
+import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
+import type { ReleaseValues } from "./releaseValues.ts";
+
+type RenderedRelease = Required<RenderingWithRelease>;
+type Mask = ReturnType<typeof createStoredValueMask>;
+
+/**
+ * `request.values` come before the release's own values. If Helm has a complaint about the Secret's values, which may
+ * quote them, the release is rendered as if they were unknown.
+ */
+export async function renderWithSecretValues(
+  request: ReleaseRequest,
+  { sources, sourcesWithoutSecrets, secretValues }: ReleaseValues,
+  workspace: UnitWorkspace,
+): Promise<RenderedRelease> {
+  const render = (values: ReleaseRequest["values"]): Promise<RenderedRelease> =>
+    workspace.renderChart({ ...request, values: [...request.values, ...values] });
+  const renderedWithout = render(sourcesWithoutSecrets);
+  if (secretValues.length === 0) return renderedWithout;
+  const plain = await ignoreRefusal(renderedWithout);
+  // This render comes last, so that the workspace records the release with all its values.
+  const full = await ignoreRefusal(render(sources));
+  if (full === undefined || full.rendering.errors !== undefined) return renderedWithout;
+
+  const { release, rendering } = full;
+  const names = rendering.objects.flatMap(({ value }) =>
+    ["apiVersion", "kind"].map((key) => valueAt(value, key) ?? ""),
+  );
+  const publicObjects = (plain?.rendering.objects ?? []).map(({ value }) => value);
+  const mask = createStoredValueMask(
+    secretValues,
+    [...publicObjects, [release.name, release.namespace, ...names]],
+    unknownValuePlaceholder,
+  );
+  const messages = (rendering.leftOut ?? []).map(({ message }) => message);
+  const idleHookNames = (rendering.idleHooks ?? []).map(({ key }) => key.name);
+  const knownMessages = new Set(plain?.rendering.leftOut?.map(({ message }) => message));
+  const newTexts = [...messages.filter((message) => !knownMessages.has(message)), ...idleHookNames];
+  if (mask(newTexts).hiddenPointers.length > 0) return renderedWithout;
+  return {
+    release: { ...release, values: [...request.values, ...sourcesWithoutSecrets] },
+    rendering: maskRendering(rendering, mask),
+  };
+}
+
+function ignoreRefusal(rendered: Promise<RenderedRelease>): Promise<RenderedRelease | undefined> {
+  return rendered.catch((error: unknown) => {
+    if (error instanceof RenderError) return undefined;
+    throw error;
+  });
+}
+
+/** Leaves out `probeValues`, whose findings quote the values that they are about. */
+function maskRendering({ probeValues: _, ...rendering }: Rendering, mask: Mask): Rendering {
+  const { objects, hookOutlines } = rendering;
+  return {
+    ...rendering,
+    objects: objects.map((object) => maskObject(object, mask)),
+    ...(hookOutlines && { hookOutlines: hookOutlines.map((outline) => mask(outline).value) }),
+  };
+}
+
+function maskObject(object: RenderedObject, mask: Mask): RenderedObject {
+  // `mask` skips a Secret, which is masked later. Its names and labels stay readable then, so they are masked here.
+  const isSecret = valueAt(object.value, "kind") === "Secret";
+  const metadata: Value = new Map([["metadata", valueAt(object.value, "metadata") ?? null]]);
+  const { value, hiddenPointers, incompletePointers } = mask(isSecret ? metadata : object.value);
+  if (hiddenPointers.length === 0) return object;
+  const input = { name: "a value from a Secret", fields: hiddenPointers, incomplete: incompletePointers };
+  const hidden = new Set(hiddenPointers);
+  return {
+    ...object,
+    value: isSecret ? withEntry(asMap(object.value), "metadata", valueAt(value, "metadata")) : value,
+    sources: new Map([...object.sources].filter(([pointer]) => !hidden.has(pointer))),
+    unknownInputs: [...(object.unknownInputs ?? []), input],
+  };
+}
