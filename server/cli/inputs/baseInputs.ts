@@ -18,9 +18,9 @@ import {
 import type { BaseOfChange } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
-import { splitAtCommas } from "./inputs.ts";
 import { findMergeTarget } from "./mergeCommit.ts";
 import { readCheckInputs } from "./subject.ts";
+import { expandArguments, splitAtCommas } from "./typedPaths.ts";
 
 interface OpenBase extends BaseOfChange {
   /** The revision as messages name it. */
@@ -101,7 +101,10 @@ export async function openBase(
       return [headFile, path.relative(cwd, headFile)].map((name) => problem.replace(file, () => name));
     }),
   );
-  const namedPaths = baseOptions.inputs.flatMap((name) => (name === "-" ? [] : toWorkingTreePath(revision, name)));
+  // A pattern also names the files that it matches only in the base.
+  const namedPaths = (await expandArguments([...inputs, ...baseOptions.inputs], cwd)).flatMap((name) =>
+    name === "-" ? [] : toWorkingTreePath(revision, path.resolve(cwd, name)),
+  );
   const endConfinement = confineReads(revision, createIgnoreLookup({ roots: [revision.root], env }, revision));
   return {
     revision,

@@ -18,13 +18,13 @@ import {
   listFolder,
   manifestExtensions,
   parseCrds,
-  pathExistsSync,
   readRegularFile,
   readStream,
   readTextWithoutWaiting,
   statPath,
 } from "../../io/files/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
+import { expandArguments } from "./typedPaths.ts";
 
 export interface InputReadResult {
   readonly inputs: readonly InputFileText[];
@@ -57,14 +57,14 @@ type InputLocation = Omit<InputFileText, "text">;
 type ListedFile = InputLocation & { readonly text?: string | undefined };
 type ListedInput = ListedFile | { readonly problem: string };
 
-/** Reads every name: a file, a folder, or `-` for stdin. A file named twice is read once. */
+/** Reads every name: a file, a folder, a pattern, or `-` for stdin. A file named twice is read once. */
 export async function readInputs(
   pathArguments: readonly string[],
   readOptions: InputReadOptions,
 ): Promise<InputReadResult> {
   const listedFiles: ListedInput[] = [];
   const seenPaths = new Set<string | undefined>();
-  for (const name of pathArguments.flatMap((argument) => splitAtCommas(argument, readOptions.cwd))) {
+  for (const name of await expandArguments(pathArguments, readOptions.cwd)) {
     for (const listedFile of await listInputFiles(name, readOptions)) {
       if (!("problem" in listedFile)) {
         if (seenPaths.has(listedFile.path)) continue;
@@ -91,11 +91,6 @@ export async function readInputs(
 
 function hasText(file: ListedFile): file is InputFileText {
   return file.text !== undefined;
-}
-
-/** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
-export function splitAtCommas(name: string, cwd: string): readonly string[] {
-  return name.includes(",") && !pathExistsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
 }
 
 export interface CrdReadResult {

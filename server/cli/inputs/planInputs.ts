@@ -31,6 +31,7 @@ import {
 } from "./inputs.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { readCheckInputs } from "./subject.ts";
+import { respellTypedPaths } from "./typedPaths.ts";
 import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
@@ -59,10 +60,11 @@ const largeRunLength = 8_000_000;
  * read.
  */
 export async function planInputs(
-  options: CheckOptions,
-  environment: CliEnvironment,
+  typedOptions: CheckOptions,
+  typedEnvironment: CliEnvironment,
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
+  const { options, environment } = await respellTypedPaths({ options: typedOptions, environment: typedEnvironment });
   // Cache disk reads only if the process does nothing else, since that cache is process-wide. Exempt the source cache
   // folder, which downloads change during the plan.
   const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });

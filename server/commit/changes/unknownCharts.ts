@@ -3,7 +3,7 @@
  * deployer's object and the values are read. They cannot prove a loss, so each is reported as possible.
  */
 
-import { fromPlainJson, stringAt } from "../../../shared/fieldpath/value.ts";
+import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import {
   listStorageValues,
   listSwitchedOffStorage,
@@ -33,7 +33,7 @@ export interface UnknownRelease {
 }
 
 /** Stands for the claims of an unknown chart, when asking what a deployer or the project config does with them. */
-export const unknownClaim = fromPlainJson({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: {} });
+export const unknownClaim: Value = fromPlainJson({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: {} });
 
 export async function listUnknownReleases(
   tree: UnitTree,

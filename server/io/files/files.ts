@@ -16,6 +16,7 @@ import {
   listFolderAndAncestors,
   matchesAnyGlob,
 } from "./findFiles.ts";
+import { followGitCheckout } from "./git/checkout.ts";
 import { type AppliedFolder, createAppliedFolderFinder, findChartDeclarations } from "./index/appliedFolders.ts";
 import { type CrdWithFile, createWorkspaceCrdIndex, findKindInCrds } from "./index/customKinds.ts";
 import type { ApplyDeclaration, ApplyDeclarationReader } from "./index/declarations.ts";
@@ -343,6 +344,9 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     },
     async refreshRepositoryIndex(changedFiles) {
       const allowedRoots = await resolveAllowedRoots();
+      const roots = getRepositoryRoots();
+      if (allowedRoots === undefined)
+        for (const root of roots) await followGitCheckout(root, { roots, env: process.env });
       const earlierGap = indexGaps.findFirst();
       let declaringFiles: ReadonlySet<string> | undefined;
       const hasChanged = await indexGaps.rescan(

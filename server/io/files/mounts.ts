@@ -1,7 +1,7 @@
 /**
  * Folders that exist only in this process: a working tree in which some paths are replaced, to show another Git
  * revision. The readers of `regularFile.ts` look here first, so the index and the renderers read such a folder like any
- * other, and none of it is written to disk.
+ * other, and none of it is written to disk. A working tree is mounted onto itself if its links are checked out as text.
  */
 import path from "node:path";
 import { collectReachable, getOrCompute } from "../../../shared/util/collections.ts";
@@ -63,7 +63,8 @@ export function addMount(mount: Mount): () => void {
   }
   const foldersWithEntries = collectReachable(childrenByFolder.keys(), (folder) => [getParentKey(folder)]);
   const indexedMount = { ...mount, childrenByFolder, foldersWithEntries, resolvedPaths: new Map() };
-  mounts = [indexedMount, ...mounts];
+  // A mount of the working tree itself comes last, since that of a revision may lie inside it.
+  mounts = mount.folder === mount.root ? [...mounts, indexedMount] : [indexedMount, ...mounts];
   return () => {
     mounts = mounts.filter((other) => other !== indexedMount);
   };
@@ -81,10 +82,17 @@ export function findMountedPath(file: string): MountedPath | string | undefined 
   return {
     mount,
     realPath: file,
-    diskPath: mount.root + file.slice(mount.folder.length),
+    diskPath: replaceFolder(file, mount.folder, mount.root),
     entry: undefined,
     children: noChildren,
   };
+}
+
+/** Returns the target of a link that exists only in a mount. Undefined for any other path. */
+export function readMountedLink(file: string): string | undefined {
+  const parent = findMountedPath(path.dirname(file));
+  const entry = typeof parent === "object" ? parent.children.get(path.basename(file)) : undefined;
+  return entry?.kind === "link" ? entry.target : undefined;
 }
 
 /**
@@ -104,7 +112,7 @@ export function findUnchangedDiskPath(file: string): string | undefined {
  * tree. That is true for almost all paths.
  */
 function isBesideEntries({ folder, entries, foldersWithEntries }: IndexedMount, file: string): boolean {
-  if (!isNormalAbsolutePath(file)) return false;
+  if (!isNormalAbsolutePath(file) || !isNormalAbsolutePath(folder)) return false;
   for (let end = folder.length; end < file.length; ) {
     const slash = file.indexOf("/", end + 1);
     end = slash < 0 ? file.length : slash;
@@ -141,17 +149,16 @@ function resolveMountedPath(mount: IndexedMount, file: string): MountedPath | st
     else if (++linkHops > maxLinkHops) return "ELOOP";
     else if (path.isAbsolute(entry.target)) {
       const target = toMountPath(mount, entry.target);
-      if (target === entry.target) return leaveMount(target);
+      if (!startsWithFolder(target, mount.folder)) return leaveMount(target);
       resolved = "";
       pendingNames.push(...target.slice(mount.folder.length).split(path.sep).reverse());
     } else pendingNames.push(...entry.target.split("/").reverse());
   }
   const entry = mount.entries.get(resolved);
-  const suffix = resolved === "" ? "" : path.sep + resolved.replaceAll("/", path.sep);
   return {
     mount,
-    realPath: mount.folder + suffix,
-    diskPath: mount.root + suffix,
+    realPath: path.join(mount.folder, resolved),
+    diskPath: path.join(mount.root, resolved),
     entry: entry?.kind === "file" || entry?.kind === "folder" ? entry : undefined,
     children: mount.childrenByFolder.get(resolved) ?? noChildren,
   };
@@ -163,13 +170,15 @@ function getParentKey(key: string): string {
 
 /** Maps a path in the working tree to the same path in the mount. Any other path is returned as it is. */
 export function toMountPath({ folder, root, realRoot }: Omit<Mount, "entries">, file: string): string {
+  // Nothing lies beside the root of a drive, so the mount of such a working tree lies inside it.
+  if (startsWithFolder(file, folder)) return file;
   const prefix = [root, realRoot].find((candidate) => startsWithFolder(file, candidate));
-  return prefix === undefined ? file : folder + file.slice(prefix.length);
+  return prefix === undefined ? file : replaceFolder(file, prefix, folder);
 }
 
 /** Maps a path in the mount to the same path in the working tree. Any other path is returned as it is. */
 export function toWorkingTreePath({ folder, root }: Pick<Mount, "folder" | "root">, file: string): string {
-  return startsWithFolder(file, folder) ? root + file.slice(folder.length) : file;
+  return startsWithFolder(file, folder) ? replaceFolder(file, folder, root) : file;
 }
 
 /**
@@ -180,6 +189,16 @@ export function findWorkingTree(root: string): string {
   return mounts.reduce((folder, mount) => toWorkingTreePath(mount, folder), root);
 }
 
-function startsWithFolder(file: string, folder: string): boolean {
-  return file.startsWith(folder) && (file.length === folder.length || file[folder.length] === path.sep);
+/** Like `isWithin`, for paths that are normal. Only the root of a drive ends with a separator. */
+export function startsWithFolder(file: string, folder: string): boolean {
+  return (
+    file.startsWith(folder) &&
+    (file.length === folder.length || file[folder.length] === path.sep || folder.endsWith(path.sep))
+  );
+}
+
+function replaceFolder(file: string, folder: string, newFolder: string): string {
+  if (file.length === folder.length) return newFolder;
+  const name = file.slice(folder.endsWith(path.sep) ? folder.length : folder.length + 1);
+  return newFolder.endsWith(path.sep) ? newFolder + name : newFolder + path.sep + name;
 }

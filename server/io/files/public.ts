@@ -34,6 +34,7 @@ export {
   toSlashes,
 } from "./findFiles.ts";
 export { findBaseOfRepository, listCommittedFiles } from "./git/changeBase.ts";
+export { followGitCheckout } from "./git/checkout.ts";
 export { findLocalGit } from "./git/git.ts";
 export { createHistoryReader, type GitHistory, type HistoryReader } from "./git/gitHistory.ts";
 export { hasSameRepositoryName, isSameRepository } from "./git/gitUrls.ts";
@@ -72,7 +73,7 @@ export { expandableClassKind, generatedSourceKind } from "./index/providedNames.
 export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
 export type { UnindexedPath } from "./index/unindexedPaths.ts";
 export { isInputName, manifestExtensions } from "./inputNames.ts";
-export { type Mount, toMountPath, toWorkingTreePath } from "./mounts.ts";
+export { type Mount, startsWithFolder, toMountPath, toWorkingTreePath } from "./mounts.ts";
 export { joinName } from "./paths.ts";
 export { findProgramOutsideRoots, removeWorkspaceFromPath } from "./programs/findProgram.ts";
 export {

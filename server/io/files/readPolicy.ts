@@ -3,6 +3,7 @@
  * - Nothing in `.git`, and nothing outside of the repository, whichever links lead there.
  * - No file that Git ignores, if the deployer gets its files from Git or the run compares revisions. Downloaded charts
  *   are exempt.
+ * - No path in another letter case than Git's, if the deployer gets its files from Git.
  *
  * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. Such a run
  * calls `confineReads`, which applies these rules to every read in its repository. Like a mounted revision, the
@@ -14,7 +15,14 @@ import path from "node:path";
 import { findRepositoryRoot, isWithin, listFolderAndAncestors, toSlashes } from "./findFiles.ts";
 import type { IsIgnored } from "./git/ignoredFiles.ts";
 import type { FindCrlfHandling } from "./git/lineEnds.ts";
-import { findMountedPath, findUnchangedDiskPath, findWorkingTree } from "./mounts.ts";
+import { findGitSpelling, spellAsInGit } from "./gitSpelling.ts";
+import {
+  findMountedPath,
+  findUnchangedDiskPath,
+  findWorkingTree,
+  readMountedLink,
+  startsWithFolder,
+} from "./mounts.ts";
 import { toRelativePath } from "./paths.ts";
 import { isMissingPathError } from "./readErrors.ts";
 import { findStats, resolveRealPath, withDiskTimeout } from "./regularFile.ts";
@@ -54,8 +62,8 @@ export interface ReadScope {
 }
 
 export interface ReadRefusal {
-  /** `outside`: the path itself leaves the repository. `link`: a link in it does. */
-  readonly cause: "git" | "ignored" | "link" | "outside";
+  /** `outside`: the path itself leaves the repository. `link`: a link in it does. `spelling`: its case is not Git's. */
+  readonly cause: "git" | "ignored" | "link" | "outside" | "spelling";
   readonly message: string;
   readonly nextStep: string;
   /**
@@ -131,7 +139,7 @@ export function findConfinedRoot(target: string): string | undefined {
   if (root === undefined) return undefined;
   const mounted = findMountedPath(target);
   const likelyRoot = typeof mounted === "object" ? mounted.mount.folder : root;
-  if (target.startsWith(likelyRoot + path.sep) && findWorkingTree(likelyRoot) === root) return likelyRoot;
+  if (startsWithFolder(target, likelyRoot) && findWorkingTree(likelyRoot) === root) return likelyRoot;
   return listFolderAndAncestors(target).find((folder) => findWorkingTree(folder) === root);
 }
 
@@ -156,7 +164,28 @@ export function isKnownToBeAllowed(file: string): boolean {
 /** Says why a build may not read a path; undefined if it may. Rejects if the disk cannot tell where the path leads. */
 export async function findReadRefusal(file: string, scope: ReadScope): Promise<ReadRefusal | undefined> {
   const cause = await findRefusalCause(file, scope);
-  return cause === undefined ? undefined : describeRefusal(cause, file, scope);
+  return cause === undefined ? findSpellingRefusal(file, scope) : describeRefusal(cause, file, scope);
+}
+
+/** Refuses a path that only a disk which ignores letter case finds. */
+async function findSpellingRefusal(file: string, scope: ReadScope): Promise<ReadRefusal | undefined> {
+  const { root, gitSource, isOptional } = scope;
+  const spelling = gitSource && findGitSpelling(findWorkingTree(root));
+  if (spelling === undefined) return undefined;
+  const name = toSlashes(toRelativePath(root, file));
+  const mounted = findMountedPath(file);
+  // A revision's own entries are found only in their exact spelling.
+  if (spelling.names.has(name) || (typeof mounted === "object" && mounted.entry !== undefined)) return undefined;
+  const realPath = await resolveIfExists(file);
+  if (realPath === undefined) return undefined;
+  const gitName = spellAsInGit(spelling, name, toSlashes(toRelativePath(await resolveRealPath(root), realPath)));
+  if (gitName === name) return undefined;
+  return {
+    cause: "spelling",
+    effect: isOptional ? "lacks" : "fails",
+    message: `${name} is spelled ${gitName} in Git, so ${gitSource?.tool} does not find it`,
+    nextStep: "Correct the letter case, or rename the file with git mv",
+  };
 }
 
 /** The rules of the policy, in the order in which they apply. */
@@ -288,8 +317,8 @@ async function resolveIfExists(file: string): Promise<string | undefined> {
 }
 
 /** Undefined if the path is no link. */
-function findLinkTarget(file: string): Promise<string | undefined> {
-  return withDiskTimeout(() => readlink(file)).catch(() => undefined);
+async function findLinkTarget(file: string): Promise<string | undefined> {
+  return readMountedLink(file) ?? withDiskTimeout(() => readlink(file)).catch(() => undefined);
 }
 
 async function describeRefusal(cause: ReadRefusal["cause"], file: string, scope: ReadScope): Promise<ReadRefusal> {

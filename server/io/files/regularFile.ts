@@ -12,6 +12,7 @@ import { promisify } from "node:util";
 import { memoize } from "../../../shared/util/collections.ts";
 import { findDiskMemo, findRememberedText, rememberText } from "./diskMemo.ts";
 import { createErrorWithCode, maxSyncReadBytes, readFileAsync, readFileSync, readSmallTextSync } from "./fileCalls.ts";
+import { spellListedName } from "./gitSpelling.ts";
 import { findMountedPath, findUnchangedDiskPath, type MountedPath, toMountPath } from "./mounts.ts";
 import { joinName, toAbsolutePath } from "./paths.ts";
 import { getErrorCode } from "./readErrors.ts";
@@ -102,6 +103,11 @@ async function listDiskFolder(folder: string): Promise<readonly Dirent[]> {
     responsiveFolders?.has(folder) || isOnDiskOfParent(folder)
       ? fs.readdirSync(folder, { withFileTypes: true })
       : await withDiskTimeout(() => readdir(folder, { withFileTypes: true }));
+  for (const entry of entries) {
+    const gitName = spellListedName(folder, entry.name);
+    // Both names must lead to the entry, which holds only while the disk really ignores letter case.
+    if (gitName !== entry.name && fs.existsSync(path.join(folder, gitName))) entry.name = gitName;
+  }
   responsiveFolders?.add(folder);
   listings?.set(folder, entries);
   return entries;

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { createErrorWithCode } from "./fileCalls.ts";
+import { findMountedPath } from "./mounts.ts";
 
 /**
  * Replaces or creates a file, so that it has either its old or its new content at every moment. An existing file keeps
@@ -26,7 +27,11 @@ export interface StagedFile {
 }
 
 /** The first half of `writeAtomically`: writes the content to a temporary file, and leaves `file` itself unchanged. */
-export function stageFile(file: string, content: Uint8Array | string, newFileMode = 0o666): StagedFile {
+export function stageFile(namedFile: string, content: Uint8Array | string, newFileMode = 0o666): StagedFile {
+  // A link that Git has checked out as text must stay one too.
+  const mounted = findMountedPath(namedFile);
+  const file =
+    typeof mounted === "object" && mounted.mount.folder === mounted.mount.root ? mounted.diskPath : namedFile;
   const existingStats = fs.statSync(file, { throwIfNoEntry: false });
   if (existingStats?.isFile() === false) throw createErrorWithCode(existingStats.isDirectory() ? "EISDIR" : "EINVAL");
   // Check write permission explicitly, because a rename would also replace a read-only file.

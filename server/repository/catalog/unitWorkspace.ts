@@ -80,12 +80,12 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
   }
 
   /**
-   * Whether the read policy allows reading the file. Returns false if Git ignores the file and the deployer builds
-   * without it. Throws if the policy refuses the file in any other case.
+   * Whether the read policy allows reading the file. Returns false if Git ignores the file or spells it differently,
+   * and the deployer builds without it. Throws if the policy refuses the file in any other case.
    */
   async function mayRead(file: string, scope: ReadScope, field?: LocatedValue): Promise<boolean> {
     const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(file, error));
-    if (refusal !== undefined && (refusal.cause !== "ignored" || refusal.effect !== "lacks"))
+    if (refusal !== undefined && (!["ignored", "spelling"].includes(refusal.cause) || refusal.effect !== "lacks"))
       throwRenderError(toReadProblem(refusal, inputs.file, field));
     return refusal === undefined;
   }

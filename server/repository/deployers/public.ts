@@ -49,7 +49,7 @@ export {
   type TargetObject,
   toObjectSelector,
 } from "./fieldHandover.ts";
-export { parseSlashMatchingGlob } from "./globs.ts";
+export { parsePathGlob, parseSlashMatchingGlob } from "./globs.ts";
 export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";

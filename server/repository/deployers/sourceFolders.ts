@@ -12,6 +12,7 @@ import {
   listFolder,
   listMissingSubmodules,
   pathExists,
+  startsWithFolder,
   toSlashes,
 } from "../../io/files/public.ts";
 import { relocateSourcesToEntry } from "../render/kustomize/remoteEntries.ts";
@@ -19,6 +20,7 @@ import type { LocatedValue } from "../render/locatedValues.ts";
 import type { Rendering } from "../render/model.ts";
 import {
   createRenderProblemAt,
+  refuseBackslash,
   throwFailureAt,
   throwRenderError,
   throwRenderErrorAt,
@@ -94,6 +96,7 @@ export async function openGitFolder(
   // On a branch other than the default, a pipeline may have committed generated files that Git ignores here.
   workspace.markGitSource(gitFolder.readBy, isPinned || !isOwn || isDefaultBranch(ref));
   if (folder !== undefined) {
+    await refuseBackslash(gitFolder.path, folder, errorLocation);
     await checkSubmodules({ folder, top: repository.top }, gitFolder, errorLocation, workspace);
     await workspace.assertReadable(folder, repository.top, errorLocation);
   }
@@ -219,7 +222,11 @@ export async function walkFolder(
 ): Promise<void> {
   const unsavedEntriesByFolder = new Map<string, Map<string, FolderEntry["type"]>>();
   for (const file of unsavedTexts.keys()) {
-    for (let entryPath = file; entryPath.startsWith(`${root}${path.sep}`); entryPath = path.dirname(entryPath))
+    for (
+      let entryPath = file;
+      entryPath !== root && startsWithFolder(entryPath, root);
+      entryPath = path.dirname(entryPath)
+    )
       getOrCompute(unsavedEntriesByFolder, path.dirname(entryPath), () => new Map()).set(
         path.basename(entryPath),
         entryPath === file ? "file" : "folder",

@@ -1,5 +1,6 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
-import type { ReadRefusal } from "../../io/files/public.ts";
+import path from "node:path";
+import { pathExists, type ReadRefusal } from "../../io/files/public.ts";
 import { type LocatedValue, locateKey, locateValueOnly } from "./locatedValues.ts";
 import { type CertainFailure, type FileRange, RenderError, type Rendering, type RenderProblem } from "./model.ts";
 
@@ -51,6 +52,19 @@ export function toReadProblem(
 ): RenderProblem {
   const location = referrer ? locateValueOnly(referrer) : { file, range: { start: 0, end: 0 } };
   return { code: "outside", message, nextStep, ...location, ...(effect === "fails" && { failure: {} }) };
+}
+
+/**
+ * Refuses a path with a backslash, for a deployer that gets its files from Git. Windows would follow it as a separator,
+ * but the deployer runs on Linux. `target` is the path as this host resolves it.
+ */
+export async function refuseBackslash(name: string, target: string, field: LocatedValue): Promise<void> {
+  if (await isMissedForBackslash(name, target))
+    throwFailureAt(field, `${name} is not there: on Linux, a backslash is part of the name`, "Use forward slashes");
+}
+
+export async function isMissedForBackslash(name: string, target: string): Promise<boolean> {
+  return name.includes("\\") && (path.sep === "\\" || !(await pathExists(target)));
 }
 
 export function withoutCertainty({ failure: _, ...problem }: RenderProblem): RenderProblem {

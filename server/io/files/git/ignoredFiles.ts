@@ -7,7 +7,7 @@ import path from "node:path";
 import { maxFileBytes } from "../../../../shared/inputLimits.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { listFolderAndAncestors, toSlashes } from "../findFiles.ts";
-import { type Mount, toMountPath } from "../mounts.ts";
+import { type Mount, startsWithFolder, toMountPath } from "../mounts.ts";
 import { findStats, listPossiblePaths, readRegularFile } from "../regularFile.ts";
 import { findLocalGit, type GitOptions } from "./git.ts";
 
@@ -70,7 +70,7 @@ export function createIgnoreLookup(options: Pick<GitOptions, "roots" | "env">, b
  * no longer ignored is untracked, and therefore counts as changed.
  */
 async function listFormerRules(base: BaseRevision, repository: string): Promise<readonly string[] | undefined> {
-  const isInRepository = (folder: string): boolean => `${folder}${path.sep}`.startsWith(`${repository}${path.sep}`);
+  const isInRepository = (folder: string): boolean => startsWithFolder(folder, repository);
   const changedFiles = base.changedFiles.filter(isInRepository);
   if (!changedFiles.some((file) => path.basename(file).toLowerCase() === ".gitignore")) return undefined;
   const folders = new Set(
@@ -83,7 +83,8 @@ async function listFormerRules(base: BaseRevision, repository: string): Promise<
     const text = (await findStats(file))
       ? await readRegularFile(file, maxFileBytes.supportingFile).then(String, () => "*")
       : "";
-    const prefix = toSlashes(folder.slice(repository.length)).replace(/[*?[\\]/g, "\\$&");
+    const name = toSlashes(path.relative(repository, folder));
+    const prefix = (name && `/${name}`).replace(/[*?[\\]/g, "\\$&");
     for (const line of text.split("\n").map((untrimmed) => untrimmed.replace(/^\ufeff/, "").trimEnd())) {
       const negation = line.startsWith("!") ? "!" : "";
       const pattern = line.slice(negation.length);

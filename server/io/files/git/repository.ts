@@ -75,13 +75,13 @@ export function createRepositoryFinder(
 }
 
 /**
- * Reads the remote URLs from the Git config. In a worktree or submodule, `.git` is a file that points to the folder
- * with the config. If the config cannot be read, the remotes are unknown, as they are without a `.git`.
+ * Reads the repository's own Git config, without running git. In a worktree or submodule, `.git` is a file that points
+ * to `gitFolder`.
  */
-async function readRemotes(
+export async function readGitConfig(
   repositoryRoot: string,
   allowedRoots: readonly string[] | undefined,
-): Promise<readonly string[]> {
+): Promise<{ readonly gitFolder: string; readonly config: string | undefined }> {
   const readGitFile = async (folder: string, name: string): Promise<string | undefined> => {
     const isAllowed =
       !toSlashes(path.relative(repositoryRoot, folder)).startsWith("//") &&
@@ -93,6 +93,15 @@ async function readRemotes(
   const gitFolder = path.resolve(repositoryRoot, linkedFolder?.trim() ?? ".git");
   const commonFolder = await readGitFile(gitFolder, "commondir");
   const config = await readGitFile(path.resolve(gitFolder, commonFolder?.trim() ?? "."), "config");
+  return { gitFolder, config };
+}
+
+/** Reads the remote URLs. If the config cannot be read, they are unknown, as they are without a `.git`. */
+async function readRemotes(
+  repositoryRoot: string,
+  allowedRoots: readonly string[] | undefined,
+): Promise<readonly string[]> {
+  const { config } = await readGitConfig(repositoryRoot, allowedRoots);
   if (config === undefined) return [];
   const sections = config.split(/^[ \t]*\[/m).filter((section) => !section.startsWith("submodule"));
   const urls = sections.flatMap((section) =>

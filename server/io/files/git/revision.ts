@@ -13,7 +13,14 @@ import { isLockedByGitCrypt } from "../../../../shared/manifest/gitCrypt.ts";
 import { isLfsPointer } from "../../../../shared/manifest/gitLfs.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { toSlashes } from "../findFiles.ts";
-import { addMount, findWorkingTree, type Mount, type MountEntry } from "../mounts.ts";
+import {
+  addMount,
+  findWorkingTree,
+  type Mount,
+  type MountEntry,
+  readMountedLink,
+  startsWithFolder,
+} from "../mounts.ts";
 import { readRegularFile, resolveRealPath, withDiskTimeout } from "../regularFile.ts";
 import { findLocalGit, type GitOptions, type LocalGit, readBlobs } from "./git.ts";
 import { pathExists } from "./repository.ts";
@@ -117,7 +124,7 @@ export async function openRevision(
     changedFiles: [...changedNames].sort().map((name) => path.join(root, name)),
     links: [...entries].flatMap(([name, { kind }]) => (kind === "link" ? path.join(root, name) : [])),
     isCommittedFile: (file) =>
-      file.startsWith(root) && file[root.length] === path.sep && isCommitted(toSlashes(file.slice(root.length + 1))),
+      startsWithFolder(file, root) && isCommitted(toSlashes(file.slice(root.length)).replace(/^\//, "")),
     isComplete: ![...entries.values()].some((entry) => entry.kind === "file" && entry.content === missingBlobCode),
     unreadableFiles: [...entries].flatMap(([name, entry]) => {
       const problem = entry.kind === "file" ? findContentProblem(entry.content) : undefined;
@@ -312,10 +319,11 @@ async function hasSameContent(file: string, entry: TreeEntry | undefined, isCrlf
   if (entry === undefined) return false;
   try {
     const isLink = (await withDiskTimeout(() => lstat(file))).isSymbolicLink();
-    if (isLink !== (entry.mode === linkMode)) return false;
-    const content = await (isLink
-      ? withDiskTimeout(() => readlink(file, "buffer"))
-      : readRegularFile(file, maxFileBytes.revision));
+    const textLink = readMountedLink(file);
+    if ((isLink || textLink !== undefined) !== (entry.mode === linkMode)) return false;
+    const readDisk = (): Promise<Buffer> =>
+      isLink ? withDiskTimeout(() => readlink(file, "buffer")) : readRegularFile(file, maxFileBytes.revision);
+    const content = textLink === undefined ? await readDisk() : Buffer.from(textLink);
     const algorithm = entry.id.length === 40 ? "sha1" : "sha256";
     const isBlob = (blob: Buffer): boolean =>
       createHash(algorithm).update(`blob ${blob.length}\0`).update(blob).digest("hex") === entry.id;

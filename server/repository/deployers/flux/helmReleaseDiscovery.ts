@@ -10,7 +10,14 @@ import { toDeclaredRelease } from "../../render/declaredRelease.ts";
 import type { Release } from "../../render/helm/release.ts";
 import { type LocatedValue, locateGeneratedText } from "../../render/locatedValues.ts";
 import type { ChartIdentity, Rendering } from "../../render/model.ts";
-import { readVersionField, throwRenderError, throwRenderErrorAt, toRenderProblem } from "../../render/refusals.ts";
+import {
+  isMissedForBackslash,
+  readVersionField,
+  refuseBackslash,
+  throwRenderError,
+  throwRenderErrorAt,
+  toRenderProblem,
+} from "../../render/refusals.ts";
 import type { ReleaseRequest } from "../applyUnit.ts";
 import { toOciChartSource, toRemoteChart, toRemoteChartSource } from "../chartValues.ts";
 import { toControllerObject } from "../deployer.ts";
@@ -293,7 +300,14 @@ async function resolveChartSpec(
       values,
     };
   }
-  const keepFlags = await Promise.all(valuesFilePaths.map((file) => !ignoresMissingFiles || workspace.exists(file)));
+  const keepFlags = await Promise.all(
+    valuesFilePaths.map(async (file, index) => {
+      const name = valuesFiles[index] ?? "";
+      if (ignoresMissingFiles) return !(await isMissedForBackslash(name, file)) && workspace.exists(file);
+      await refuseBackslash(name, file, fieldAt(spec, "valuesFiles") ?? chartField);
+      return true;
+    }),
+  );
   const values = valuesFilePaths.filter((_, index) => keepFlags[index]);
   return { ...sharedFields, chart: folder, values, replacesDefaults: values.length > 0 };
 }

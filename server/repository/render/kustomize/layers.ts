@@ -10,6 +10,7 @@ import { kustomizationNames } from "../../../../shared/manifest/kustomizationNam
 import { isLackedByDeployer, isWithin, statPath } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, locateGeneratedText, parseLocatedDocuments } from "../locatedValues.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
+import { refuseBackslash } from "../refusals.ts";
 import { refusePlugin, replaceGenerator } from "./generators.ts";
 import type { ChartInflater } from "./helmCharts.ts";
 import {
@@ -173,6 +174,7 @@ function createLayerReader(
     if (isRemoteReference(name)) return remoteResolver.resolve(name, entry);
     if (path.isAbsolute(name)) throwInputError("outside", `${name} is an absolute path`, entry);
     const target = path.resolve(name.includes("..") ? await inputReader.resolveSymlinks(folder) : folder, name);
+    if (options.gitSource !== undefined) await refuseBackslash(name, target, entry);
     if (remoteResolver.findFetchedRoot(target) !== remoteResolver.findFetchedRoot(folder))
       throwInputError("outside", `${name} lies outside of the repository`, entry);
     return target;

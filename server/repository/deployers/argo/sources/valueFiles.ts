@@ -4,7 +4,12 @@ import { stringAt, stringsAt, type Value, valueAt } from "../../../../../shared/
 import { isSameRepository, joinWithin, type Repository, toSlashes } from "../../../../io/files/public.ts";
 import type { ValuesSource } from "../../../render/helm/release.ts";
 import { attachTemplateLocations, type LocatedValue } from "../../../render/locatedValues.ts";
-import { createRenderProblemAt, throwFailureAt } from "../../../render/refusals.ts";
+import {
+  createRenderProblemAt,
+  isMissedForBackslash,
+  refuseBackslash,
+  throwFailureAt,
+} from "../../../render/refusals.ts";
 import { readInlineValues } from "../../chartValues.ts";
 import type { SourceFolder, UnitWorkspace } from "../../discovery.ts";
 import { parsePathGlob } from "../../globs.ts";
@@ -88,6 +93,8 @@ async function resolveValueFileEntry(
     return files.length > 0 ? files : handleMissingFile();
   }
   if (fileLocation === undefined) return [{ inChart: name.replace(/^\//, ""), optional: isOptional }];
+  if (isOptional && (await isMissedForBackslash(name, fileLocation.file))) return [];
+  await refuseBackslash(name, fileLocation.file, entry);
   const text = await workspace.readText(fileLocation.file, fileLocation.top, isOptional ? undefined : entry);
   if (text === undefined) return handleMissingFile();
   if (!fileLocation.isFetched) return [fileLocation.file];
