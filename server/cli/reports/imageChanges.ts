@@ -1,5 +1,5 @@
 /** The images that an apply changes, which a reviewer wants to see before any diff. */
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isList, isMap, mapValues, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { formatKindNamespaceName } from "../../io/files/public.ts";
 import type { InputChange } from "../../unit/types/public.ts";
@@ -8,23 +8,36 @@ import type { InputChange } from "../../unit/types/public.ts";
  * Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of
  * a chart.
  */
-export function listImageChanges(before: Value | undefined, after: Value | undefined, key = ""): readonly string[] {
-  if (key === "image" || key === "imageName") {
-    const oldImage = readImage(before);
-    const newImage = readImage(after);
-    if (oldImage !== undefined && newImage !== undefined)
-      return oldImage === newImage ? [] : [describeChange(oldImage, newImage)];
+export function listImageChanges(before: Value | undefined, after: Value | undefined): readonly string[] {
+  const changes: string[] = [];
+  if (after !== undefined) revertImageChanges(before, after, (change) => changes.push(change));
+  return changes;
+}
+
+/** Returns `after` with the images of `before`, so that a diff of the two shows only the other changes. */
+export function revertImageChanges(
+  before: Value | undefined,
+  after: Value,
+  onChange: (change: string) => void = () => undefined,
+  key = "",
+): Value {
+  const [oldImage, newImage] = key === "image" || key === "imageName" ? [readImage(before), readImage(after)] : [];
+  if (before !== undefined && oldImage !== undefined && newImage !== undefined) {
+    if (oldImage === newImage) return after;
+    onChange(describeChange(oldImage, newImage));
+    if (!isMap(before) || !isMap(after)) return isMap(before) || isMap(after) ? after : before;
+    return ["repository", "tag", "digest"].reduce((image, part) => withEntry(image, part, before.get(part)), after);
   }
   if (isMap(before) && isMap(after))
-    return [...after].flatMap(([name, child]) => listImageChanges(before.get(name), child, name));
-  if (!isList(before) || !isList(after)) return [];
+    return mapValues(after, (child, name) => revertImageChanges(before.get(name), child, onChange, name));
+  if (!isList(before) || !isList(after)) return after;
   const getId = (item: Value, index: number): string | number => stringAt(item, "name") ?? index;
   const itemsById = new Map(before.map((item, index) => [getId(item, index), item]));
   const ids = new Set(after.map(getId));
   const findRenamed = (index: number): Value | undefined =>
     ids.has(getId(before[index] ?? null, index)) ? undefined : before[index];
-  return after.flatMap((item, index) =>
-    listImageChanges(itemsById.get(getId(item, index)) ?? findRenamed(index), item),
+  return after.map((item, index) =>
+    revertImageChanges(itemsById.get(getId(item, index)) ?? findRenamed(index), item, onChange),
   );
 }
 

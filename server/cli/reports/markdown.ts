@@ -40,7 +40,7 @@ import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
 import { listFirst, printSections, toCodeSpan } from "./markdownText.ts";
 import type { ReportedObjectDiff } from "./objectDiffs.ts";
-import { describeOldGaps, withoutOldGaps } from "./oldGaps.ts";
+import { describeOldGaps, listOldGaps, withoutOldGaps } from "./oldGaps.ts";
 import { listTitles, type Placed } from "./places.ts";
 import { describeFailures } from "./textReport.ts";
 import { describeWrongCluster } from "./wrongCluster.ts";
@@ -153,18 +153,20 @@ function sumCounts(items: readonly CommentItem[]): number {
   return items.reduce((sum, { count }) => sum + count, 0);
 }
 
-function printHeadline(
-  { plans, isComplete, changedFiles }: PlanRun,
-  countOf: (topic: Topic) => number,
-  hasOnlyAffectedUnits: boolean,
-): string {
+function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyAffectedUnits: boolean): string {
+  const { plans, isComplete, changedFiles } = run;
   const errorCount = countOf("errors");
   const warningCount = countOf("broken") + countOf("warnings");
   const { counts, outcome } = summarize(plans);
   const openChanges = describeOpenChanges(plans, changedFiles);
+  // The gaps that the base has too are listed apart from the others, and so they are counted apart.
+  const { notChecked } = countActions(withoutOldGaps(plans));
   const details = [
     counts.fail === 0 && errorCount > 0 && formatCount(errorCount, "error"),
-    [formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }), describeOutOfScope(plans)].filter(Boolean).join(", "),
+    [formatActionCounts({ ...counts, fail: 0, outOfScope: 0, notChecked }), describeOutOfScope(plans)]
+      .filter(Boolean)
+      .join(", "),
+    notChecked < counts.notChecked && `${listOldGaps(run).length} not checked in the base either`,
     openChanges,
     describeDeferredChanges(plans),
     warningCount > 0 && formatCount(warningCount, "warning"),

@@ -40,12 +40,15 @@ export function listImageItems(diffs: readonly ReportedObjectDiff[]): readonly s
 
 export function listChangeItems(diffs: readonly ReportedObjectDiff[]): readonly string[] {
   const actions = [...labelsByAction.keys()];
-  const getRank = (change: SharedChange): number =>
-    changesOnlyHashes(change) ? actions.length : actions.indexOf(change.diffs[0].action);
-  // Within one action, show the changes of few objects before those that many objects share, such as a new version
-  // label.
+  function getRank(change: SharedChange): number {
+    if (changesOnlyHashes(change)) return actions.length + 1;
+    const isSchema = change.diffs.every(({ kind }) => kind === "CustomResourceDefinition");
+    return isSchema ? actions.length : actions.indexOf(change.diffs[0].action);
+  }
+  const countRepeats = memoize(createRepeatCounter(diffs));
+  // Within one action, show an unusual change before one that many objects have, such as a new version label.
   const changes = groupSharedChanges(diffs).toSorted(
-    (a, b) => getRank(a) - getRank(b) || a.diffs.length - b.diffs.length,
+    (a, b) => getRank(a) - getRank(b) || countRepeats(a) - countRepeats(b) || a.diffs.length - b.diffs.length,
   );
   let remainingOpenLines = maxOpenLines;
   return changes.map((change) => {
@@ -54,6 +57,24 @@ export function listChangeItems(diffs: readonly ReportedObjectDiff[]): readonly 
     if (isOpen) remainingOpenLines -= lines.length;
     return `${printChange(change, lines, isOpen)}\n`;
   });
+}
+
+/**
+ * Returns a function that counts the objects which have a change's rarest edit. Only the changed lines are compared, so
+ * the same edit counts as repeated even below containers with different names.
+ */
+function createRepeatCounter(diffs: readonly ReportedObjectDiff[]): (change: SharedChange) => number {
+  const printEdit = ({ lines }: DiffBlock): string =>
+    lines.flatMap(({ text }) => (text.startsWith(" ") ? [] : text.charAt(0) + text.slice(1).trim())).join("\n");
+  const occurrencesByEdit = groupBy(
+    diffs.flatMap(({ blocks }) => [...new Set(blocks.map(printEdit))]),
+    (edit) => edit,
+  );
+  return ({ blocks }) =>
+    blocks.reduce(
+      (least, block) => Math.min(least, occurrencesByEdit.get(printEdit(block))?.length ?? 1),
+      diffs.length,
+    );
 }
 
 /**
@@ -82,7 +103,7 @@ function groupSharedChanges(diffs: readonly ReportedObjectDiff[]): readonly Shar
       blocks: groups.flat().flatMap(({ diff, block }) => (diff === firstDiff ? block : [])),
     };
   });
-  const tooLargeDiffs = diffs.filter(({ blocks }) => blocks.length === 0);
+  const tooLargeDiffs = diffs.filter(({ blocks, text }) => blocks.length === 0 && text !== "");
   return [...changes, ...tooLargeDiffs.map((diff): SharedChange => ({ diffs: [diff], blocks: [] }))];
 }
 

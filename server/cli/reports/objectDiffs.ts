@@ -11,13 +11,15 @@ import type { PlanRequest } from "../inputs/planInputs.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DiffSide, listDiffLines, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 import { type DiffBlock, keepTogether, splitIntoBlocks } from "./diffBlocks.ts";
-import { listImageChanges, listImageValueChanges } from "./imageChanges.ts";
+import { listImageChanges, listImageValueChanges, revertImageChanges } from "./imageChanges.ts";
 import { mergeRehashedObjects } from "./rehashedObjects.ts";
 
 export interface ReportedObjectDiff {
   readonly action: PlanAction;
   /** The object and its unit, such as "Deployment shop/web of prod". */
   readonly title: string;
+  /** Absent for a file that was not rendered. */
+  readonly kind?: string;
   readonly environment?: string | undefined;
   /** Each as "web:1.0 → 1.1". */
   readonly images?: readonly string[];
@@ -131,7 +133,17 @@ function printObjectDiff(
   if (before.text === after.text) return undefined;
   const images =
     action === "fail" || object.kind === "Secret" ? [] : listImageChanges(states.before?.object, states.after?.object);
-  return { action, title, environment, images, qualifier, ...compareTexts(before, after, format) };
+  // The comment lists the images apart. Their lines stay in a diff that says more about them, such as "later".
+  const omitsImages =
+    format === "blocks" && images.length > 0 && action === "update" && qualifier === "" && lostOwnersByLine.size === 0;
+  const shownAfter = { ...after, text: (omitsImages && printWithFormerImages(states)) || after.text };
+  const { kind } = object;
+  return { action, title, kind, environment, images, qualifier, ...compareTexts(before, shownAfter, format) };
+}
+
+function printWithFormerImages({ before, after, ...states }: BeforeAfterStates): string | undefined {
+  const reverted = after && { ...after, object: revertImageChanges(before?.object, after.object) };
+  return printBeforeAndAfter({ ...states, before, after: reverted })?.after.text;
 }
 
 /**

@@ -3,17 +3,21 @@
  * comment sums them up in one line (`describeOldGaps`).
  */
 
-import type { Plan } from "../../unit/types/public.ts";
+import type { Gap, Plan } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import { listFirst } from "./markdownText.ts";
 import { listTitles } from "./places.ts";
+
+interface OldGap extends Pick<Gap, "cause"> {
+  readonly plan: Plan;
+}
 
 export function withoutOldGaps(plans: readonly Plan[]): readonly Plan[] {
   return plans.map((plan) => ({ ...plan, gaps: plan.gaps.filter(({ isPreexisting }) => !isPreexisting) }));
 }
 
-export function describeOldGaps({ plans, preexisting = [] }: PlanRun): readonly string[] {
-  const oldGaps = [
+export function listOldGaps({ plans, preexisting = [] }: PlanRun): readonly OldGap[] {
+  return [
     ...plans.flatMap((plan) => plan.gaps.flatMap(({ cause, isPreexisting }) => (isPreexisting ? { plan, cause } : []))),
     ...preexisting.flatMap((plan) => {
       const objectGaps = plan.objects.flatMap(
@@ -22,6 +26,10 @@ export function describeOldGaps({ plans, preexisting = [] }: PlanRun): readonly 
       return [...plan.gaps, ...objectGaps].map(({ cause }) => ({ plan, cause }));
     }),
   ];
+}
+
+export function describeOldGaps(run: PlanRun): readonly string[] {
+  const oldGaps = listOldGaps(run);
   if (oldGaps.length === 0) return [];
   const causes = [...new Set(oldGaps.map(({ cause }) => cause))].sort().join(", ");
   const units = listTitles(oldGaps.map(({ plan }) => ({ title: plan.unit.name, environment: plan.environment })));

@@ -9,6 +9,7 @@ import { projectConfigName, toWorkingTreePath } from "../../io/files/public.ts";
 import {
   type ApplyUnit,
   describeController,
+  getObjectId,
   getRepositoryRelativeName,
   indexObjectKeys,
 } from "../../repository/deployers/public.ts";
@@ -72,6 +73,7 @@ export function createBaseComparison(
   const { head, base, revision } = sides;
   const { affectedIds, findFormerUnit, records, uses } = changes;
   const changedFiles = new Set(revision.changedFiles);
+  const dataAccount = createDataAccount(sides, changes, findClusterView !== undefined);
   const valueFindingsById = new Map<string, Promise<readonly UnitFinding[]>>();
   const renderFormer = (unit: ApplyUnit) => {
     const former = findFormerUnit(unit);
@@ -172,7 +174,7 @@ export function createBaseComparison(
       return plan;
     const versions = await records.findVersions(selection.unit);
     if (versions === undefined) return plan;
-    const checked = await applyBackstop(plan, versions, {
+    const backstopped = await applyBackstop(plan, versions, {
       sides,
       hasStates,
       isSimulated: standsForBase(plan.unit),
@@ -183,6 +185,9 @@ export function createBaseComparison(
       findOtherCause: () => findOtherCause(plan.unit, versions),
       planBase,
     });
+    const plannedIds = new Set(plan.objects.map(({ object }) => getObjectId(object)));
+    const addedObjects = backstopped.objects.filter(({ object }) => !plannedIds.has(getObjectId(object)));
+    const checked = await dataAccount.explainUninstalls(backstopped, addedObjects);
     const comparisonNotes = checked.notes?.filter((note) => !plan.notes?.includes(note)) ?? [];
     const noted = [...new Set(checked.unapplied?.map(({ note }) => note))].reduce(withNote, checked);
     return comparisonNotes.length === 0 ? noted : { ...noted, comparisonNotes };
@@ -245,7 +250,7 @@ export function createBaseComparison(
 
   return {
     planFormerUnit,
-    dataAccount: createDataAccount(sides, changes, findClusterView !== undefined),
+    dataAccount,
     async listEditedObjects(unit) {
       const versions = await records.findVersions(unit);
       return versions && new Set(versions.differences.keys());

@@ -29,6 +29,7 @@ import {
   getStoredKey,
   isForOtherCluster,
   listFindings,
+  losesData,
   willUnitFail,
 } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
@@ -67,6 +68,11 @@ export interface DataAccount {
    * same commit.
    */
   complete(run: PredictedUnit, runs: readonly PredictedUnit[], request: DiffRequest): Promise<PredictedUnit>;
+  /**
+   * Says in the finding about each uninstall among `candidates` what is known of the data of a release whose chart is
+   * unknown. `complete` does so for all objects that the plan has by then.
+   */
+  explainUninstalls(plan: Plan, candidates: readonly PlannedObject[]): Promise<Plan>;
   /**
    * Plans the possible data loss of a unit that deploys to another cluster. The result is a separate plan, because
    * reports leave out the plan of a unit for another cluster.
@@ -226,12 +232,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       const losses = (await followDeletion(departure.key, before.children)).filter(
         (cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key),
       );
-      const own = losses.find(({ key }) => getObjectId(key) === getObjectId(departure.key));
-      if (losses.length > 0 || deletionLosesData(departure))
-        losing.push({
-          departure: own?.dataFate ? { ...departure, dataFate: own.dataFate } : departure,
-          losses: losses.filter((loss) => loss !== own),
-        });
+      if (losses.length > 0 || deletionLosesData(departure)) losing.push({ departure, losses });
     }
     return losing;
   }
@@ -244,20 +245,23 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     );
   }
 
-  /** Says in the finding about each uninstall what is known of the data of a release whose chart is unknown. */
-  async function explainUninstalls(run: PredictedUnit): Promise<PredictedUnit> {
+  async function explainUninstalls<Run extends Plan>(run: Run, candidates: readonly PlannedObject[]): Promise<Run> {
     // A real cluster's inventories take precedence. Where one is missing, the plan has a gap.
     const isListed = !isSimulated && run.gaps.every(({ cause }) => cause !== "unknown-input");
     const isDeleted = ({ action, removal }: PlannedObject): boolean =>
       action === "delete" && removal?.cascades === true && removal.owner === undefined;
-    const owners = run.objects.filter((planned) => (isDeleted(planned) && !isListed) || isBlindReinstall(planned));
+    const owners = candidates.filter(
+      (planned) => (isDeleted(planned) && (!isListed || planned.fate?.cause === "race")) || isBlindReinstall(planned),
+    );
     if (owners.length === 0) return run;
     const former = head.selections.has(run.unit.id) ? changes.findFormerUnit(run.unit) : undefined;
     const children = former ? (await findDeployment(base, former)).children : listUngeneratedUnits(run.unit);
     const releasesByFinding = new Map<PlanFinding, UnknownRelease[]>();
     const findings = listFindings([run]);
     for (const planned of owners) {
-      const finding = findings.find((candidate) => isAboutUninstall(candidate, planned.object));
+      const finding = findings.find(
+        (candidate) => isAboutUninstall(candidate, planned.object) && !losesData(candidate),
+      );
       const units = children.filter((child) => isDeletedWith(child, getStoredKey(planned)));
       if (finding === undefined || units.length === 0) continue;
       const { unknownReleases } = await followCascade(base, units, judge);
@@ -309,7 +313,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
       const { object, race } = departure;
       const planned = planPossibleDeletion(departure, unit.declaredAt, head.getRuleConfig(unit.declaredAt.file));
       add(object.origin === "rendered" ? withRenderedDiff(planned, object, undefined, request) : planned);
-      for (const loss of losses) add(planDeletion({ ...loss, race }, unit.declaredAt));
+      for (const loss of losses) if (!loss.standsForRelease) add(planDeletion({ ...loss, race }, unit.declaredAt));
     }
     for (const owner of owners)
       for (const cascaded of await followDeletion(owner.object, children)) {
@@ -357,7 +361,9 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     )
       return undefined;
     const objects = (await listLosingDepartures(run, await findDeployment(base, former), () => false))
-      .flatMap(({ departure, losses }) => [departure, ...losses])
+      .flatMap(({ departure, losses }) =>
+        losses.some(({ key }) => getObjectId(key) === getObjectId(departure.key)) ? losses : [departure, ...losses],
+      )
       .map((deletion) => planDeletion({ ...deletion, race: otherClusterCondition }, unit.declaredAt));
     return objects.length === 0 ? undefined : toOwnPlan(`other-cluster:${unit.id}`, unit, unit.declaredAt, objects);
   }
@@ -375,8 +381,11 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   }
 
   return {
-    complete: async (run, runs, request) =>
-      addDeletions(await addDroppedStorage(await explainUninstalls(run)), runs, request),
+    async complete(run, runs, request) {
+      const completed = await addDeletions(await addDroppedStorage(run), runs, request);
+      return explainUninstalls(completed, completed.objects);
+    },
+    explainUninstalls,
     planOtherCluster,
     planRemovedRoots: () => flatMapUnits(listRemovedRoots(sides, changes), planRemovedRoot),
   };

@@ -80,7 +80,7 @@ async function comment(before: readonly Manifest[], after: readonly Manifest[]):
     .stdout;
 }
 
-test("an image bump shows the image, unfolded, below the keys that lead to it", async () => {
+test("an image bump is one line", async () => {
   expect(
     await comment([deployment("web:1.4"), configMap("a")], [deployment("web:1.5"), configMap("a")]),
   ).toMatchInlineSnapshot(`
@@ -93,20 +93,6 @@ test("an image bump shows the image, unfolded, below the keys that lead to it", 
     #### Changes
 
     The pods of \` Deployment shop/web \` will restart.
-
-    <details open><summary>Update: <code>Deployment shop/web</code></summary>
-
-    \`\`\`diff
-     spec:
-       template:
-         spec:
-           containers:
-             - name: web
-    -          image: web:1.4
-    +          image: web:1.5
-    \`\`\`
-
-    </details>
     "
   `);
 });
@@ -128,20 +114,6 @@ test("a chart bump shows its labels once, after what else changes", async () => 
     #### Changes
 
     The pods of \` Deployment shop/web \` will restart.
-
-    <details open><summary>Update: <code>Deployment shop/web</code></summary>
-
-    \`\`\`diff
-     spec:
-       template:
-         spec:
-           containers:
-             - name: web
-    -          image: web:1.0.0
-    +          image: web:1.1.0
-    \`\`\`
-
-    </details>
 
     <details open><summary>Update: the same in 100 objects</summary>
 
@@ -165,6 +137,38 @@ test("a chart bump shows its labels once, after what else changes", async () => 
     </details>
     "
   `);
+});
+
+test("an unusual change comes before a repeated one, and a CRD's schema comes last", async () => {
+  const job = (name: string, image: string, policy: string, suspend = false): Manifest => {
+    const pod = {
+      ...podDefaults,
+      restartPolicy: "Never",
+      containers: [{ ...containerDefaults, name, image, imagePullPolicy: policy }],
+    };
+    const spec = { schedule: "@daily", suspend, jobTemplate: { spec: { template: { spec: pod } } } };
+    return { apiVersion: "batch/v1", kind: "CronJob", metadata: { name, namespace: "shop" }, spec };
+  };
+  const crd = (description: string): Manifest => ({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: "routes.example.com" },
+    spec: {
+      group: "example.com",
+      scope: "Namespaced",
+      names: { kind: "Route", plural: "routes" },
+      versions: [
+        { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", description } } },
+      ],
+    },
+  });
+  const text = await comment(
+    [crd("old"), ...["a", "b", "c"].map((name) => job(name, "jobs:1", "Always"))],
+    [crd("new"), ...["a", "b", "c"].map((name) => job(name, "jobs:2", "Never", name === "c"))],
+  );
+  expect(text.match(/jobs:/g)).toHaveLength(1);
+  const titles = text.match(/(?<=<summary>Update: <code>)[^<]*/g) ?? [];
+  expect([titles[0], titles.at(-1)]).toEqual(["CronJob shop/c", "CustomResourceDefinition routes.example.com"]);
 });
 
 test("changes within a text keep their neighbouring lines", async () => {

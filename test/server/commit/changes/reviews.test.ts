@@ -65,7 +65,7 @@ test("each change and failure names its cluster, and the image comes first", asy
   expect(stdout).toContain(
     "- ` registry.example.com/web:1.0.0 → 1.1.0 ` in ` Deployment shop/web of apps (clusters/prod, clusters/staging) `",
   );
-  expect(stdout.match(/^```diff/gm)).toHaveLength(1);
+  expect(stdout).not.toContain("```diff");
   edit("staging/kustomization.yaml", /$/, "  - ../base/deployment.yaml\n");
   expect((await review()).stdout).toMatch(/will fail.*<br>` apps \(clusters\/staging\) ` at/);
 });
@@ -327,7 +327,7 @@ describe("a generator plugin", () => {
     const { edit, review } = open("ksops-blocks-whole-app", files);
     edit("web/deployment.yaml", "1.0.0", "1.1.0");
     const { stdout } = await review();
-    expect(stdout).toContain("+          image: registry.example.com/web:1.1.0");
+    expect(stdout).toMatch(/^- ` registry.example.com\/web:\S+ → 1.1.0 ` in /m);
     expect(stdout).toContain(gap);
   });
 

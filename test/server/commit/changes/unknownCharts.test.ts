@@ -112,6 +112,22 @@ describe("a HelmRelease", () => {
     ]);
   });
 
+  test.each<[object, RegExp]>([
+    [{ values: storage }, /^Data loss: .*values of db ask for storage.*--fetch/],
+    [{}, /^Apply may delete .*Its data is unknown.*--fetch/],
+  ])("is judged beside a base that was not fetched: %j", async (spec, pattern) => {
+    const list = (...resources: readonly string[]): Files => ({
+      "apps/kustomization.yaml": toYaml({
+        resources: [...resources, "source.yaml", "https://git.example.com/other/base"],
+      }),
+    });
+    const findings = await review(
+      { ...createTree(spec), ...list("db.yaml") },
+      { ...list(), "apps/db.yaml": undefined },
+    );
+    expect(findings.map(({ message }) => message)).toEqual([expect.stringMatching(pattern)]);
+  });
+
   test.each<[string, Files]>([
     ["it is suspended", createTree({ values: storage, suspend: true })],
     ["it uses an existing claim", createTree({ values: { persistence: { enabled: true, existingClaim: "data" } } })],
@@ -174,7 +190,7 @@ describe.each<[string, (values: object) => { readonly source: object; readonly f
       "apps/db.yaml": toYaml({
         ...app,
         metadata: { ...metadata, finalizers },
-        spec: { ...app.spec, ...sourceField, ...spec },
+        spec: { ...(app.spec as object), ...sourceField, ...spec },
       }),
     };
   }
