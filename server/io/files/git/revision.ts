@@ -258,7 +258,7 @@ async function readTree(git: LocalGit, commit: string): Promise<ReadonlyMap<stri
 }
 
 /** Git's objects can hold names that lead out of the working tree, although Git refuses to check them out. */
-function isSafeName(name: string): boolean {
+export function isSafeName(name: string): boolean {
   return !/(?:^|\/)(?:\.{0,2}|\.git)(?:\/|$)/.test(toSlashes(name));
 }
 
