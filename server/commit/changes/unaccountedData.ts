@@ -361,7 +361,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     )
       return undefined;
     const objects = (await listLosingDepartures(run, await findDeployment(base, former), () => false))
-      .flatMap(({ departure, losses }) =>
+      .flatMap(({ departure, losses }): readonly Omit<PossibleDeletion, "race">[] =>
         losses.some(({ key }) => getObjectId(key) === getObjectId(departure.key)) ? losses : [departure, ...losses],
       )
       .map((deletion) => planDeletion({ ...deletion, race: otherClusterCondition }, unit.declaredAt));

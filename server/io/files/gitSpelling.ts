@@ -36,7 +36,7 @@ export function findGitSpelling(root: string): GitSpelling | undefined {
  * Spells a relative path as Git does. The part that Git does not track yet is spelled as in `diskName`, if that is the
  * same path.
  */
-export function spellAsInGit({ names, namesByLowerCase }: GitSpelling, name: string, diskName = name): string {
+export function spellAsInGit({ names, namesByLowerCase }: GitSpelling, name: string, diskName: string): string {
   if (names.has(name)) return name;
   const segments = (diskName.toLowerCase() === name.toLowerCase() ? diskName : name).split("/");
   return segments.reduce((folder, segment) => {
