@@ -19,8 +19,8 @@ import type { BaseOfChange } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 import { findMergeTarget } from "./mergeCommit.ts";
+import { expandArguments, splitAtCommas } from "./pathArguments.ts";
 import { readCheckInputs } from "./subject.ts";
-import { expandArguments, splitAtCommas } from "./typedPaths.ts";
 
 interface OpenBase extends BaseOfChange {
   /** The revision as messages name it. */

@@ -24,7 +24,7 @@ import {
   statPath,
 } from "../../io/files/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
-import { expandArguments } from "./typedPaths.ts";
+import { expandArguments } from "./pathArguments.ts";
 
 export interface InputReadResult {
   readonly inputs: readonly InputFileText[];

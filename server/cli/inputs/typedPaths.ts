@@ -1,18 +1,15 @@
-/** Resolves the paths that a user types: their letter case where the disk ignores it, and their wildcards. */
+/** Corrects the letter case of the paths that a user types, where the disk ignores it. */
 
 import path from "node:path";
 import { findRepositoryRoot, followGitCheckout, listFolder, pathExistsSync } from "../../io/files/public.ts";
-import { parsePathGlob } from "../../repository/deployers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
+import { separatorPattern, splitAtCommas } from "./pathArguments.ts";
 
 interface TypedPaths {
   readonly options: CheckOptions;
   readonly environment: CliEnvironment;
 }
-
-const wildcardPattern = /[*?[]/;
-const separatorPattern = path.sep === "/" ? "/" : /[\\/]/;
 
 /**
  * Gives the current folder and each input the spelling of Git's index, or else of the disk. Paths are compared as
@@ -68,39 +65,4 @@ async function findListedName(folder: string, name: string): Promise<string> {
   if (otherCase === name || ![otherCase, name].every((one) => pathExistsSync(path.join(folder, one)))) return name;
   const names = (await listFolder(folder).catch(() => [])).map((entry) => entry.name);
   return names.includes(name) ? name : (names.find((one) => one.toLowerCase() === name.toLowerCase()) ?? name);
-}
-
-/** Splits `a.yaml,b.yaml` into two paths, as kubectl and Helm do, unless a file with that exact name exists. */
-export function splitAtCommas(name: string, cwd: string): readonly string[] {
-  return name.includes(",") && !pathExistsSync(path.resolve(cwd, name)) ? name.split(",").filter(Boolean) : [name];
-}
-
-/** Lists the paths that the values of a flag such as `-f` name. */
-export async function expandArguments(names: readonly string[], cwd: string): Promise<readonly string[]> {
-  const patterns = names.flatMap((name) => splitAtCommas(name, cwd));
-  return (await Promise.all(patterns.map((pattern) => expandPattern(pattern, cwd)))).flat();
-}
-
-/**
- * Expands `*`, `?` and `[…]` in a path that does not exist, since PowerShell and cmd.exe leave that to the program.
- * Returns the path itself if nothing matches. Counterpart in Go: `expandIfFilePattern` of cli-runtime.
- */
-async function expandPattern(name: string, cwd: string): Promise<readonly string[]> {
-  if (!wildcardPattern.test(name) || pathExistsSync(path.resolve(cwd, name))) return [name];
-  const { root } = path.parse(name);
-  let matches = [root];
-  for (const segment of name.slice(root.length).split(separatorPattern))
-    matches = (await Promise.all(matches.map((folder) => matchSegment(folder, segment, cwd)))).flat();
-  const existing = matches.filter((match) => pathExistsSync(path.resolve(cwd, match)));
-  return existing.length === 0 ? [name] : existing;
-}
-
-async function matchSegment(folder: string, segment: string, cwd: string): Promise<readonly string[]> {
-  if (!wildcardPattern.test(segment) || pathExistsSync(path.resolve(cwd, folder, segment)))
-    return [path.join(folder, segment)];
-  // In Go, two stars match no more than one, and braces are plain characters.
-  const glob = segment.includes("{") ? undefined : parsePathGlob(segment.replace(/\*+/g, "*"));
-  const entries = glob === undefined ? [] : await listFolder(path.resolve(cwd, folder)).catch(() => []);
-  const names = entries.map((entry) => entry.name).filter((entryName) => glob?.test(entryName));
-  return names.sort().map((entryName) => path.join(folder, entryName));
 }

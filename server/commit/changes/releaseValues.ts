@@ -18,7 +18,7 @@ export interface ReleaseWithValues extends Omit<DeclaredRelease, "values"> {
   readonly dependencyKeys: readonly string[];
 }
 
-export async function readReleaseValues(tree: UnitTree, release: DeclaredRelease): Promise<ReleaseWithValues> {
+export async function readDeclaredValues(tree: UnitTree, release: DeclaredRelease): Promise<ReleaseWithValues> {
   async function readDocument(file: string): Promise<Value | undefined> {
     const root = tree.files.getWorkspaceScope().repositoryRoots.find((folder) => isWithin(file, folder));
     const text = tree.inputTexts.get(file) ?? (root && toComparableText(await readTextWithin(file, root)));

@@ -21,7 +21,7 @@ import type { PlanFinding, PlannedObject, PredictedUnit, UnitFinding } from "../
 import type { UnitTree } from "../selection/unitTree.ts";
 import type { Sides } from "./changedInputs.ts";
 import type { Deployment } from "./deployedObjects.ts";
-import { type ReleaseWithValues, readReleaseValues } from "./releaseValues.ts";
+import { type ReleaseWithValues, readDeclaredValues } from "./releaseValues.ts";
 
 /** A release of the base whose chart is unknown. */
 export interface UnknownRelease {
@@ -44,7 +44,7 @@ export async function listUnknownReleases(
   for (const release of releases) {
     const { name, problem } = release;
     if (problem === undefined) continue;
-    const { values } = await readReleaseValues(tree, release);
+    const { values } = await readDeclaredValues(tree, release);
     unknownReleases.push({ name, owner, problem, storage: listStorageValues(values) });
   }
   return unknownReleases;
@@ -116,10 +116,10 @@ export async function findDroppedStorage(
   const [pruned] = resolvePrunedObjects(config, [unknownClaim]);
   if (pruned === undefined || pruned.notPrunedReason !== undefined) return [];
   const { storesRelease } = getToolProfile(unit).charts;
-  const releases = await Promise.all(after.releases.map((release) => readReleaseValues(head, release)));
+  const releases = await Promise.all(after.releases.map((release) => readDeclaredValues(head, release)));
   const findings: UnitFinding[] = [];
   for (const declared of before.releases) {
-    const former = await readReleaseValues(base, declared);
+    const former = await readDeclaredValues(base, declared);
     // Where Helm stores a release, the unit has only that one, and a new name is reported as a reinstall.
     const successor = storesRelease ? releases[0] : releases.find((release) => haveSameObjects(former, release));
     const problem = former.problem ?? successor?.problem;

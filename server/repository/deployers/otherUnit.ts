@@ -8,7 +8,7 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { type Deployer, type DeployerConfig, isSameTrackingOwner, type TrackingOwner } from "./deployer.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
-import { composeReleaseName } from "./flux/helmReleaseDiscovery.ts";
+import { composeReleaseName } from "./flux/releaseName.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { deployers, findDeployer } from "./registry.ts";
 

@@ -74,7 +74,8 @@ async function readTextLinks(root: string, names: readonly string[]): Promise<Re
   for (const name of names) {
     const file = path.join(root, name);
     if (!(await isRegularFileOnDisk(file))) continue;
-    const target = await withDiskTimeout(() => readFileAsync(file, maxLinkBytes)).then(String, () => "");
+    const target = await withDiskTimeout(() => readFileAsync(file, maxLinkBytes)).then(String, () => undefined);
+    if (target === undefined) continue;
     // A network path is never followed, since Windows would send the user's credentials to its host.
     if (/^[^\0\r\n\\]+$/.test(target) && !target.startsWith("//")) entries.set(name, { kind: "link", target });
   }

@@ -3,7 +3,7 @@ import { fromPlainJson, someString, stringAt, type Value } from "../../../../sha
 import type { ObjectKey } from "../../../io/cluster/ports.ts";
 import type { Release } from "../../render/helm/release.ts";
 import type { ControllerObject } from "../deployer.ts";
-import { composeReleaseName } from "./helmReleaseDiscovery.ts";
+import { composeReleaseName } from "./releaseName.ts";
 
 export function listFluxOwnerLabels({
   value,

@@ -1,6 +1,5 @@
 /** Finds and renders Flux HelmReleases. */
 
-import { createHash } from "node:crypto";
 import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
@@ -26,6 +25,7 @@ import { fieldAt, isKind, itemsAt, setFields } from "../locatedFields.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 import { listFluxOwnerLabels } from "./appliedState.ts";
 import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
+import { composeReleaseName } from "./releaseName.ts";
 import { readReleaseValues } from "./releaseValues.ts";
 import { renderWithSecretValues } from "./secretValues.ts";
 import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
@@ -331,22 +331,4 @@ function refuseMissingSource(reference: LocatedValue): never {
     "Add that object to the repository, or check the chart with --helm",
     "remote",
   );
-}
-
-const maxReleaseNameLength = 53;
-
-/**
- * Names a HelmRelease's release. A name of more than 53 characters is truncated and gets a hash.
- * Counterpart in Go: `GetReleaseName` and `ShortenName` of helm-controller.
- */
-export function composeReleaseName(
-  objectName: string,
-  releaseName: string | undefined,
-  targetNamespace: string | undefined,
-): string {
-  const name = releaseName || (targetNamespace === undefined ? objectName : `${targetNamespace}-${objectName}`);
-  const hash = createHash("sha256").update(name).digest("hex").slice(0, 12);
-  return name.length <= maxReleaseNameLength
-    ? name
-    : `${name.slice(0, maxReleaseNameLength - hash.length - 1)}-${hash}`;
 }

@@ -8,7 +8,7 @@ import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldp
 import type { ReleaseUninstall } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { DecisionRequest, UnitDecision } from "../deployer.ts";
 import { readInventory } from "./controller.ts";
-import { composeReleaseName } from "./helmReleaseDiscovery.ts";
+import { composeReleaseName } from "./releaseName.ts";
 import { decideIfSuspended, readSpecAfterApply } from "./specAfterApply.ts";
 
 export function decideRelease(request: DecisionRequest): UnitDecision | undefined {
