@@ -102,7 +102,9 @@ function readTarHeaderString(block: Buffer, start: number, length: number): stri
 
 /** Computes a tar header's checksum. The bytes of the checksum field itself count as spaces. */
 function computeTarChecksum(header: Buffer): number {
-  return header.reduce((sum, byte, index) => sum + (index >= 148 && index < 156 ? 32 : byte), 0);
+  let sum = 0;
+  for (let index = 0; index < header.length; index++) sum += index >= 148 && index < 156 ? 32 : (header[index] ?? 0);
+  return sum;
 }
 
 function roundUpToTarBlock(size: number): number {

@@ -408,7 +408,10 @@ export function createUnitRenderer(
         : source;
     renderTrial ??= createUnitRenderer(files, finder, defaults, getChartTargets);
     const open = new Map([...(context.open ?? []), ...texts]);
-    return renderTrial({ ...unit, source: editedSource }, { ...context, trace, open, parents: undefined });
+    return renderTrial(
+      { ...unit, source: editedSource },
+      { ...context, trace, open, parents: undefined, isTrial: true },
+    );
   }
 
   function renderAncestors({ parent }: ApplyUnit, context: UnitRenderContext): Promise<readonly RenderedUnit[]> {

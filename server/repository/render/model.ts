@@ -75,8 +75,13 @@ export interface Rendering {
    * `discarded`: they were not read, and the upgrade replaces them with nothing but flags such as `--set`.
    */
   readonly storedValues?: "read" | "unread" | "discarded";
-  /** For a chart: lists the values that may stop its templates from printing a key. */
-  readonly listFieldSwitches?: (key: string) => readonly ChartSwitch[];
+  /** For a chart: lists the values that may stop its templates from printing a key, whose field has this source. */
+  readonly listFieldSwitches?: (key: string, source?: FieldSource) => readonly ChartSwitch[];
+  /**
+   * For a chart: returns the objects that Helm prints with these values on top of the release's own, or undefined if it
+   * fails. That takes one run and checks nothing, so it serves only to rule out guesses.
+   */
+  readonly renderDraft?: (values: Value) => Promise<readonly Value[] | undefined>;
   /** For a chart: creates a probe that lists the user's values, and tests their effect by rendering again on demand. */
   readonly probeValues?: () => ValuesProbe;
   /** The key paths of the last release's values that the upgrade discards. */
@@ -120,6 +125,10 @@ export interface ValuesProbe {
   readonly given: readonly GivenValue[];
   /** The chart's defaults at all depths, by their keys joined with line breaks. */
   readonly defaults: ReadonlyMap<string, GivenValue>;
+  /** The keys that the chart's values.yaml has only as a comment, or also as one. */
+  listCommentedKeys(): readonly (readonly string[])[];
+  /** The keys that the templates read by their whole path. */
+  listReferencedKeys(): readonly (readonly string[])[];
   /** Whether any template contains the last two keys in a row, such as `.image.tag`. */
   isMentioned(keys: readonly string[]): boolean;
   /**
@@ -179,6 +188,8 @@ export interface FieldSource {
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
   readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
+  /** Stands in for `writtenBy` if the template is in an archive, where no editor can show it. */
+  readonly packedLine?: Pick<FieldSource, "file" | "key">;
   /**
    * The chart value that sets the field. Present only if a values file can override that value without replacing a
    * list.

@@ -25,6 +25,8 @@ export interface RenderContext {
   readonly trace?: "objects" | "fields";
   /** Set if a deployer gets the files from Git, which limits what may be read. */
   readonly gitSource?: GitSource | undefined;
+  /** Set if `open` holds an edit that is only being tried. */
+  readonly isTrial?: true;
   /** Aborting stops the child processes. */
   readonly signal?: AbortSignal;
   /** Resolves remote charts and bases. If absent, they are not checked. */

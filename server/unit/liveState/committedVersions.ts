@@ -93,7 +93,9 @@ export function createUnitSource(
   let renderingMs = 0;
 
   async function render(texts: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined> {
-    if (isRenderingCurrent && [...texts].every(([file, text]) => currentTexts.get(file) === text)) return build;
+    // A chart's archive is always read from the disk, so its text makes no difference.
+    const isCurrent = [...texts].every(([file, text]) => currentTexts.get(file) === text || file.endsWith(".tgz"));
+    if (isRenderingCurrent && isCurrent) return build;
     if (renderCount++ >= maxRenders || renderingMs > maxRenderingMs) return undefined;
     const startedAt = performance.now();
     const rendered = await build.renderEdited({ texts, trace: "objects" });

@@ -17,10 +17,15 @@ export interface RenderFacts {
    * that Helm stored with the release were not read.
    */
   readonly hasGuessedValues?: true;
+  /** Set if the user can edit the object's template, and the deployer answers a `lookup` in it. */
+  readonly mayUseLookup?: true;
 }
 
 /** The `UnknownTemplateInput.name` of the values that a chart generates. */
 export const randomInputName = "a random value";
+
+/** The `UnknownTemplateInput.name` of what a chart's `now` returns. */
+export const timeInputName = "the time of the apply";
 
 /** The `UnknownTemplateInput.name` of the cluster's patch number, which Argo CD passes to Helm only since 3.3.3. */
 export const kubePatchInputName = "the version of Argo CD";

@@ -7,6 +7,7 @@
 import path from "node:path";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
+import { LRUCache } from "../../../io/caching/lruCache.ts";
 import {
   type DirectoryEntry,
   decodeText,
@@ -18,7 +19,7 @@ import {
   readRegularFile,
   statPath,
 } from "../../../io/files/public.ts";
-import { packTgzArchive, unpackTgzArchive } from "../../../io/remoteSources/public.ts";
+import { packTgzArchive, sha256, unpackTgzArchive } from "../../../io/remoteSources/public.ts";
 import { describeReadError } from "../kustomize/inputFiles.ts";
 import { hasLocalCrlf } from "../lineEnds.ts";
 import { RenderError, type RenderProblem } from "../model.ts";
@@ -100,18 +101,9 @@ export function createChartReader(
     async function addOrUnpackFile(name: string, entry: ChartFile, depth: number): Promise<void> {
       if (!isArchive(name)) return void chartFiles.set(name, entry);
       if (depth > maxDepth) throwChartFileError("tooLarge", location, "nests its subcharts too deeply");
-      const archive = await readSemaphore.run(() =>
-        unpackTgzArchive(entry.content, { maxBytes: maxBytes - usage.bytes, maxFiles }),
-      );
-      if ("problem" in archive) throwChartFileError("broken", entry.file, archive.problem);
-      for (const [packedName, content] of archive.files) {
-        const pathInArchive = packedName.slice(packedName.indexOf("/") + 1);
-        countAgainstLimits(entry.file, content.length);
-        await addOrUnpackFile(
-          path.posix.join(name, pathInArchive),
-          { file: path.join(entry.file, pathInArchive), content, isPacked: true },
-          depth + 1,
-        );
+      for (const [pathInArchive, file] of await readSemaphore.run(() => unpackChart(entry, maxBytes - usage.bytes))) {
+        countAgainstLimits(entry.file, file.content.length);
+        await addOrUnpackFile(path.posix.join(name, pathInArchive), file, depth + 1);
       }
     }
 
@@ -170,6 +162,33 @@ export function createChartReader(
       return readChartFile(file);
     },
   };
+}
+
+type PackedFiles = readonly (readonly [pathInArchive: string, file: ChartFile])[];
+
+/**
+ * Caches archives by path and content. Each trial of an edit reads the chart again, and what is memoized for a file,
+ * such as its parsed template, lasts only as long as its `ChartFile`.
+ */
+const unpackedArchives = new LRUCache<string, PackedFiles>({
+  max: 64,
+  maxSize: 16 * 1024 * 1024,
+  // The contents are views of one buffer, which holds the whole unpacked archive.
+  sizeCalculation: (files) => 1 + (files[0]?.[1].content.buffer.byteLength ?? 0),
+});
+
+async function unpackChart({ file, content }: ChartFile, maxUnpackedBytes: number): Promise<PackedFiles> {
+  const key = `${sha256(content)} ${file}`;
+  const cached = unpackedArchives.get(key);
+  if (cached !== undefined) return cached;
+  const archive = await unpackTgzArchive(content, { maxBytes: maxUnpackedBytes, maxFiles });
+  if ("problem" in archive) throwChartFileError("broken", file, archive.problem);
+  const files: PackedFiles = [...archive.files].map(([packedName, packedContent]) => {
+    const pathInArchive = packedName.slice(packedName.indexOf("/") + 1);
+    return [pathInArchive, { file: path.join(file, pathInArchive), content: packedContent, isPacked: true }];
+  });
+  unpackedArchives.set(key, files);
+  return files;
 }
 
 /**

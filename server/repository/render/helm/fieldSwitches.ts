@@ -3,9 +3,9 @@
  * They are guesses, which the caller confirms by rendering.
  */
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
-import type { ChartSwitch } from "../model.ts";
+import type { ChartSwitch, FieldSource } from "../model.ts";
 import { findChartScopesOfFile } from "./chart.ts";
-import type { ChartFile } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 import { listOpenBlocks, listTemplateActions, parseTemplate, type TemplateAction } from "./templateSyntax.ts";
 import { findEffectiveChartValue, toReleaseKeyPath } from "./values.ts";
@@ -19,22 +19,30 @@ const maxReferences = 200;
 const maxValueKeys = 20_000;
 const maxValueDepth = 8;
 
-/** Lists the switches for the template lines that print `key`, those of the innermost conditions first. */
-export function listFieldSwitches(inputs: ChartInputs, key: string): readonly ChartSwitch[] {
+/**
+ * Lists the switches for the template lines that print `key`, those of the innermost conditions first. If
+ * `source` leads to one of these lines, the others are left out.
+ */
+export function listFieldSwitches(inputs: ChartInputs, key: string, source?: FieldSource): readonly ChartSwitch[] {
   const { chart, templates, layers } = inputs;
   const knownKeyPaths = listKnownKeyPaths(inputs);
-  const guardedLines = [...templates].flatMap(([name, file]) =>
-    listConditionsOfKey(file, key).map((conditions) => ({ name, conditions })),
+  const tracedLine = source?.packedLine ?? source?.writtenBy ?? source;
+  const linesWithKey = [...templates].flatMap(([name, file]) =>
+    listKeyOffsets(file, key).map((offset) => ({ name, file, offset })),
   );
-  const references = guardedLines
-    .slice(0, maxLines)
-    .flatMap(({ name, conditions }) =>
-      conditions.flatMap((condition, depth) =>
-        [condition, ...listIncludedActions(inputs, condition)].flatMap(({ code }) =>
-          listReferences(code).map((keys) => ({ name, depth, keys })),
-        ),
+  const tracedLines = linesWithKey.filter(
+    ({ file, offset }) => file.file === tracedLine?.file && offset === tracedLine.key?.start,
+  );
+  const guardedLines = (tracedLines.length > 0 ? tracedLines : linesWithKey.slice(0, maxLines)).map(
+    ({ name, file, offset }) => ({ name, conditions: listConditionsAt(file, offset) }),
+  );
+  const references = guardedLines.flatMap(({ name, conditions }) =>
+    conditions.flatMap((condition, depth) =>
+      [condition, ...listIncludedActions(inputs, condition)].flatMap(({ code }) =>
+        listReferences(code).map((keys) => ({ name, depth, keys })),
       ),
-    );
+    ),
+  );
   const keyPaths = references
     .sort((a, b) => a.depth - b.depth)
     .slice(0, maxReferences)
@@ -60,18 +68,21 @@ function invertCondition(value: Value | undefined): boolean | null {
   return value === undefined || value === null || value === "" ? true : null;
 }
 
-/** For each line that prints the key, the conditions of its blocks, innermost first. */
-function listConditionsOfKey(file: ChartFile, key: string): readonly (readonly TemplateAction[])[] {
-  const keyOffsets = parseTemplate(file).flatMap(({ start, textWithActionsBlanked }) => {
+function listKeyOffsets(file: ChartFile, key: string): readonly number[] {
+  return parseTemplate(file).flatMap(({ start, textWithActionsBlanked }) => {
     const column = textWithActionsBlanked.indexOf(`${key}:`);
     return column >= 0 && /^[\s-]*$/.test(textWithActionsBlanked.slice(0, column)) ? start + column : [];
   });
-  return keyOffsets.slice(0, maxLines).map((keyOffset) =>
-    listOpenBlocks(listTemplateActions(file).filter(({ start }) => start < keyOffset))
-      .slice(-maxConditions)
-      .flatMap((block) => block.slice(0, maxConditions))
-      .reverse(),
-  );
+}
+
+/** The conditions of the blocks around an offset, innermost first. Those around the whole object are left out. */
+function listConditionsAt(file: ChartFile, offset: number): readonly TemplateAction[] {
+  const objectStart = getChartFileText(file).lastIndexOf("\nkind:", offset);
+  return listOpenBlocks(listTemplateActions(file).filter(({ start }) => start < offset))
+    .filter(([opening]) => opening !== undefined && opening.start > objectStart)
+    .slice(-maxConditions)
+    .flatMap((block) => block.slice(0, maxConditions))
+    .reverse();
 }
 
 /** If a condition calls `include`, returns the first few actions of the included named template. */

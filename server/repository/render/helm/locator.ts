@@ -28,8 +28,10 @@ export function createTemplateSourceLocator({ chart }: HelmInputs): (template: s
       { isPacked, isReadOnly: findChartScopesOfFile(chart, name)[0]?.isReadOnly },
     ]),
   );
-  const toWrittenBy = (line: TemplateLine | undefined): Pick<FieldSource, "writtenBy"> =>
-    line === undefined || flagsByFile.get(line.file)?.isPacked ? {} : { writtenBy: line };
+  const toWrittenBy = (line: TemplateLine | undefined): Pick<FieldSource, "writtenBy" | "packedLine"> => {
+    if (line === undefined) return {};
+    return flagsByFile.get(line.file)?.isPacked ? { packedLine: line } : { writtenBy: line };
+  };
 
   return (template) => {
     const { scope, file } = findTemplate(chart, template) ?? {};

@@ -46,6 +46,8 @@ export interface HelmRunChanges {
   readonly edits?: TemplateEdits;
   /** Replacement contents for values files, keyed by the name of their layer. */
   readonly values?: ReadonlyMap<string, string>;
+  /** The text of a further values file, which takes precedence over the release's. */
+  readonly extraValues?: string;
   /** Whether Helm checks the values against the charts' schemas. */
   readonly validatesSchema?: boolean;
   /** Whether Helm also prints `crds/` and hooks. They can be megabytes, so only the first run asks for them. */

@@ -4,6 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { createLatestResultCache, LRUCache } from "../../../io/caching/lruCache.ts";
@@ -33,8 +34,10 @@ import { findOversizedRelease } from "./releaseSize.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
+import { disableFailCalls } from "./unknownInputs.ts";
 import { readValuesLayers } from "./values.ts";
 import { createValuesProbe } from "./valuesProbe.ts";
+import { parseHelmOutput } from "./yaml.ts";
 
 export interface ChartOptions
   extends RenderContext,
@@ -98,6 +101,8 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const offlineDigest = hashHelmInputs(offlineInputs);
     const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
     const digest = sha256(offlineDigest + JSON.stringify(inputs.lookups?.edits ?? []));
+    // A search returns to edits that it has tried, so each version of a trial has a cache entry of its own.
+    const resultKey = options.isTrial ? key + digest : key;
     const run: HelmRunner = (changes) =>
       runHelm(
         inputs,
@@ -105,7 +110,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
         options,
         options.sharedHelmRuns && isRepeatable(inputs) ? options.sharedHelmRuns : undefined,
       );
-    const manifestPromise = getManifest(key, digest, async () =>
+    const manifestPromise = getManifest(resultKey, digest, async () =>
       markNullDependentFields(await renderManifest(inputs, run), inputs, options),
     );
     const traceObjects = async (): Promise<readonly RenderedObject[]> => {
@@ -118,7 +123,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const objectsPromise =
       options.trace === "objects"
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
-        : getTracedObjects(key, digest, traceObjects);
+        : getTracedObjects(resultKey, digest, traceObjects);
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, idleHooks, hookOutlines, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
@@ -129,6 +134,12 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const metadata = readChartMetadata(chart.files, "");
     return {
       objects,
+      async renderDraft(values) {
+        const edits = [...disableFailCalls(inputs), ...manifest.edits];
+        const result = await run({ edits, extraValues: printJson(values) });
+        if (!("output" in result)) return undefined;
+        return parseHelmOutput(result.output).objects.map(({ locatedValue }) => locatedValue.value);
+      },
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),
       ...(errors.length > 0 && { errors }),
@@ -197,7 +208,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
           ...rendering,
           files,
           ...storedValuesFacts,
-          listFieldSwitches: (key) => listFieldSwitches(loadedInputs, key),
+          listFieldSwitches: (key, source) => listFieldSwitches(loadedInputs, key, source),
           probeValues: () => createValuesProbe(inputs, (changes) => runHelm(inputs, changes, options)),
           ...(helmMajor !== undefined && { helmMajor }),
         };

@@ -52,7 +52,10 @@ export async function runHelm(
     : separateCrdFiles(result.output, inputs.chart);
 }
 
-function createArguments(inputs: HelmInputs, { validatesSchema, listsExtras }: HelmRunChanges): readonly string[] {
+const extraValuesName = "extra-values.yaml";
+
+function createArguments(inputs: HelmInputs, changes: HelmRunChanges): readonly string[] {
+  const { validatesSchema, listsExtras, extraValues } = changes;
   const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
   const args = ["template"];
   if (operation === "upgrade") args.push("--is-upgrade");
@@ -61,12 +64,13 @@ function createArguments(inputs: HelmInputs, { validatesSchema, listsExtras }: H
   if (!validatesSchema) args.push("--skip-schema-validation");
   args.push(`--namespace=${namespace}`, ...createCapabilityFlags(inputs));
   for (const layer of inputs.layers) if (!layer.name.startsWith("chart/")) args.push(`--values=${layer.name}`);
+  if (extraValues !== undefined) args.push(`--values=${extraValuesName}`);
   return [...args, ...flags, "--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"];
 }
 
 function createHelmInputFiles(
   inputs: HelmInputs,
-  { edits = [], values, validatesSchema }: HelmRunChanges,
+  { edits = [], values, extraValues, validatesSchema }: HelmRunChanges,
 ): ReadonlyMap<string, string | Buffer> {
   // The edits that answer `lookup` calls come first. Of overlapping edits the first wins, so an answered call is not
   // replaced by a stub or by `fail`.
@@ -86,6 +90,7 @@ function createHelmInputFiles(
   }
   for (const { name, content } of inputs.layers)
     if (name !== stdinLayerName) copies.set(name, values?.get(name) ?? content);
+  if (extraValues !== undefined) copies.set(extraValuesName, extraValues);
   const files = [...packSubcharts(copies)];
   if (!isPassedAsArchive(inputs)) return new Map(files);
   const archive = packTgzArchive(new Map(files.filter(([name]) => name.startsWith("chart/"))));

@@ -5,7 +5,11 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../../shared/fieldpath/value.ts";
-import { chartDigestInputName, kubePatchInputName } from "../../../../shared/ownership/model/renderFacts.ts";
+import {
+  chartDigestInputName,
+  kubePatchInputName,
+  timeInputName,
+} from "../../../../shared/ownership/model/renderFacts.ts";
 import { collectReachable, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
@@ -81,7 +85,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     addInputIfUsed(/\.Release\.Revision\b/, { kind: "time", name: "the release's revision" });
   // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
   if (release.hasUnknownVersion) taintedInputs.push({ kind: "chartVersion", name: chartDigestInputName, bodies: [] });
-  addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: "the time of the apply" });
+  addInputIfUsed(/(?<![\w.$])now\b/, { kind: "time", name: timeInputName });
   if (release.helm?.kind === "mismatch")
     addInputIfUsed(/\.HelmVersion\b|\bto(?:Yaml|Json) \$?\.Chart(?![.\w])/, {
       kind: "capabilities",

@@ -10,6 +10,7 @@ import { locateKey } from "../locatedValues.ts";
 import type { GivenValue, ValuesProbe } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
+import { listCommentedKeys, listReferencedKeys } from "./undeclaredKeys.ts";
 import {
   type ChartValueNode,
   getChildValuesByKey,
@@ -78,6 +79,8 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
   return {
     given: listValues(userLayers).filter(({ keys }) => !mayBeSetByFlag(release, keys)),
     defaults: new Map(defaults.map((value) => [value.keys.join("\n"), value])),
+    listCommentedKeys: () => listCommentedKeys({ layers }),
+    listReferencedKeys: () => listReferencedKeys({ chart, templates }),
     isMentioned(keys) {
       const isAtRoot = chart.scopes.some(
         ({ valuesPath }) => valuesPath.length === keys.length - 1 && startsWithKeys(keys, valuesPath),
