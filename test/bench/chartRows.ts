@@ -1,4 +1,4 @@
-/** The command line on an untouched release, against `helm upgrade --dry-run=server`. */
+/** The command line on an untouched and on a contested release, against `helm upgrade --dry-run=server`. */
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { type Row, readFlags } from "./figures.ts";
@@ -25,7 +25,30 @@ export async function chartRows({ root, time, write }: Bench): Promise<readonly 
     );
     rows.push(ratioRow(`the untouched chart ${name} / helm upgrade --dry-run=server`, ours, helm, 0.7));
   }
-  return rows;
+  return charts === undefined ? [...rows, ...(await contestedChartRows(time, path.join(folder, "operator")))] : rows;
+}
+
+/** Measures the installed chart after four edits by hand. */
+async function contestedChartRows(time: Bench["time"], chart: string): Promise<readonly Row[]> {
+  const flags = ["-n", "operator", "--reset-values"];
+  for (const edit of [
+    "set image deploy/operator-controller main=mirror.example.org/controller:1.0.0",
+    "set resources deploy/operator-controller --requests=cpu=50m",
+    "scale deploy/operator-webhook --replicas=3",
+    "scale deploy/operator-injector --replicas=2",
+  ])
+    await time(".", ["kubectl", ...edit.split(" "), "-n", "operator"], /deployment/);
+  const inputs = ["--helm", chart, "--release", "operator", ...flags];
+  const [check = 0, resolve = 0, helm = 0] = await measureInTurns(
+    3,
+    () => time(".", [...cli, "check", ...inputs], /4 errors/),
+    () => time(".", [...cli, "resolve", ...inputs], /4 open fields/),
+    () => time(".", ["helm", "upgrade", "operator", chart, ...flags, "--dry-run=server"], /pending-upgrade/),
+  );
+  return [
+    ratioRow("check with four contested fields / helm upgrade --dry-run=server", check, helm, 2.5),
+    ratioRow("resolve with four contested fields / helm upgrade --dry-run=server", resolve, helm, 5),
+  ];
 }
 
 /**
