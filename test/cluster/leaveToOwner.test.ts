@@ -102,6 +102,10 @@ const furtherObject = {
   "web/templates/hpa.yaml":
     "{{- if .Values.autoscaling.enabled }}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: hpa}\n{{- end }}\n",
 };
+const secondAutoscaler = {
+  "web/templates/hpa.yaml":
+    "{{- if .Values.autoscaling.enabled }}\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: hpa}\nspec: {maxReplicas: 3, scaleTargetRef: {kind: Deployment, name: web}}\n{{- end }}\n",
+};
 const randomSecret = {
   "web/templates/key.yaml":
     "apiVersion: v1\nkind: Secret\nmetadata: {name: key}\nstringData:\n  key: {{ randAlphaNum 9 }}\n",
@@ -461,9 +465,9 @@ test.each([
   ],
   [
     "side-effect",
-    chart(guardedDeployment, furtherObject),
+    chart(guardedDeployment, secondAutoscaler),
     autoscaler,
-    "true removes it, but also changes ConfigMap hpa",
+    "true removes it, but would also add HorizontalPodAutoscaler hpa",
     "2",
   ],
 ])(

@@ -265,6 +265,7 @@ function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   const purpose = `leave it to ${nameOwners(dispute)}`;
   const remark = remarkOnDroppedEdit(speech, proposal.intent);
   if (leaving !== undefined) return { advice: `To ${purpose}, ${leaving}${remark}` };
+  if (proposal.leaving === "lookup") return { advice: `To ${purpose}, read it with lookup in the template${remark}` };
   if (proposal.leaving === "ignore-rule") {
     return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };
   }

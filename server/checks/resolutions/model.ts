@@ -48,8 +48,10 @@ export interface Proposal {
   readonly writes?: readonly FieldValueWrite[];
   /** The manifest's fields that cannot stay beside the written values. */
   readonly displaced?: readonly FieldPath[];
-  /** How the manifest stops sending the disputed field. */
-  readonly leaving?: "removal" | "ignore-rule";
+  /** How the manifest stops sending the disputed field. With `lookup`, a chart sends whatever the cluster has. */
+  readonly leaving?: "removal" | "ignore-rule" | "lookup";
+  /** Set if a chart prints the live flags in another order. */
+  readonly movesFlags?: true;
   /** Set if the first apply without the field resets it, until the other manager writes again. */
   readonly resetsOnce?: true;
   readonly liveChange?: LiveChange;

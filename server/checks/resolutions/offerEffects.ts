@@ -80,6 +80,8 @@ function describeLeaving(
   if (kind === "extra") return { hint: "no change", effect: `Leaves ${fields} in the cluster, and out of your files` };
   const owner = managers ?? "them";
   const reset = resetsOnce ? ", after one reset" : "";
+  if (leaving === "lookup")
+    return { hint: "use lookup", effect: `Your template reads it from the cluster, and leaves it to ${owner}` };
   return leaving === "ignore-rule"
     ? { hint: "add an ignore rule", effect: `Adds an ignore rule, which leaves it to ${owner}` }
     : { hint: "stop setting it", effect: `Your files stop setting it, and leave it to ${owner}${reset}` };

@@ -102,6 +102,7 @@ function describeStep(
   if (intent === "keep-mine") return describeKeepingMine(dispute, proposal, name, values);
   if (intent === "merge") return `keep both changes to ${name}`;
   if (kind === "extra") return intent === "leave" ? `keep ${name} out of the file` : `add ${name} to the file`;
+  if (leaving === "lookup") return `${dropsEdit ? "drop your edit, " : ""}look up ${name}`;
   if (dropsEdit && intent === "leave")
     return `drop your edit, ${leaving === "ignore-rule" ? "ignore" : "omit"} ${name}`;
   if (dropsEdit) return `drop your edit of ${name}${values === undefined ? "" : ` for ${values.live}`}`;

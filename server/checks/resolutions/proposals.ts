@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { isCollection } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
@@ -188,7 +188,7 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
   if (policy?.advice?.ignoreField !== undefined)
     return hasPendingEdit(snapshot, path) ? [] : [{ leaving: "ignore-rule" }];
-  if (!isRemovable) return [];
+  if (!isRemovable) return canBeLookedUp(snapshot, field, habit) ? [{ leaving: "lookup" }] : [];
   if (applier.with === "client-side" && policy === undefined)
     return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];
   // If a manager is classified as an injector only because it wrote a `caBundle`, that write may have been a one-off
@@ -198,6 +198,21 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
     .some(({ kind, evidence }) => kind === "injector" && evidence !== undefined);
   if (mayHaveWrittenOnce) return [];
   return habit === "rewrites" || habit === "controller" ? [{ leaving: "removal", resetsOnce: true }] : [];
+}
+
+/**
+ * Whether the user's template can read the field from the live object. A scalar that was edited by hand, such as an
+ * image, is better copied: a `lookup` would stop every later update of it.
+ */
+function canBeLookedUp(
+  { renderFacts, object }: Snapshot,
+  { sent, live }: FieldConflict,
+  habit: Dispute["habit"],
+): boolean {
+  if (renderFacts?.mayUseLookup !== true || object.kind === "Secret" || habit === "former" || habit === "deployer")
+    return false;
+  if (!isMap(sent) || !isMap(live)) return !isCollection(sent) && habit !== "hand";
+  return sent.size === live.size && [...sent].every(([key, value]) => live.has(key) && !isCollection(value));
 }
 
 function keepsLiveValueWithout(snapshot: Snapshot, field: FieldConflict): boolean {

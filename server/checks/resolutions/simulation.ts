@@ -68,10 +68,10 @@ export function simulateResolution(
     return { failure: "the apply would not end with that value" };
   return {
     get nextApply() {
-      return playNextApply(dispute, applied, state);
+      return proposal.leaving === "lookup" ? "holds" : playNextApply(dispute, applied, state);
     },
     get laterEdit() {
-      return playLaterEdit(dispute, applied, state);
+      return proposal.leaving === "lookup" ? "ignored" : playLaterEdit(dispute, applied, state);
     },
   };
 }
@@ -131,7 +131,10 @@ function reachesIntent(
   };
   const theirFields = kind === "extra" ? leftovers : [field];
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")
-    return proposal.resetsOnce === true || theirFields.every(({ path, live }) => hasValue(path, live));
+    return (
+      (proposal.resetsOnce ?? proposal.movesFlags) === true ||
+      theirFields.every(({ path, live }) => hasValue(path, live))
+    );
   if (kind === "excluded") return !findExclusiveFieldPairs(applied).some(({ path }) => equalPaths(path, field.path));
   if (kind === "extra") return leftovers.some(({ path, live }) => !hasValue(path, live));
   if (kind === "lost-item" || kind === "changed-key")

@@ -143,11 +143,13 @@ function collectRenderFacts(
   const crdKindsAndGroups = new Set(
     crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
   );
-  const entries = objects.flatMap(({ value, unknownInputs, unsetVariables }, index) => {
+  const answersLookups = release !== undefined && release.operation !== "template";
+  const entries = objects.flatMap(({ value, sources, unknownInputs, unsetVariables }, index) => {
     const facts: RenderFacts = {
       ...(unknownInputs && { unknownInputs }),
       ...(unsetVariables && { unsetVariables }),
       ...(hasGuessedValues({ release, rendering }) && { hasGuessedValues: true }),
+      ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),
       ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
       ...(crdKindsAndGroups.has(stringAt(value, "kind")) &&
         crdKindsAndGroups.has(stringAt(value, "apiVersion")?.split("/")[0]) && {

@@ -41,6 +41,10 @@ function writeRendering(site: Site, rendering: readonly Manifest[]): void {
   writeFiles(folder, { [declarationFile]: printYaml(...declarations) });
 }
 
+function addsLookup({ resolution }: Choice): boolean {
+  return resolution.steps.some((step) => step.kind === "edit" && step.description?.includes("with lookup"));
+}
+
 async function isReportedByCheck(site: Site, name: ObjectName, path: string): Promise<boolean> {
   const { stdout } = await runProduct(site, "check");
   const { findings = [] }: { findings?: readonly { object?: ObjectName; path?: string }[] } = JSON.parse(
@@ -66,13 +70,16 @@ export async function playLaterEdits(
   const { id } = site;
   const rendering = await site.deployer.render(site);
   const failures: Failure[] = [];
-  const edits = choices.flatMap((choice) => {
-    const cell = chooseCell(site, choice, next.after);
-    const object = findObject(rendering, choice.field.object);
-    return cell === undefined || object === undefined
-      ? []
-      : { choice, cell, object, isInFile: readAt(object, cell.ownedPath) !== undefined };
-  });
+  // `writeRendering` would replace a `lookup` by the value that it stands in for, and so undo that resolution.
+  const edits = choices
+    .filter((choice) => !addsLookup(choice))
+    .flatMap((choice) => {
+      const cell = chooseCell(site, choice, next.after);
+      const object = findObject(rendering, choice.field.object);
+      return cell === undefined || object === undefined
+        ? []
+        : { choice, cell, object, isInFile: readAt(object, cell.ownedPath) !== undefined };
+    });
   if (edits.length === 0) return { failures, judgedCount: 0 };
   for (const { cell, object } of edits) {
     if (!hasParentItems(object, cell.path))

@@ -9,8 +9,10 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Consequence, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import { doesAnyRuleReportFailure } from "../../../checks/rules/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
+import { findSameObject } from "../../builds/fixes/leave/search.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -100,9 +102,19 @@ async function readRenderedScope(
     );
     if (dropped !== undefined)
       return { failure: `its edit would also remove ${formatObjectKey(dropped.planned.object)}` };
+    const refused = [...unmatched].find((located) => isRefusedAddition(scope, analysis.getSnapshot(located)));
+    if (refused !== undefined)
+      return { failure: `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail` };
     const newObjects = [...unmatched].filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
     return { snapshots, created: newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] })) };
   });
+}
+
+/** Whether the object is one that only the edited chart renders, and that cannot be applied. */
+function isRefusedAddition({ build }: FixScope, snapshot: Snapshot | undefined): boolean {
+  if (build?.release === undefined || snapshot === undefined || findSameObject(build, snapshot.object.value))
+    return false;
+  return doesAnyRuleReportFailure(snapshot);
 }
 
 const creation: Consequence = { category: "value", path: [], text: "creates the object" };

@@ -11,7 +11,7 @@ import { deducedType } from "../../../../shared/schema/deduced.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, readIdentity, readIgnoring } from "../../../repository/deployers/public.ts";
-import { isDerivedField } from "../../builds/fixes/keep/keepLiveValues.ts";
+import { isDerivedField } from "../../builds/fixes/chartSideEffects.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { findSameObject } from "../../builds/fixes/leave/search.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
@@ -66,10 +66,10 @@ async function findReach(choice: WrittenChoice, texts: TextsAround): Promise<Rea
     before: new Map([...unsaved, ...texts.before]),
     after: new Map([...unsaved, ...texts.after]),
   };
-  // An edit of a plain manifest stays in its document, and a written value has named its side effects already.
+  // An edit of a plain manifest stays in its document, and a value or chart edit has named its side effects already.
   const isOwnUnitKnown =
     (scope.build === undefined && texts.editedPaths.every((path) => path === getPlanFileName(scope.file))) ||
-    (choice.proposal.writes !== undefined && choice.hasSideEffects);
+    ((choice.proposal.writes ?? unit.release) !== undefined && choice.hasSideEffects);
   const objectNames = isOwnUnitKnown
     ? []
     : [...((await listChangedObjects(unit, allTexts, snapshot.object.value)) ?? [])];

@@ -1,7 +1,7 @@
 /**
  * Simulates the possible resolutions of one disputed field. Invariants: a resolution that fails its simulation is
- * neither listed nor mentioned in the advice. A resolution is not recommended if it destroys another manager's data, or
- * if its edit changes more than the disputed field.
+ * neither listed nor mentioned in the advice, which may however point to a chart's values untried. A resolution is not
+ * recommended if it destroys another manager's data, or if its edit changes more than the disputed field.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -25,6 +25,7 @@ import {
   selectAdvisedIntents,
 } from "../../../checks/resolutions/public.ts";
 import { isInjectedValue } from "../../../checks/rules/public.ts";
+import { canAdviseValuesUntried } from "../../builds/fixes/valuesAdvice.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
@@ -60,8 +61,13 @@ export async function resolveDispute(
   const listRisky = (): readonly Intent[] =>
     [...passed].filter(([, result]) => !isSafeToRecommend(result)).map(([intent]) => intent);
   const advise = (): AdvisedIntents => selectAdvisedIntents(dispute, { failures, risky: listRisky() });
+  // Each trial of a chart's value runs Helm, so advice that only points to the values is given without one.
+  const needsTrial = (intent: Intent): boolean =>
+    intent !== "take-theirs" || intent === advise().recommended || !pointsToChartValues(target);
   const listNeededIntents = (): readonly Intent[] =>
-    request.tries === "all" ? intents : [...advise().intents, ...intents.filter((intent) => intent === wanted)];
+    request.tries === "all"
+      ? intents
+      : [...advise().intents.filter(needsTrial), ...intents.filter((intent) => intent === wanted)];
   // A failure may change what is advised, so the needed intents are listed again after each trial.
   for (
     let intent = listNeededIntents().find(isOpenToTrial);
@@ -100,6 +106,14 @@ export async function resolveDispute(
     finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
     choice,
   };
+}
+
+function pointsToChartValues({ object, dispute, finding }: UnitDispute): boolean {
+  const { build } = object.scope;
+  return (
+    build !== undefined &&
+    canAdviseValuesUntried(build, build.file.parts.indexOf(object.located.yamlDocument), dispute.snapshot, finding)
+  );
 }
 
 /** Whether a resolution does more than to edit the files for its field. */

@@ -11,9 +11,10 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import { formatList } from "../../../../shared/util/text.ts";
 import { buildLiveValueEdits, type FieldChange } from "../../../checks/fixes/public.ts";
 import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import { isDerivedField, keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
+import { isDerivedField, listBuildSnapshots } from "../../builds/fixes/chartSideEffects.ts";
+import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
-import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
+import { leaveFieldByLookup, leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -134,7 +135,10 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const kept = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
-    : keepLiveValues({ analysis: context.analysis, build, fileAt, earlierTexts, mayEditSharedFiles: true }, targets));
+    : keepLiveValues(
+        { analysis: context.analysis, build, fileAt, earlierTexts, mayEditSharedFiles: true, mayMoveFlags: true },
+        targets,
+      ));
   if (kept === undefined) return { failure: explainUnpatchedManifest(file) };
   const { results, texts, textsBefore } = kept;
   const refusal = results.find((result) => "reason" in result);
@@ -144,7 +148,19 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     .filter((name) => !isDerivedField(name));
   if (sideEffects.length === 0) return { proposal, editText: describeEdit(choice), texts, textsBefore };
   const editText = `${describeEdit(choice)} (the edit also changes ${formatList(sideEffects)})`;
-  return { proposal, editText, hasSideEffects: true, texts, textsBefore };
+  const movesFlags = results.some((result) => "movesFlags" in result);
+  return {
+    proposal: movesFlags ? withMovedFlags(choice) : proposal,
+    editText,
+    hasSideEffects: true,
+    texts,
+    textsBefore,
+  };
+}
+
+/** A list with the same flags in another order still conflicts with the live one, so it needs one forced apply. */
+function withMovedFlags({ proposal, dispute }: Choice): Proposal {
+  return { ...proposal, movesFlags: true, ...(dispute.kind === "conflict" && { options: [{ kind: "force" }] }) };
 }
 
 async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): Promise<TextChange | SimulationFailure> {
@@ -152,17 +168,18 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const { snapshot, field } = dispute;
   const unit = await findUnitToEdit(object.scope, snapshot);
   if (unit === undefined) return { failure: "its deployer's files cannot be rendered" };
-  const result = await leaveFieldToOwner(
+  const result = await (proposal.leaving === "lookup" ? leaveFieldByLookup : leaveFieldToOwner)(
     unit,
     snapshot,
     field,
     new Map([...collectUnrenderedTexts(object.scope.context, unit), ...earlierTexts]),
+    listBuildSnapshots(object.scope.context.analysis, object.scope.build),
   );
   if ("reason" in result) return { failure: result.reason };
-  const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames } = result;
+  const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames, sideEffects } = result;
   const written: Proposal = keepsField
     ? { intent: proposal.intent, leaving: "ignore-rule" }
-    : { ...proposal, leaving: "removal" };
+    : { ...proposal, leaving: proposal.leaving === "lookup" ? "lookup" : "removal" };
   const name = formatShortFieldPath(field.path);
   const fullInstruction = drawback === undefined ? instruction : `${instruction} (${drawback})`;
   return {
@@ -171,8 +188,8 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
       ? fullInstruction.replace("it", () => name)
       : `for ${name}, ${fullInstruction}`,
     instruction: fullInstruction,
-    ...(drawback !== undefined && { hasDrawback: true }),
-    ...(otherUnitNames.length > 0 && { hasSideEffects: true }),
+    ...((drawback !== undefined || written.leaving === "lookup") && { hasDrawback: true }),
+    ...(otherUnitNames.length + sideEffects.length > 0 && { hasSideEffects: true }),
     texts,
     textsBefore,
   };

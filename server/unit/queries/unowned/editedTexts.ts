@@ -5,13 +5,14 @@ import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { simulateEdits } from "../../../checks/fixes/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { hasFieldSetInFile } from "../../../repository/render/public.ts";
+import { hasFieldSetInFile, type RenderedObject } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
 import { keepObjects } from "../../builds/fileUnits.ts";
 import { findCounterpart } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
+import { findSameObject } from "../../builds/fixes/leave/search.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -68,13 +69,24 @@ export async function renderScope(scope: FixScope, texts: CandidateTexts): Promi
   if (edited === undefined) return undefined;
   return build === undefined
     ? keepObjects(edited, (object) => hasFieldSetInFile(object, getPlanFileName(file)))
-    : keepSameObjects(build, edited);
+    : keepSameObjects(build, edited, collectUnrenderedTexts(context, build));
 }
 
-/** Limits the edited rendering to the build's objects, since the command line may ask for only some of a unit's. */
-function keepSameObjects(build: UnitBuild, edited: RenderedUnit): RenderedUnit {
+/**
+ * Limits the edited rendering to the build's objects, since the command line may ask for only some of a unit's. An
+ * object that the edit makes a chart render is kept too.
+ */
+async function keepSameObjects(
+  build: UnitBuild,
+  edited: RenderedUnit,
+  unsavedTexts: CandidateTexts,
+): Promise<RenderedUnit> {
   const { objects } = build.rendering;
   if (objects.length >= edited.rendering.objects.length) return edited;
   const counterparts = new Set(objects.map((_, index) => findCounterpart(build, index, edited)));
-  return counterparts.has(undefined) ? edited : keepObjects(edited, (object) => counterparts.has(object));
+  if (counterparts.has(undefined)) return edited;
+  const unedited = build.release && (await build.renderEdited({ texts: unsavedTexts, trace: "objects" }));
+  const isAdded = ({ value }: RenderedObject): boolean =>
+    unedited !== undefined && findSameObject(unedited, value) === undefined;
+  return keepObjects(edited, (object) => counterparts.has(object) || isAdded(object));
 }

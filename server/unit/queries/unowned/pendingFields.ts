@@ -6,6 +6,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { removeChoice } from "../../../../shared/protocol/review.ts";
 import { type FieldToLeave, keepsWritingField } from "../../../checks/fixes/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
+import { listBuildSnapshots } from "../../builds/fixes/chartSideEffects.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -56,6 +57,7 @@ export async function leavePendingFields(
           snapshot,
           field,
           new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]),
+          listBuildSnapshots(context.analysis, build),
         )
       : { reason };
     if ("reason" in result) {

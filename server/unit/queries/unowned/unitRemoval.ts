@@ -122,7 +122,7 @@ function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute 
     ...field,
     state: "ticked",
     command: choice.proposal.liveChange && leaving?.commands.at(-1),
-    lack: choice.proposal.leaving === "ignore-rule" ? undefined : field.lack,
+    lack: ["ignore-rule", "lookup"].includes(choice.proposal.leaving ?? "") ? undefined : field.lack,
     ...(choice.instruction !== undefined && { instruction: choice.instruction }),
   };
 }

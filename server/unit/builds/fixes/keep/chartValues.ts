@@ -1,91 +1,123 @@
+/**
+ * Guesses the edits of a release's values that give a field a wanted value: first through the values that were traced
+ * to the field, then through those that are named like it and are seen to reach it.
+ */
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import {
   asMap,
+  hasChildren,
   isCollection,
   isList,
   isMap,
   stringAt,
   type Value,
   type ValueList,
-  valueAt,
 } from "../../../../../shared/fieldpath/value.ts";
 import { removeValueFromYamlText, toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { orderKeysLike } from "../../../../../shared/manifest/neighbourStyle.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
-import type { SchemaType } from "../../../../../shared/schema/model.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import { capitalize } from "../../../../../shared/util/text.ts";
 import type { FieldChange } from "../../../../checks/fixes/public.ts";
-import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
-import type { FieldSource, RenderedObject, ValuesProbe } from "../../../../repository/render/public.ts";
+import type { FieldSource, RenderedObject } from "../../../../repository/render/public.ts";
 import { type EditedText, stripPrefixAndSuffix } from "../renderedFix.ts";
-import { locateReleaseValues } from "../valuesLocation.ts";
+import {
+  type ChartObject,
+  type Guess,
+  renderDraft,
+  selectSlots,
+  type ValueKeys,
+  type ValueSlot,
+} from "../valueSlots.ts";
+import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
+import { listImageGuesses, listTagKeys } from "./imageValues.ts";
+import { deriveValue, indexKnownValues, type KnownValues } from "./knownValues.ts";
+import { listItemWrites, nameItem, replacePart, subtractItems } from "./listValues.ts";
 
-interface ValueWrite {
-  readonly keys: KeyPath;
-  /** Undefined deletes the value from the user's file. */
-  readonly value: Value | undefined;
-}
-
-/** One candidate edit: a set of writes to chart values that are tried together. */
-type Guess = readonly ValueWrite[];
-
-interface ChartField {
-  readonly unit: RenderedUnit;
-  readonly object: RenderedObject;
+interface ChartField extends ChartObject {
   /** The object as the chart is to render it. */
   readonly fixedObject: Value;
   readonly change: FieldChange;
-  readonly type: SchemaType;
 }
 
-interface ProbedField extends ChartField {
-  readonly probe: ValuesProbe;
-  /** The release's values, by their keys joined with line breaks. */
-  readonly valuesByKey: ReadonlyMap<string, Value>;
+interface KnownField extends ChartField {
+  readonly known: KnownValues;
 }
 
 /** Limits the candidate edits of chart values, since verifying each one runs Helm. */
 const maxGuesses = 12;
 
-export function guessChartValueEdits(chartField: ChartField): readonly EditedText[] {
-  const { unit } = chartField;
+/** The words in the keys of the values that set a field, where charts use others than the field's name. */
+const keyPatternsByField: ReadonlyMap<string, RegExp> = new Map([
+  ["args", /args|arguments|flags|options/i],
+  ["command", /command|args|arguments|flags|options/i],
+  ["containers", /containers|sidecars/i],
+  ["data", /data|config|settings|params|env|^cm$/i],
+  ["replicas", /replica/i],
+]);
+
+/** No chart has a value for all of these fields. */
+const structuralFields: readonly string[] = ["metadata", "spec", "template", "jobTemplate"];
+
+export async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
+  const { unit, object } = chartField;
   const location = unit.release && locateReleaseValues(unit, unit.release);
   const probe = unit.rendering.probeValues?.();
-  if (location === undefined || probe === undefined) return [];
-  const valuesByKey = new Map(
-    [...probe.defaults.values(), ...probe.given].map(({ keys, value }) => [keys.join("\n"), value]),
-  );
-  const field = { ...chartField, probe, valuesByKey };
+  if (location === undefined || probe === undefined) return;
+  const field = { ...chartField, known: indexKnownValues(probe, stringAt(object.value, "metadata", "name") ?? "") };
   // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
   const losesNull = unit.deployer !== undefined && location.keys.length > 0;
-  const guesses = [...listTracedWrites(field), ...listWritesIntoLists(field), ...listWritesByName(field)].filter(
-    (writes) => writes.length > 0 && !(losesNull && writes.some(({ value }) => value === null)),
-  );
-  const editsByText = new Map<string, EditedText>();
-  for (const writes of guesses) {
-    if (editsByText.size === maxGuesses) break;
-    let text = unit.rendering.files.get(location.file);
-    for (const { keys, value } of writes) {
-      if (text === undefined) break;
-      const keysInFile = [...location.keys, ...keys];
-      // Keep the key order that the existing chart value has. The rendered value has lost that order, because Helm's
-      // `toYaml` sorts keys.
-      text =
-        value === undefined
-          ? removeValueFromYamlText(text, location.offset, keysInFile)
-          : setValueInYamlText(
-              text,
-              location.offset,
-              keysInFile,
-              orderKeysLike(value, [valuesByKey.get(keys.join("\n")) ?? null]),
-            );
-    }
-    if (text !== undefined && !editsByText.has(text)) editsByText.set(text, { file: location.file, text });
+  const triedTexts = new Set([unit.rendering.files.get(location.file)]);
+  for await (const writes of listGuesses(field)) {
+    if (losesNull && writes.some(({ value }) => value === null)) continue;
+    const text = writeGuess(field, location, writes);
+    if (text === undefined || triedTexts.has(text)) continue;
+    // The first guess is usually right, and is verified at once.
+    const isPlausible = triedTexts.size === 1 || (await passesDraft(field, writes));
+    triedTexts.add(text);
+    if (isPlausible) yield { file: location.file, text };
+    if (triedTexts.size > maxGuesses) return;
   }
-  return [...editsByText.values()];
+}
+
+/** Whether one run of Helm leaves it possible that the writes set the field. Verifying an edit takes several. */
+async function passesDraft(field: ChartField, writes: Guess): Promise<boolean> {
+  const { object, change, type } = field;
+  // A draft cannot delete a value from the user's file, and lacks what the deployer changes after Helm.
+  if (writes.some(({ value }) => value === undefined) || field.unit.deployer !== undefined) return true;
+  const draft = await renderDraft(field, writes);
+  if (draft === undefined) return false;
+  const drafted = valueAtPath(draft.object, change.path, type) ?? null;
+  return isCollection(change.live)
+    ? !equalValues(drafted, valueAtPath(object.value, change.path, type) ?? null)
+    : equalValues(drafted, change.live ?? null);
+}
+
+async function* listGuesses(field: KnownField): AsyncGenerator<Guess> {
+  yield* listTracedWrites(field);
+  yield* listWritesIntoFilledLists(field);
+  const slots = [...listImageSlots(field), ...listSlotsByName(field)];
+  // Each rank is probed alone, so that no value hides a better one. The best adds to the chart's own content.
+  const getRank = ({ keys }: ValueSlot): number =>
+    field.known.isPreferred(keys) ? Number(!/extra|additional/i.test(keys.join())) : 2;
+  const groups = [0, 1, 2].map((rank) => slots.filter((slot) => getRank(slot) === rank));
+  for await (const { guesses } of selectSlots(field, groups)) yield* guesses;
+}
+
+function writeGuess({ unit, known }: KnownField, location: YamlLocation, writes: Guess): string | undefined {
+  let text = unit.rendering.files.get(location.file);
+  for (const { keys, value } of writes) {
+    if (text === undefined) break;
+    const keysInFile = [...location.keys, ...keys];
+    // Keep the key order that the existing chart value has. The rendered value has lost that order, because Helm's
+    // `toYaml` sorts keys.
+    text =
+      value === undefined
+        ? removeValueFromYamlText(text, location.offset, keysInFile)
+        : setValueInYamlText(text, location.offset, keysInFile, orderKeysLike(value, [known.get(keys) ?? null]));
+  }
+  return text;
 }
 
 /**
@@ -93,144 +125,180 @@ export function guessChartValueEdits(chartField: ChartField): readonly EditedTex
  * whether a template treats 0, false or "" as unset, and whether deleting a key is enough or a null must override the
  * chart's default.
  */
-function listTracedWrites({ object, fixedObject, change, type }: ProbedField): readonly Guess[] {
+function listTracedWrites(field: KnownField): readonly Guess[] {
+  const { object, fixedObject, change, type, known } = field;
   const fieldKeys = toKeyPath(object.value, findExistingPathPrefix(object.value, change.path, type), type) ?? [];
   return fieldKeys.flatMap((_, height): readonly Guess[] => {
     const keys = fieldKeys.slice(0, fieldKeys.length - height);
-    const chartValue = object.sources.get(toJsonPointer(keys))?.chartValue ?? inferMapValue(object, keys);
-    if (chartValue === undefined) return [];
+    const rendered = valueAtKeyPath(object.value, keys);
     const wanted = valueAtKeyPath(fixedObject, keys);
+    const chartValue = object.sources.get(toJsonPointer(keys))?.chartValue ?? inferMapValue(object, keys);
+    if (chartValue === undefined)
+      return height === 0 && isCollection(wanted) ? [traceDifferences(field, keys, wanted).writes] : [];
     if (wanted !== undefined && !isCollection(wanted)) {
-      const value = stripPrefixAndSuffix(wanted, chartValue.around);
-      return value === undefined ? [] : [[{ keys: chartValue.path, value }]];
+      const imageGuesses =
+        keys.at(-1) === "image" && typeof rendered === "string" && typeof wanted === "string"
+          ? listImageGuesses(known, chartValue.path.slice(0, -1), rendered, wanted)
+          : [];
+      const { writes } = traceDifferences(field, keys, wanted);
+      return known.get(chartValue.path) === rendered ? [writes] : [...imageGuesses, writes];
     }
-    const writes = listDifferingValues(valueAtKeyPath(object.value, keys), wanted, chartValue.path);
+    const writes = listDifferingValues(rendered, wanted, chartValue.path);
     return [writes, writes.map((write) => ({ ...write, value: write.value ?? null }))];
   });
+}
+
+/**
+ * Changes the scalars at or below `keys` that have a chart value of their own, such as the level in `--v=2`. `result`
+ * is what the chart then renders at `keys`.
+ */
+function traceDifferences(
+  field: KnownField,
+  keys: KeyPath,
+  wanted: Value | undefined,
+): { readonly writes: Guess; readonly result: Value } {
+  const { object, known } = field;
+  const rendered = valueAtKeyPath(object.value, keys) ?? null;
+  const unchanged = { writes: [], result: rendered };
+  if (wanted === undefined || equalValues(rendered, wanted)) return unchanged;
+  if (isMap(rendered)) {
+    const entries = [...rendered.keys()].map((key) => ({
+      key,
+      ...traceDifferences(field, [...keys, key], asMap(wanted).get(key)),
+    }));
+    return {
+      writes: entries.flatMap(({ writes }) => writes),
+      result: new Map(entries.map(({ key, result }) => [key, result])),
+    };
+  }
+  if (isList(rendered)) {
+    const wantedItems = isList(wanted) ? wanted : [];
+    const added = subtractItems(wantedItems, rendered);
+    const removed = subtractItems(rendered, wantedItems);
+    const items = rendered.map((item, index) => {
+      const successor = removed.includes(item) ? added.find((other) => nameItem(other) === nameItem(item)) : undefined;
+      return traceDifferences(field, [...keys, index], successor);
+    });
+    return { writes: items.flatMap(({ writes }) => writes), result: items.map(({ result }) => result) };
+  }
+  const chartValue = object.sources.get(toJsonPointer(keys))?.chartValue;
+  if (chartValue === undefined || isCollection(wanted)) return unchanged;
+  const value =
+    stripPrefixAndSuffix(wanted, chartValue.around) ?? deriveValue(known.get(chartValue.path), rendered, wanted);
+  return value === undefined ? unchanged : { writes: [{ keys: chartValue.path, value }], result: wanted };
 }
 
 /** Infers the chart value of a map from its entries, since a map that Helm merges from several files has no source. */
 function inferMapValue(
   { value, sources }: RenderedObject,
   keys: KeyPath,
-): Pick<NonNullable<FieldSource["chartValue"]>, "path" | "around"> | undefined {
+): Pick<NonNullable<FieldSource["chartValue"]>, "path"> | undefined {
+  // A pod's spec or a container may have entries from one section of the values, but is no copy of that section.
+  const lastKey = keys.at(-1);
+  if (typeof lastKey !== "string" || structuralFields.includes(lastKey)) return undefined;
   for (const name of asMap(valueAtKeyPath(value, keys)).keys()) {
     const valueKeys = sources.get(toJsonPointer([...keys, name]))?.chartValue?.path;
-    if (valueKeys?.at(-1) === name && valueKeys.length > 1) return { path: valueKeys.slice(0, -1), around: undefined };
+    if (valueKeys?.at(-1) === name && valueKeys.length > 1) return { path: valueKeys.slice(0, -1) };
   }
   return undefined;
 }
 
 /** Lists the writes that turn `before` into `after`: key by key for maps, which Helm merges, and whole for lists. */
-function listDifferingValues(before: Value | undefined, after: Value | undefined, keys: KeyPath): Guess {
+function listDifferingValues(before: Value | undefined, after: Value | undefined, keys: ValueKeys): Guess {
   if (before !== undefined && after !== undefined && equalValues(before, after)) return [];
-  if (!isMap(before) || !isMap(after)) return [{ keys, value: after ?? (isList(before) ? [] : undefined) }];
-  return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
-    listDifferingValues(before.get(key), after.get(key), [...keys, key]),
+  if (!isMap(after) || after.size === 0) return [{ keys, value: after ?? (isList(before) ? [] : undefined) }];
+  return [...new Set([...asMap(before).keys(), ...after.keys()])].flatMap((key) =>
+    listDifferingValues(asMap(before).get(key), after.get(key), [...keys, key]),
   );
 }
 
-/**
- * Guesses writes to chart values that supply part of a list around the field, such as `extraArgs`, which a template
- * appends to its own arguments.
- */
-function listWritesIntoLists(field: ProbedField): readonly Guess[] {
-  const { object, fixedObject, change, type, valuesByKey } = field;
-  return change.path.flatMap((_, height) => {
-    const listPath = change.path.slice(0, change.path.length - height);
-    const element = listPath.at(-1);
-    const items = valueAtPath(object.value, listPath, type);
-    const wantedItems = valueAtPath(fixedObject, listPath, type) ?? [];
-    if (element?.kind !== "field" || !isList(items) || !isList(wantedItems)) return [];
-    const filledKeys = [...valuesByKey].flatMap(([keyText, value]) =>
-      isList(value) && value.length > 0 ? [keyText.split("\n")] : [],
-    );
-    return [...listKeysNamedLike(field, element.name), ...filledKeys].flatMap((keys) => {
-      const part = valuesByKey.get(keys.join("\n")) ?? [];
-      const value = isList(part) ? replacePart(items, part, wantedItems) : undefined;
-      return value === undefined ? [] : [[{ keys, value }]];
-    });
+/** Lists the paths of the field and of its ancestors that end in a name, the innermost first. */
+function listNamedPaths({ change }: ChartField): readonly { readonly path: FieldPath; readonly name: string }[] {
+  return change.path
+    .flatMap((element, index) =>
+      element.kind === "field" ? [{ path: change.path.slice(0, index + 1), name: element.name }] : [],
+    )
+    .filter(({ name }) => !structuralFields.includes(name))
+    .toReversed();
+}
+
+/** Guesses writes to the values whose items are a part of a list around the field, whatever their keys. */
+function listWritesIntoFilledLists(field: KnownField): readonly Guess[] {
+  const { object, fixedObject, type, known } = field;
+  return listNamedPaths(field).flatMap(({ path }) => {
+    const items = valueAtPath(object.value, path, type);
+    const wantedItems = valueAtPath(fixedObject, path, type) ?? [];
+    if (!isList(items) || !isList(wantedItems)) return [];
+    const replaceItems = (part: Value | undefined): ValueList | undefined =>
+      isList(part) && part.length > 0 ? replacePart(items, part, wantedItems) : undefined;
+    return known
+      .listKeys((_, value) => replaceItems(value) !== undefined)
+      .map((keys) => [{ keys, value: replaceItems(known.get(keys)) }]);
   });
 }
 
-/**
- * Returns the items that must replace `part`, a contiguous slice of `items`, to turn `items` into `wantedItems`.
- * Undefined if the two lists also differ outside that slice.
- */
-function replacePart(items: ValueList, part: ValueList, wantedItems: ValueList): ValueList | undefined {
-  const hasRunAt = (list: ValueList, start: number, run: ValueList): boolean =>
-    equalValues(list.slice(start, start + run.length), run);
-  for (let start = items.length - part.length; start >= 0; start--) {
-    const suffix = items.slice(start + part.length);
-    const end = wantedItems.length - suffix.length;
-    if (end < start || !hasRunAt(wantedItems, end, suffix)) break;
-    if (hasRunAt(items, start, part) && hasRunAt(wantedItems, 0, items.slice(0, start)))
-      return wantedItems.slice(start, end);
+function listImageSlots({ object, change: { path, live }, type, known }: KnownField): readonly ValueSlot[] {
+  const rendered = valueAtPath(object.value, path, type);
+  const element = path.at(-1);
+  if (element?.kind !== "field" || element.name !== "image") return [];
+  if (typeof rendered !== "string" || typeof live !== "string") return [];
+  return listTagKeys(known).map((keys) => ({
+    keys,
+    sample: { keys, value: "" },
+    path,
+    guesses: listImageGuesses(known, keys.slice(0, -1), rendered, live),
+  }));
+}
+
+/** Lists the values that are named like the field or one of its ancestors, and have a shape that fits. */
+function listSlotsByName(field: KnownField): readonly ValueSlot[] {
+  const { object, fixedObject, type, known } = field;
+  return listNamedPaths(field).flatMap(({ path, name }) => {
+    const wanted = valueAtPath(fixedObject, path, type);
+    if (wanted === undefined) return [];
+    const keysInObject = toKeyPath(object.value, path, type);
+    // The value of a list need only supply the changes that no other value makes.
+    const traced =
+      keysInObject !== undefined && isList(wanted)
+        ? traceDifferences(field, keysInObject, wanted)
+        : { writes: [], result: valueAtPath(object.value, path, type) };
+    if (equalValues(traced.result ?? null, wanted)) return [];
+    const isNamedAlike = (key: string): boolean =>
+      keyPatternsByField.get(name)?.test(key) ?? key.toLowerCase().includes(name.toLowerCase());
+    return known.listKeys(isNamedAlike).flatMap((keys) =>
+      listShapes({ keys, name, current: known.get(keys) ?? null }, traced.result, wanted).flatMap((guesses) => {
+        const sample = guesses[0]?.at(-1);
+        return sample ? [{ keys, sample, path, guesses: guesses.map((writes) => [...traced.writes, ...writes]) }] : [];
+      }),
+    );
+  });
+}
+
+interface NamedValue {
+  readonly keys: ValueKeys;
+  /** The name of the field that the value may set. */
+  readonly name: string;
+  readonly current: Value;
+}
+
+/** For each shape that the value may have, lists the guesses that turn `rendered` into `wanted`. */
+function listShapes(
+  { keys, name, current }: NamedValue,
+  rendered: Value | undefined,
+  wanted: Value,
+): readonly (readonly Guess[])[] {
+  // An empty value often stands for a default that any content replaces as a whole, such as a preset of resources. The
+  // chart's own labels, checksums and files are never copied, since they must follow the chart.
+  const mayReplaceDefault =
+    !hasChildren(current) && hasChildren(rendered) && /resources|probe|context|strategy|^args|^command/i.test(name);
+  const whole = mayReplaceDefault ? [listDifferingValues(undefined, wanted, keys)] : [];
+  if (isList(wanted)) {
+    const guesses = listItemWrites(keys, current, isList(rendered) ? rendered : [], wanted);
+    const replacesList = keys.at(-1) === name && (current === null || isList(current));
+    return replacesList ? [[...guesses.slice(0, 1), ...whole]] : guesses.map((writes) => [writes]);
   }
-  return undefined;
-}
-
-/** Tries the values that are named like the field, its parent or its grandparent. */
-function listWritesByName(field: ProbedField): readonly Guess[] {
-  const { object, change, type, valuesByKey } = field;
-  const { path: fieldPath, live } = change;
-  const isNew = valueAtPath(object.value, fieldPath, type) === undefined;
-  return [1, 2, 3].flatMap((height) => {
-    const [element, ...below] = fieldPath.slice(-height);
-    if (live === undefined || element?.kind !== "field" || fieldPath.length <= height || (height === 1 && !isNew))
-      return [];
-    return listKeysNamedLike(field, element.name).flatMap((keys) =>
-      listWritesInto(keys, valuesByKey.get(keys.join("\n")) ?? null, below, live),
-    );
-  });
-}
-
-/** Lists the chart values whose key contains `name`, the likeliest first. */
-function listKeysNamedLike(
-  { unit, object, probe, valuesByKey }: ProbedField,
-  name: string,
-): readonly (readonly string[])[] {
-  const objectName = stringAt(object.value, "metadata", "name") ?? "";
-  // A chart with several workloads has a section for each, which is usually named like the object.
-  const countForeignSections = (keys: readonly string[]): number =>
-    keys.slice(0, -1).filter((key) => !objectName.includes(key.toLowerCase())).length;
-  const undeclaredKeys = [
-    name,
-    `extra${capitalize(name)}`,
-    `extra${capitalize(name)}s`,
-    `extra${capitalize(name)}Vars`,
-  ].filter((key) => !valuesByKey.has(key) && probe.isMentioned([key]));
-  const conditionKeys = (unit.rendering.listFieldSwitches?.(name) ?? []).map(({ keys }) => keys.join("\n"));
-  return [...new Set([...valuesByKey.keys(), ...undeclaredKeys, ...conditionKeys])]
-    .map((keyText) => keyText.split("\n"))
-    .filter((keys) => keys.at(-1)?.toLowerCase().includes(name.toLowerCase()))
-    .toSorted(
-      (a, b) => countForeignSections(a) - countForeignSections(b) || String(a.at(-1)).length - String(b.at(-1)).length,
-    );
-}
-
-/**
- * Lists the possible ways to write the `live` value into the chart value at `keys`. `current` is that chart value's
- * present content, and `below` is the path of the field relative to it.
- */
-function listWritesInto(keys: KeyPath, current: Value, below: FieldPath, live: Value): readonly Guess[] {
-  const names = below.flatMap((element) => (element.kind === "field" ? [element.name] : []));
-  const items =
-    below.length === 0 && isList(live) ? live : below.length === 1 && names.length === 0 ? [live] : undefined;
-  if (items === undefined) {
-    const fits =
-      current === null || (names.length > 0 || isMap(live) ? isMap(current) : typeof current === typeof live);
-    return fits && names.length === below.length ? [[{ keys: [...keys, ...names], value: live }]] : [];
-  }
-  // Helm replaces a list, so the items that the chart or another values file gives are repeated.
-  const asList = [{ keys, value: [...(isList(current) ? current : []), ...items] }];
-  const asMap = items.flatMap((item) => {
-    const name = stringAt(item, "name");
-    const value = valueAt(item, "value");
-    return name === undefined || value === undefined ? [] : [{ keys: [...keys, name], value }];
-  });
-  const guesses: Guess[] = [];
-  if (current === null || isList(current)) guesses.push(asList);
-  if ((current === null || isMap(current)) && asMap.length === items.length) guesses.push(asMap);
-  return guesses;
+  if (isMap(wanted))
+    return current === null || isMap(current) ? [[listDifferingValues(rendered, wanted, keys), ...whole]] : [];
+  const fits = current === null || current === "" || typeof current === typeof wanted;
+  return fits && name !== "value" ? [[[{ keys, value: wanted }]]] : [];
 }

@@ -31,6 +31,14 @@ import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/r
 import type { FileAnalyzer } from "../../../analysis/analysis.ts";
 import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";
+import {
+  type AffectedField,
+  findChartSideEffects,
+  isDerivedField,
+  isMinorSideEffect,
+  listBuildSnapshots,
+  nameObject,
+} from "../chartSideEffects.ts";
 import { writeImageEntry } from "../imageEntry.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
 import type { CandidateTexts } from "../leave/candidate.ts";
@@ -38,8 +46,12 @@ import { findSameObject, hasNewProblem, searchLeavingEdit } from "../leave/searc
 import { writeOverlayJsonPatch, writeOverlayPatch } from "../overlayPatch.ts";
 import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
 import { buildOverlayOrValuesEdit } from "../sourceFixes.ts";
+import { locateReleaseValues } from "../valuesLocation.ts";
 import { guessChartValueEdits } from "./chartValues.ts";
 import { listDeclaringFileEdits } from "./declaringFile.ts";
+import { haveSameFlags } from "./listValues.ts";
+import { renderWithSources } from "./sourcedUnit.ts";
+import { listTemplateLiteralEdits } from "./templateLiterals.ts";
 
 export interface FieldToChange {
   readonly snapshot: Snapshot;
@@ -53,11 +65,11 @@ export interface FieldToKeep extends FieldToChange {
 }
 
 /**
- * `sideEffects` names the other fields that the edit changes, such as a checksum. `reason` is phrased to end a
- * sentence.
+ * `sideEffects` names the other fields that the edit changes, such as a checksum. `movesFlags` is set if the chart
+ * prints the wanted flags in another order. `reason` is phrased to end a sentence.
  */
 export type KeepResult =
-  | { readonly file: string; readonly sideEffects: readonly string[] }
+  | { readonly file: string; readonly sideEffects: readonly string[]; readonly movesFlags?: boolean }
   | { readonly reason: string };
 
 export interface KeptValues {
@@ -76,6 +88,8 @@ export interface KeepScope {
   readonly mayEditSharedFiles?: boolean;
   /** The file texts produced by earlier edits. The new edits are made on top of them. */
   readonly earlierTexts: CandidateTexts;
+  /** Whether a chart may print the wanted flags in another order. The list then still differs from the live one. */
+  readonly mayMoveFlags?: boolean;
 }
 
 /** A change, with the object as the unit renders it so far and as it is to render it. */
@@ -88,8 +102,8 @@ interface PendingChange extends FieldToChange {
 interface Candidate {
   readonly texts: CandidateTexts;
   /**
-   * Set if the field was not traced to the edited place. The edit is then accepted only if its side effects are
-   * checksums.
+   * Set if the field was not traced to the edited place. An edit of a kustomization is then accepted only if its side
+   * effects are checksums.
    */
   readonly isGuess: boolean;
   /** An edited file that other units also use, but whose edit does not change what those units render. */
@@ -97,8 +111,8 @@ interface Candidate {
 }
 
 interface VerifiedEdit extends Candidate {
-  readonly edited: RenderedUnit;
   readonly sideEffects: readonly string[];
+  readonly movesFlags?: boolean;
 }
 
 /** Limits the fields changed in one run, since each one renders the unit at least once. */
@@ -107,36 +121,36 @@ const maxFields = 50;
 /** Changes the fields one after another, each on the texts that the fields before it produced. */
 export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToChange[]): Promise<KeptValues> {
   const { build } = scope;
-  // The build's own rendering may hold only some objects.
-  let unit = await render(scope, new Map());
-  const textsBefore = unit.rendering.files;
+  let textsBefore: CandidateTexts | undefined;
   let texts: CandidateTexts = new Map();
 
   async function changeField(target: FieldToChange): Promise<KeepResult> {
     const { snapshot, objectIndex } = target;
     if (holdsMaskedValue(target.field))
       return { reason: "the values of a Secret are never written to files. Copy it yourself" };
-    let editedUnit = unit;
     let editedTexts = texts;
     // One value may set several fields, so an earlier edit may have made this change too.
     let result: KeepResult = { file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
     for (const field of listWrittenChanges(snapshot, target.field)) {
-      const object = findCounterpart(build, objectIndex, editedUnit);
+      // The build's own rendering may hold only some objects.
+      const unit = await renderWithSources(
+        build,
+        new Map([...scope.earlierTexts, ...editedTexts]),
+        snapshot,
+        field.path,
+      );
+      textsBefore ??= unit.rendering.files;
+      const object = findCounterpart(build, objectIndex, unit);
       if (object === undefined)
-        return { reason: editedUnit.rendering.refusal?.message ?? "the object is no longer rendered" };
+        return { reason: unit.rendering.refusal?.message ?? "the object is no longer rendered" };
       const fixedObject = withLiveValue(object.value, field, snapshot.kind.type, getUpToDateLiveObject(snapshot.live));
       if (equalValues(fixedObject, object.value)) continue;
-      const edit = await searchOwnOrSharedEdit(
-        scope,
-        { ...target, field, unit: editedUnit, object, fixedObject },
-        editedTexts,
-      );
+      const edit = await searchOwnOrSharedEdit(scope, { ...target, field, unit, object, fixedObject }, editedTexts);
       if ("reason" in edit) return edit;
-      editedUnit = edit.edited;
       editedTexts = new Map([...editedTexts, ...edit.texts]);
-      result = { file: [...edit.texts.keys()][0] ?? build.path, sideEffects: edit.sideEffects };
+      const { sideEffects, movesFlags } = edit;
+      result = { file: [...edit.texts.keys()][0] ?? build.path, sideEffects, ...(movesFlags && { movesFlags }) };
     }
-    unit = editedUnit;
     texts = editedTexts;
     return result;
   }
@@ -148,13 +162,13 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
         ? await changeField(target)
         : { reason: `only ${maxFields} fields are tried at a time. Run the command again` },
     );
-  return { results, texts, textsBefore };
+  return { results, texts, textsBefore: textsBefore ?? new Map() };
 }
 
 function render({ build, earlierTexts }: KeepScope, ...edits: readonly CandidateTexts[]): Promise<RenderedUnit> {
   return build.renderEdited({
     texts: new Map([earlierTexts, ...edits].flatMap((texts) => [...texts])),
-    trace: "fields",
+    trace: build.release === undefined ? "fields" : "objects",
   });
 }
 
@@ -186,7 +200,7 @@ function listOtherUsers({ build }: KeepScope, { texts, neutralFile }: Candidate)
 
 /**
  * Renders the candidate edits in turn, and returns the first that gives the wanted value. An edit that adds a list item
- * at another position than in the live object is returned only if no other works.
+ * at another position than in the live object, or that changes more of a chart, is returned only if no other works.
  */
 async function searchEdit(
   scope: KeepScope,
@@ -197,7 +211,8 @@ async function searchEdit(
   const { build } = scope;
   const { unit, object, objectIndex, snapshot } = change;
   let reason: string | undefined;
-  let reorderingEdit: VerifiedEdit | undefined;
+  let rejectionReason: string | undefined;
+  const fallbacks: VerifiedEdit[] = [];
   for await (const candidate of candidates) {
     const generatedFile = [...candidate.texts.keys()].find((file) => isGeneratedFile(unit.rendering.files.get(file)));
     if (generatedFile !== undefined) {
@@ -206,22 +221,76 @@ async function searchEdit(
     }
     const edited = await render(scope, texts, candidate.texts);
     const editedObject = findCounterpart(build, objectIndex, edited)?.value;
-    if (hasNewProblem(unit, edited) || editedObject === undefined || !hasWantedValue(change, editedObject)) continue;
-    const sideEffects = await listSideEffects(scope, change, texts, { ...candidate, edited });
-    const unexpectedEffects = candidate.isGuess ? sideEffects.filter((name) => !isDerivedField(name)) : [];
-    if (unexpectedEffects.length > 0) {
-      reason ??= `the ${unit.release === undefined ? "line" : "chart value"} that sets it also changes ${formatList(unexpectedEffects)}`;
+    const rejection = unit.release && (edited.rendering.refusal ?? edited.rendering.errors?.[0]);
+    if (rejection !== undefined && unit.rendering.errors === undefined)
+      rejectionReason ??= `the chart rejects the edit that was tried: ${rejection.message}`;
+    if (hasNewProblem(unit, edited) || editedObject === undefined) continue;
+    const movesFlags = !hasWantedValue(change, editedObject);
+    if (movesFlags && !printsWantedFlags(change, editedObject)) continue;
+    const effects = await judgeSideEffects(scope, change, texts, candidate, edited);
+    if ("reason" in effects) {
+      reason ??= effects.reason;
+      continue;
+    }
+    const { sideEffects, areMinor } = effects;
+    if (movesFlags) {
+      const order = `the order of ${formatShortFieldPath(change.field.path)}`;
+      if (scope.mayMoveFlags) fallbacks.push({ ...candidate, sideEffects: [...sideEffects, order], movesFlags });
+      else reason ??= `the chart value that sets it changes ${order}, which needs a forced apply. Use resolve`;
+      if (areMinor) break;
       continue;
     }
     const listPath = findReorderedList(change, editedObject);
-    if (listPath === undefined) return { ...candidate, edited, sideEffects };
+    if (listPath === undefined && areMinor) return { ...candidate, sideEffects };
+    if (listPath === undefined) {
+      fallbacks.push({ ...candidate, sideEffects });
+      continue;
+    }
     const order = `the order of ${formatShortFieldPath(listPath)}`;
     // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
     if (someString(valueAtPath(editedObject, listPath, snapshot.kind.type) ?? null, (text) => text.includes("$(")))
       reason ??= `the edit would change ${order}, whose items refer to each other. Add it at its place yourself`;
-    else reorderingEdit ??= { ...candidate, edited, sideEffects: [...sideEffects, order] };
+    else fallbacks.push({ ...candidate, sideEffects: [...sideEffects, order] });
   }
-  return reorderingEdit ?? { reason: reason ?? describeMissingEdit(unit, object, change.field) };
+  const [fallback] = fallbacks.toSorted((a, b) => a.sideEffects.length - b.sideEffects.length);
+  return fallback ?? { reason: reason ?? rejectionReason ?? describeMissingEdit(unit, object, change.field) };
+}
+
+function printsWantedFlags({ unit, snapshot, field }: PendingChange, editedObject: Value): boolean {
+  return (
+    unit.release !== undefined && haveSameFlags(valueAtPath(editedObject, field.path, snapshot.kind.type), field.live)
+  );
+}
+
+/** Names an edit's side effects, or says why they rule it out. If they are minor, no better edit is searched for. */
+async function judgeSideEffects(
+  scope: KeepScope,
+  change: PendingChange,
+  texts: CandidateTexts,
+  candidate: Candidate,
+  edited: RenderedUnit,
+): Promise<{ readonly sideEffects: readonly string[]; readonly areMinor: boolean } | { readonly reason: string }> {
+  const { unit, object, field } = change;
+  if (unit.release === undefined) {
+    const sideEffects = await listSideEffects(scope, change, texts, { ...candidate, edited });
+    const unexpectedEffects = candidate.isGuess ? sideEffects.filter((name) => !isDerivedField(name)) : [];
+    return unexpectedEffects.length > 0
+      ? { reason: `the line that sets it also changes ${formatList(unexpectedEffects)}` }
+      : { sideEffects, areMinor: true };
+  }
+  const { fields, names, addedObjects, obstacle } = findChartSideEffects(
+    unit,
+    edited,
+    listBuildSnapshots(scope.analysis, scope.build),
+    (changed) => changed.object === object && pathsOverlap(changed.path, field.path),
+  );
+  if (obstacle !== undefined) return { reason: `the edit that sets it would also ${obstacle}` };
+  // Another use of the same value in this object, such as a timeout that a probe's command repeats, is meant to follow.
+  const staysInObject = (changed: AffectedField): boolean =>
+    changed.object === object && changed.before !== undefined && changed.after !== undefined;
+  const areMinor =
+    addedObjects.length === 0 && fields.every((changed) => isMinorSideEffect(changed) || staysInObject(changed));
+  return { sideEffects: names, areMinor };
 }
 
 /**
@@ -257,7 +326,7 @@ async function listSideEffects(
   scope: KeepScope,
   change: PendingChange,
   texts: CandidateTexts,
-  edit: Pick<VerifiedEdit, "texts" | "edited">,
+  edit: { readonly texts: CandidateTexts; readonly edited: RenderedUnit },
 ): Promise<readonly string[]> {
   const { unit } = change;
   const changedFields = listOtherChanges(scope.build, unit, edit.edited, change);
@@ -278,17 +347,26 @@ async function* listCandidates(
   const { unit, object, snapshot, field, fixedObject } = change;
   yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, edit.isGuess === true));
   if (unit.release !== undefined && !snapshot.object.hasMaskedValues)
-    yield* guessChartValueEdits({ unit, object, fixedObject, change: field, type: snapshot.kind.type }).map((edit) =>
-      toCandidate(edit, true),
-    );
+    for await (const edit of guessChartValueEdits({
+      unit,
+      object,
+      fixedObject,
+      change: field,
+      type: snapshot.kind.type,
+    }))
+      yield toCandidate(edit, true);
   if (field.live === undefined) {
-    const request = { snapshot, path: field.path, reasonToKeep: undefined, samePaths: [] };
+    const unitSnapshots = listBuildSnapshots(scope.analysis, scope.build);
+    const request = { snapshot, path: field.path, reasonToKeep: undefined, samePaths: [], unitSnapshots };
     const removal = await searchLeavingEdit(scope.build, request, new Map([...scope.earlierTexts, ...texts]));
     if (!("reason" in removal) && !removal.keepsField && !removal.isKeptOnInstall && removal.texts.size > 0)
       yield { texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
   }
   if (unit.release !== undefined)
-    yield* listDeclaringFileEdits(unit, object, snapshot, field).map((edit) => toCandidate(edit, true));
+    yield* [
+      ...listDeclaringFileEdits(unit, object, snapshot, field),
+      ...listTemplateLiteralEdits(unit, object, fixedObject),
+    ].map((edit) => toCandidate(edit, true));
 }
 
 function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
@@ -391,7 +469,6 @@ function listOtherChanges(
   target: FieldToChange,
 ): readonly string[] {
   const { snapshot, objectIndex, field } = target;
-  const nameObject = (value: Value): string => `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
   const ownObject = findCounterpart(build, objectIndex, before);
   const isIntended = (path: FieldPath, value: Value | undefined): boolean => {
     const liveValue = valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
@@ -419,20 +496,22 @@ function listOtherChanges(
 }
 
 function describeMissingEdit(
-  { release }: RenderedUnit,
+  unit: RenderedUnit,
   { chartEntry, sources }: RenderedObject,
   { live }: FieldChange,
 ): string {
+  const { release } = unit;
   const verb = live === undefined ? "removes" : "sets";
   if (release === undefined && chartEntry === undefined)
     return `no edit of the kustomization was found that ${verb} it. Add a patch yourself`;
-  const places = sources.get("")?.isDeclaration
-    ? "a --set flag or a post-renderer"
-    : "the template, a --set flag or a post-renderer";
-  return `no chart value in your files was found that ${verb} it. Change ${places} yourself`;
-}
-
-/** Whether a side effect is only a digest of other content, such as the checksum that restarts pods. */
-export function isDerivedField(name: string): boolean {
-  return /checksum|hash/i.test(name);
+  if (release !== undefined && locateReleaseValues(unit, release) === undefined)
+    return unit.unit.declaration === undefined
+      ? "the release has no values file to write it to. Add one with --values"
+      : "the release has no values of its own that can be edited";
+  const places = [
+    ...(sources.get("")?.isDeclaration ? [] : ["the template"]),
+    ...(release?.flags.some((flag) => flag.startsWith("--set")) ? ["your --set flags"] : []),
+  ];
+  const nextStep = places.length === 0 ? "" : `. Change ${places.join(" or ")} yourself`;
+  return `no chart value was found that ${verb} it${nextStep}`;
 }

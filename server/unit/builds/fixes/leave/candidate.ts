@@ -10,6 +10,7 @@ import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { ListAddition } from "../../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../../repository/render/public.ts";
+import type { ValueWrite } from "../valueSlots.ts";
 
 export type CandidateTexts = ReadonlyMap<string, string>;
 
@@ -40,6 +41,8 @@ export interface CandidateEdit {
   readonly isKeptOnInstall?: true;
   /** The chart value that the edit sets, as "KEY: VALUE". */
   readonly chartValue?: string;
+  /** That value, if it is only guessed to switch the field off. */
+  readonly switchWrite?: ValueWrite;
   /** Used instead of `texts` if the release has no values file to write to. */
   readonly helmFlag?: string;
 }

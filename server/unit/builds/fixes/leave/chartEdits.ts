@@ -7,8 +7,8 @@ import { endOfLine, findNextLineStart, startOfLine } from "../../../../../shared
 import type { Range } from "../../../../../shared/manifest/model.ts";
 import { setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
-import { isWithin } from "../../../../io/files/public.ts";
 import type { ChartSwitch, Release } from "../../../../repository/render/public.ts";
+import { findOwnTemplateLine } from "../templateLine.ts";
 import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
 import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
 
@@ -35,7 +35,14 @@ export function listValueEdits(field: RenderedField, release: Release): readonly
       const texts = setChartValue(field, new Map(), location, keys, value);
       return texts === undefined
         ? []
-        : [{ chartValue, instruction: `set ${chartValue} in ${path.basename(location.file)}`, texts }];
+        : [
+            {
+              chartValue,
+              instruction: `set ${chartValue} in ${path.basename(location.file)}`,
+              texts,
+              switchWrite: { keys, value },
+            },
+          ];
     });
 }
 
@@ -59,22 +66,32 @@ export function listValueRemovals(field: RenderedField, release: Release): reado
 /**
  * Lists the chart's switches for the field, those next to the field's own value first: a chart may have many workloads.
  */
-function listSwitches({ unit, source, name }: RenderedField): readonly ChartSwitch[] {
+function listSwitches(field: RenderedField): readonly ChartSwitch[] {
+  const { unit, source, name } = field;
   const valueKeys = source?.chartValue?.path ?? [];
   const countCommonKeys = ({ keys }: ChartSwitch): number =>
     Math.max(
       0,
       [...valueKeys.slice(0, -1), undefined].findIndex((key, depth) => key !== keys[depth]),
     );
-  const switches = (unit.rendering.listFieldSwitches?.(name) ?? []).toSorted(
+  const switches = (unit.rendering.listFieldSwitches?.(name, source) ?? []).toSorted(
     (a, b) => countCommonKeys(b) - countCommonKeys(a),
   );
   // Also try setting the field's own value to null. A template that copies a whole map with `toYaml` has no condition
   // for the field, so no switch is found for it.
   const isListed = switches.some(({ keys }) => keys.join(".") === valueKeys.join("."));
-  return valueKeys.at(-1) === name && !isListed
+  return valueKeys.at(-1) === name && !isListed && !isRemovableFromValues(field)
     ? [...switches.slice(0, maxSwitches - 1), { keys: valueKeys, value: null }]
     : switches;
+}
+
+/** Whether only the file to edit sets the field's value. Deleting the value there then does all that a null would. */
+function isRemovableFromValues({ unit, source }: RenderedField): boolean {
+  const key = source?.chartValue?.path.join("\n") ?? "";
+  const probe = unit.rendering.probeValues?.();
+  const file = unit.release && locateReleaseValues(unit, unit.release)?.file;
+  if (probe === undefined || probe.defaults.has(key) || source?.file !== file) return false;
+  return probe.given.filter(({ keys }) => keys.join("\n") === key).length === 1;
 }
 
 function setChartValue(
@@ -93,13 +110,13 @@ function setChartValue(
  */
 export function listTemplateEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
   const { unit, name } = field;
-  const entry = findTemplateEntry(field, release);
+  const entry = findTemplateEntry(field);
   if (entry === undefined) return [];
   const { file, text, lines } = entry;
   const templateName = path.basename(file);
   const removal = {
     instruction: `remove it from ${templateName}`,
-    texts: new Map([[file, removeLines(text, includeEmptiedParent(text, lines))]]),
+    texts: new Map([[file, removeEntry(text, lines)]]),
   };
 
   const location = locateReleaseValues(unit, release);
@@ -108,7 +125,7 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
   const key = `omit${name.charAt(0).toUpperCase()}${name.slice(1)}`;
   const texts = setChartValue(
     field,
-    new Map([[file, addCondition(text, lines, `not $.Values.${key}`)]]),
+    new Map([[file, addCondition(text, includeEmptiedParent(text, lines), `not $.Values.${key}`)]]),
     location,
     [key],
     true,
@@ -118,8 +135,8 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
 }
 
 /** Edits the template of a local chart so that upgrades leave the field out. */
-export function listInstallOnlyEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
-  const entry = findTemplateEntry(field, release);
+export function listInstallOnlyEdits(field: RenderedField): readonly CandidateEdit[] {
+  const entry = findTemplateEntry(field);
   if (entry === undefined) return [];
   const { file, text, lines } = entry;
   return [
@@ -132,25 +149,18 @@ export function listInstallOnlyEdits(field: RenderedField, release: Release): re
 }
 
 /** The lines that print the field, if they are in a template that the user can edit. */
-function findTemplateEntry(
-  { unit, object, source, name }: RenderedField,
-  release: Release,
-): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
-  const line = source?.writtenBy ?? source;
-  const text = line && unit.rendering.files.get(line.file);
-  if (
-    line?.key === undefined ||
-    text === undefined ||
-    release.remote !== undefined ||
-    object.sources.get("")?.isDeclaration
-  )
-    return undefined;
-  if (!isWithin(line.file, release.chart) || text.slice(line.key.start, line.key.end) !== name) return undefined;
-  return { file: line.file, text, lines: locateEntryLines(text, line.key.start) };
+function findTemplateEntry({
+  unit,
+  object,
+  source,
+  name,
+}: RenderedField): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
+  const line = findOwnTemplateLine(unit, object, source, name);
+  return line && { file: line.file, text: line.text, lines: locateEntryLines(line.text, line.key.start) };
 }
 
 /** The lines of a key and its value, with the last line break. */
-function locateEntryLines(text: string, keyOffset: number): Range {
+export function locateEntryLines(text: string, keyOffset: number): Range {
   const start = startOfLine(text, keyOffset);
   let end = findNextLineStart(text, keyOffset);
   while (
@@ -162,21 +172,37 @@ function locateEntryLines(text: string, keyOffset: number): Range {
   return { start, end };
 }
 
+/** Removes an entry's lines, with the conditions and parent keys that are then empty. */
+function removeEntry(text: string, lines: Range): string {
+  const wider = includeEmptiedParent(text, includeEmptiedBlock(text, lines));
+  return wider.start < lines.start ? removeEntry(text, wider) : text.slice(0, lines.start) + text.slice(lines.end);
+}
+
 /**
- * Extends the lines to remove to the parent key above them, if they hold the parent's only entry. The parent would
- * otherwise be left with a null value.
+ * Extends the lines to the parent key above them, if they hold the parent's only entry. The parent would otherwise be
+ * left with a null value.
  */
 function includeEmptiedParent(text: string, lines: Range): Range {
   const parentStart = startOfLine(text, Math.max(0, lines.start - 2));
   const indentation = /^( *)[\w.-]+:\s*$/.exec(text.slice(parentStart, lines.start))?.[1];
   if (indentation === undefined) return lines;
-  const nextLine = /^ *(?=\S)/m.exec(text.slice(lines.end));
-  // A `{{ }}` action on the next line can print further entries of the map, whatever its own indentation.
-  const isOnlyEntry =
-    nextLine === null ||
-    (nextLine[0].length <= indentation.length &&
-      /\w/.test(text.charAt(lines.end + nextLine.index + nextLine[0].length)));
-  return isOnlyEntry ? { start: parentStart, end: lines.end } : lines;
+  return mayPrintEntry(text, lines.end, indentation.length) ? lines : { start: parentStart, end: lines.end };
+}
+
+/** Whether the lines from an offset on may print a further entry of a map whose key has this indentation. */
+function mayPrintEntry(text: string, offset: number, parentIndent: number): boolean {
+  for (let start = offset; start < text.length; start = findNextLineStart(text, start)) {
+    const line = text.slice(start, endOfLine(text, start));
+    if (/^\s*(?:#|$)/.test(line) || isControlLine(text, start)) continue;
+    // Any other `{{ }}` action can print entries, whatever its own indentation. A list may be as deep as its key.
+    const indent = line.search(/\S/);
+    return (
+      indent > parentIndent ||
+      line.startsWith("{{", indent) ||
+      (indent === parentIndent && line.startsWith("- ", indent))
+    );
+  }
+  return false;
 }
 
 /** Whether the line at an offset holds nothing but one of these control actions. */
@@ -189,14 +215,14 @@ function isControlLine(
   return keywords.includes(/^\{\{-? ?(\w+)/.exec(line)?.[1] ?? "") && line.indexOf("}}") === line.length - 2;
 }
 
-/** Removes lines, and the condition around them if nothing else is in it. */
-function removeLines(text: string, { start, end }: Range): string {
-  const previousLineStart = startOfLine(text, Math.max(0, start - 2));
+/** Extends the lines to the condition around them, if nothing else is in it. */
+function includeEmptiedBlock(text: string, lines: Range): Range {
+  const previousLineStart = startOfLine(text, Math.max(0, lines.start - 2));
   const emptiesBlock =
-    start > 0 && isControlLine(text, previousLineStart, ["if", "with"]) && isControlLine(text, end, ["end"]);
-  return emptiesBlock
-    ? text.slice(0, previousLineStart) + text.slice(findNextLineStart(text, end))
-    : text.slice(0, start) + text.slice(end);
+    lines.start > 0 &&
+    isControlLine(text, previousLineStart, ["if", "with"]) &&
+    isControlLine(text, lines.end, ["end"]);
+  return emptiesBlock ? { start: previousLineStart, end: findNextLineStart(text, lines.end) } : lines;
 }
 
 function addCondition(text: string, { start, end }: Range, condition: string): string {

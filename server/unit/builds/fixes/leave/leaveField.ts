@@ -3,6 +3,7 @@
  * this.
  */
 
+import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../../shared/fieldpath/printPath.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../../shared/manifest/generatedFiles.ts";
 import { compareLiveValueWithDefault } from "../../../../../shared/ownership/model/defaults.ts";
@@ -29,6 +30,7 @@ import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../che
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
 import type { CandidateTexts } from "./candidate.ts";
+import { searchLookupEdit } from "./lookupEdits.ts";
 import { type FoundEdit, findSameObject, type SearchResult, searchLeavingEdit } from "./search.ts";
 
 export interface FieldLeaving extends FoundEdit {
@@ -51,13 +53,14 @@ const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promis
 
 /**
  * Finds the source edit that leaves a field to its owner. The edit is made on top of `earlierTexts`, the file texts
- * that earlier edits produced.
+ * that earlier edits produced. `unitSnapshots` are those of the unit's objects.
  */
 export async function leaveFieldToOwner(
   unit: RenderedUnit,
   snapshot: Snapshot,
   field: FieldToLeave,
   earlierTexts: CandidateTexts,
+  unitSnapshots: readonly Snapshot[],
 ): Promise<LeavingResult> {
   const { path, managers } = field;
   const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
@@ -69,6 +72,8 @@ export async function leaveFieldToOwner(
     path: toWrittenPath(snapshot, path),
     samePaths,
     reasonToKeep,
+    unitSnapshots,
+    isLeftToo: (other: Snapshot, otherPath: FieldPath) => isLeftToo(snapshot, field, other, otherPath),
   };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
@@ -80,18 +85,47 @@ export async function leaveFieldToOwner(
   if (edit.helmFlag !== undefined)
     return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
 
-  const { otherUnitNames, keepsField } = edit;
-  const otherUnits = otherUnitNames.length > 1 ? formatCount(otherUnitNames.length, "other") : otherUnitNames[0];
+  const { keepsField } = edit;
   const resetsOnce = resetValue !== undefined && !keepsField;
   const conflict = findContestedField(snapshot, path)?.conflict;
   const installsStrictly =
     conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
-  const drawback = [
+  const drawbacks = [
     resetsOnce && `Helm 3 resets it to ${resetValue} once`,
     installsStrictly && "a new install starts with Fail, before the webhook's server runs",
-    otherUnits && `the edit also changes ${otherUnits}`,
-  ].find((text) => typeof text === "string");
-  return { ...edit, command, drawback };
+    describeOtherChanges(edit),
+  ].filter((text) => typeof text === "string");
+  return { ...edit, command, drawback: drawbacks.join(", and ") || undefined };
+}
+
+/** Like `leaveFieldToOwner`, for a field that an install needs: the user's template reads it from the cluster. */
+export async function leaveFieldByLookup(
+  unit: RenderedUnit,
+  snapshot: Snapshot,
+  { path }: FieldToLeave,
+  earlierTexts: CandidateTexts,
+  unitSnapshots: readonly Snapshot[],
+): Promise<LeavingResult> {
+  const edit = await searchLookupEdit(unit, { snapshot, path, unitSnapshots }, earlierTexts);
+  if ("reason" in edit) return edit;
+  const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
+  if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
+  return { ...edit, command: undefined, drawback: describeOtherChanges(edit) };
+}
+
+function describeOtherChanges({ otherUnitNames, sideEffects }: FoundEdit): string | undefined {
+  const otherUnits = otherUnitNames.length > 1 ? [formatCount(otherUnitNames.length, "other")] : otherUnitNames;
+  const names = [...otherUnits, ...sideEffects];
+  return names.length === 0 ? undefined : `the edit also changes ${formatList(names)}`;
+}
+
+/** Whether the same managers contest a field of another object, and that field can be left out like this one. */
+function isLeftToo(snapshot: Snapshot, field: FieldToLeave, other: Snapshot, path: FieldPath): boolean {
+  const conflict = findContestedField(other, path)?.conflict;
+  const names = field.managers.map(({ manager }) => manager);
+  if (conflict === undefined || !conflict.managers.every(({ manager }) => names.includes(manager))) return false;
+  const { command, reasonToKeep, resetValue } = predictRemoval(other, conflict);
+  return (command ?? reasonToKeep) === undefined && resetValue === predictRemoval(snapshot, field).resetValue;
 }
 
 /** Adds to the reason for a missing edit that the files which would usually get it are generated. */

@@ -1,21 +1,26 @@
 /**
  * Finds the edit that leaves a field of a rendered unit to its owner, by rendering one candidate after another.
- * Invariant: an edit is returned only if the unit then renders all objects as before, except for that field.
+ * Invariant: an edit is returned only if the unit then renders all objects as before, except for that field. For a
+ * chart, an edit with side effects is returned if there is no other, and names them.
  */
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
-import { isMap, stringAt, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { equalPaths, type FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import { asMap, isMap, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import { predictObjectAfterApply } from "../../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../../shared/ownership/wording/words.ts";
+import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { keepsLiveValue } from "../../../../checks/fixes/public.ts";
 import { isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
+import { type AffectedField, findChartSideEffects, isDerivedField, nameObject } from "../chartSideEffects.ts";
+import { findSameValue, printObjectIdentity } from "../sameObject.ts";
+import { renderDraft } from "../valueSlots.ts";
 import type { CandidateEdit, CandidateTexts, RenderedField } from "./candidate.ts";
 import { listInstallOnlyEdits, listTemplateEdits, listValueEdits, listValueRemovals } from "./chartEdits.ts";
 import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";
@@ -33,6 +38,10 @@ export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path"> 
    * prints in a loop.
    */
   readonly samePaths: readonly FieldPath[];
+  /** The snapshots of the unit's objects, to judge what an edit of a chart does to the other ones. */
+  readonly unitSnapshots: readonly Snapshot[];
+  /** Whether a field of one of those objects is contested in the same way, so that it may go too. */
+  readonly isLeftToo?: (snapshot: Snapshot, path: FieldPath) => boolean;
 }
 
 export interface FoundEdit extends CandidateEdit {
@@ -40,6 +49,8 @@ export interface FoundEdit extends CandidateEdit {
   readonly textsBefore: CandidateTexts;
   /** The other units whose output the edit changes too. */
   readonly otherUnitNames: readonly string[];
+  /** What else the edit changes in this unit. */
+  readonly sideEffects: readonly string[];
 }
 
 /** `reason` is phrased to end a sentence. */
@@ -64,6 +75,11 @@ export async function searchLeavingEdit(
     name: knownUnit.name,
   };
   const field = findRenderedField(unit, request);
+  // One template line may print the field for several objects, so an earlier edit may have removed this one too.
+  if (field === undefined && earlierTexts.size > 0 && isRemovedByEarlierEdit(unit, request)) {
+    const instruction = "remove it with the same edit";
+    return { instruction, texts: new Map(), textsBefore: unit.rendering.files, otherUnitNames: [], sideEffects: [] };
+  }
   if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
   const rankByReach = ({ otherUnitNames, texts, isKeptOnInstall }: FoundEdit): number => {
     // Prefer an edit that keeps the field on install, since any other changes what a new cluster gets.
@@ -76,12 +92,16 @@ export async function searchLeavingEdit(
     .map((candidate): FoundEdit => {
       const sharedFiles = [...candidate.texts.keys()].filter((file) => file !== candidate.neutralFile);
       const otherUnitNames = [...new Set(sharedFiles.flatMap((file) => knownUnit.listOtherUnitNamesUsing(file)))];
-      return { ...candidate, otherUnitNames, textsBefore: unit.rendering.files };
+      return { ...candidate, otherUnitNames, sideEffects: [], textsBefore: unit.rendering.files };
     })
     .sort((a, b) => rankByReach(a) - rankByReach(b));
   let sideEffectReason: string | undefined;
+  let editWithSideEffects: FoundEdit | undefined;
   for (const candidate of candidates.slice(0, maxTrials)) {
-    const { texts, helmFlag, chartValue, keepsField, additions = [] } = candidate;
+    const { texts, helmFlag, keepsField, additions = [] } = candidate;
+    const draftVerdict = await judgeDraft(field, candidate);
+    if (draftVerdict?.obstacle !== undefined) sideEffectReason ??= describeObstacle(candidate, draftVerdict.obstacle);
+    if (draftVerdict !== undefined) continue;
     const edited = await knownUnit.renderEdited({
       texts: new Map([...earlierTexts, ...texts]),
       trace: "objects",
@@ -89,14 +109,17 @@ export async function searchLeavingEdit(
     });
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
     if (keepsField ? !isIgnoredByDeployer(field, edited) : !lacksField(field, edited)) continue;
-    const changedObject = findOtherChange(field, edited, keepsField === true, request.samePaths);
-    if (changedObject === undefined)
+    const hasOtherChange = changesMoreThanField(field, edited, keepsField === true, request.samePaths);
+    if (hasOtherChange && (unit.release === undefined || keepsField)) continue;
+    const { sideEffects = [], obstacle } = hasOtherChange ? judgeChartEdit(field, edited, request) : {};
+    if (obstacle !== undefined) sideEffectReason ??= describeObstacle(candidate, obstacle);
+    else if (sideEffects.length > 0) editWithSideEffects ??= { ...candidate, sideEffects };
+    else
       return keepsField || helmFlag !== undefined
         ? candidate
         : withoutDeadValues(knownUnit, field, candidate, edited, earlierTexts);
-    if (chartValue !== undefined)
-      sideEffectReason ??= `the chart value ${chartValue} removes it, but also changes ${changedObject}`;
   }
+  if (editWithSideEffects !== undefined) return editWithSideEffects;
   const isChart = unit.release !== undefined;
   const defaultReason = isChart
     ? "no value of the chart is known to remove it"
@@ -106,6 +129,72 @@ export async function searchLeavingEdit(
       ? ", so the chart must render it on install only"
       : "";
   return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
+}
+
+function isRemovedByEarlierEdit(unit: RenderedUnit, { snapshot, reasonToKeep }: SearchRequest): boolean {
+  return (
+    unit.release !== undefined &&
+    reasonToKeep === undefined &&
+    findSameObject(unit, snapshot.object.value) !== undefined
+  );
+}
+
+function describeObstacle({ chartValue }: CandidateEdit, obstacle: string): string {
+  return chartValue === undefined
+    ? `the edit that removes it would also ${obstacle}`
+    : `the chart value ${chartValue} removes it, but would also ${obstacle}`;
+}
+
+/**
+ * Rules out a chart value with one run of Helm, since verifying an edit takes several. Undefined if the value may work.
+ * Without an `obstacle`, it does not remove the field.
+ */
+async function judgeDraft(
+  field: RenderedField,
+  { switchWrite }: CandidateEdit,
+): Promise<{ readonly obstacle?: string } | undefined> {
+  const { unit, object, path, snapshot } = field;
+  if (switchWrite === undefined) return undefined;
+  const draft = await renderDraft(field, [switchWrite]);
+  if (toKeyPath(draft?.object, path, snapshot.kind.type) !== undefined) return {};
+  // A draft lacks what the deployer changes after Helm.
+  if (unit.deployer !== undefined) return undefined;
+  if (draft === undefined) return {};
+  const parentPath = path.slice(0, -1);
+  const hasSiblings = asMap(valueAtPath(object.value, parentPath, snapshot.kind.type)).size > 1;
+  if (hasSiblings && toKeyPath(draft.object, parentPath, snapshot.kind.type) === undefined)
+    return { obstacle: `remove the rest of ${formatShortFieldPath(parentPath)}` };
+  const obstacle = findNewAutoscaler(draft.objects.filter((value) => findSameObject(unit, value) === undefined));
+  return obstacle === undefined ? undefined : { obstacle };
+}
+
+/** Words a new autoscaler as an obstacle: it would take the field from the owner that the field is to be left to. */
+function findNewAutoscaler(addedObjects: readonly Value[]): string | undefined {
+  const autoscaler = addedObjects.find((value) => valueAt(value, "spec", "scaleTargetRef") !== undefined);
+  return autoscaler === undefined ? undefined : `add ${nameObject(autoscaler)}, which then sets it`;
+}
+
+/**
+ * Lists the side effects of an edit of a chart, or says what rules it out. An edit may add and change things, but of
+ * other fields it may remove only those that the same template line prints.
+ */
+function judgeChartEdit(
+  field: RenderedField,
+  edited: RenderedUnit,
+  { samePaths, unitSnapshots, isLeftToo }: SearchRequest,
+): { readonly sideEffects?: readonly string[]; readonly obstacle?: string | undefined } {
+  const isIntended = ({ object, snapshot, path, after }: AffectedField): boolean => {
+    if (object === field.object) return [field.path, ...samePaths].some((own) => equalPaths(own, path));
+    return after === undefined && snapshot !== undefined && isLeftToo?.(snapshot, path) === true;
+  };
+  const { fields, names, addedObjects, obstacle } = findChartSideEffects(field.unit, edited, unitSnapshots, isIntended);
+  const removed = fields.find(
+    ({ path, after }) => after === undefined && formatShortFieldPath(path.slice(-1)) !== field.name,
+  );
+  if (obstacle !== undefined) return { obstacle };
+  if (removed !== undefined)
+    return { obstacle: `remove ${formatShortFieldPath(removed.path)} of ${nameObject(removed.object.value)}` };
+  return { sideEffects: names.filter((name) => !isDerivedField(name)), obstacle: findNewAutoscaler(addedObjects) };
 }
 
 /**
@@ -145,7 +234,7 @@ function listCandidates(field: RenderedField, { reasonToKeep }: SearchRequest): 
   if (reasonToKeep !== undefined) return ignoreEdits;
   const patchEdits = patch ? listControllerEdits(field, patch.name, patch.additions) : [];
   const installOnlyEdits =
-    release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field, release) : [];
+    release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits(field) : [];
   const removals =
     release === undefined
       ? [...listOverlayEdits(field), ...patchEdits]
@@ -192,13 +281,13 @@ function isIgnoredByDeployer({ snapshot, path, keys }: RenderedField, { deployer
   return keepsLiveValue(ignoringSnapshot, path) && equalValues(predictRest(snapshot), predictRest(ignoringSnapshot));
 }
 
-/** Names an object that the edit adds, removes or changes in more than the field. */
-function findOtherChange(
+/** Whether the edit adds or removes an object, or changes one in more than the field. */
+function changesMoreThanField(
   { unit, object, snapshot, path, keys }: RenderedField,
   edited: RenderedUnit,
   keepsField: boolean,
   samePaths: SearchRequest["samePaths"],
-): string | undefined {
+): boolean {
   const parent = valueAtKeyPath(object.value, keys.slice(0, -1));
   const emptiedParent = isMap(parent) ? new Map([...parent].filter(([key]) => key !== keys.at(-1))) : null;
   const expectedValues = keepsField
@@ -209,7 +298,7 @@ function findOtherChange(
       ];
   const before = indexObjects(unit);
   const after = indexObjects(edited);
-  const changedId = [...new Set([...before.keys(), ...after.keys()])].find((id) => {
+  return [...new Set([...before.keys(), ...after.keys()])].some((id) => {
     const oldObject = before.get(id);
     const newObject = after.get(id);
     if (oldObject === undefined || newObject === undefined) return true;
@@ -217,29 +306,19 @@ function findOtherChange(
       equalValues(value, newObject.value),
     );
   });
-  const changedValue = changedId === undefined ? undefined : (before.get(changedId) ?? after.get(changedId))?.value;
-  return changedValue === undefined
-    ? undefined
-    : `${stringAt(changedValue, "kind")} ${stringAt(changedValue, "metadata", "name")}`;
 }
 
 function indexObjects({ rendering }: RenderedUnit): ReadonlyMap<string, RenderedObject> {
-  return new Map(rendering.objects.map((object) => [identifyObject(object.value, true), object]));
+  return new Map(rendering.objects.map((object) => [printObjectIdentity(object.value, true), object]));
 }
 
-/** Finds an object by kind, name and namespace. A deployer may have added the namespace to a manifest that has none. */
-export function findSameObject({ rendering }: RenderedUnit, value: Value): RenderedObject | undefined {
-  const listMatches = (withNamespace: boolean): readonly RenderedObject[] =>
-    rendering.objects.filter(
-      (object) => identifyObject(object.value, withNamespace) === identifyObject(value, withNamespace),
-    );
-  const exactMatches = listMatches(true);
-  const matches = exactMatches.length > 0 ? exactMatches : listMatches(false);
-  return matches.length === 1 ? matches[0] : undefined;
-}
-
-function identifyObject(value: Value, withNamespace: boolean): string {
-  const keyPaths = [["apiVersion"], ["kind"], ["metadata", "name"]];
-  if (withNamespace) keyPaths.push(["metadata", "namespace"]);
-  return JSON.stringify(keyPaths.map((keys) => stringAt(value, ...keys)));
+export function findSameObject(
+  { rendering }: Pick<RenderedUnit, "rendering">,
+  value: Value,
+): RenderedObject | undefined {
+  const sameValue = findSameValue(
+    rendering.objects.map((object) => object.value),
+    value,
+  );
+  return rendering.objects.find((object) => object.value === sameValue);
 }

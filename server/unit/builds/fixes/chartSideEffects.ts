@@ -1,0 +1,134 @@
+/**
+ * Lists what an edit of a chart or its values changes besides its field. One value or template line often sets many
+ * fields, which is no reason to refuse the edit. Invariant: an edit that removes an object, fails an apply or loses data
+ * has an `obstacle`.
+ */
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { timeInputName } from "../../../../shared/ownership/model/renderFacts.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  type DifferingField,
+  splitDifference,
+} from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { deducedType } from "../../../../shared/schema/deduced.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { formatCount } from "../../../../shared/util/text.ts";
+import { causesNewError } from "../../../checks/fixes/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { RenderedObject } from "../../../repository/render/public.ts";
+import type { FileAnalyzer } from "../../analysis/analysis.ts";
+import type { UnitBuild } from "../builds.ts";
+import { findSameValue } from "./sameObject.ts";
+
+/** A field that differs between two renderings. */
+export interface AffectedField extends DifferingField {
+  /** The object before the edit. */
+  readonly object: RenderedObject;
+  /** Undefined if the object was not analyzed. */
+  readonly snapshot: Snapshot | undefined;
+}
+
+export interface ChartSideEffects {
+  readonly fields: readonly AffectedField[];
+  /** The objects that only the edited unit renders. */
+  readonly addedObjects: readonly Value[];
+  /** The fields and the added objects, each phrased to follow "changes". */
+  readonly names: readonly string[];
+  /** Why the edit must not be made, phrased to follow "would". */
+  readonly obstacle: string | undefined;
+}
+
+export function listBuildSnapshots(analysis: FileAnalyzer, build: UnitBuild | undefined): readonly Snapshot[] {
+  return (
+    build?.file.parts
+      .flatMap((document) => analysis.getSnapshots(build.file, document))
+      .filter((snapshot) => snapshot !== undefined) ?? []
+  );
+}
+
+/** Compares two renderings. A field that gets its live value is no side effect, since the apply does not change it. */
+export function findChartSideEffects(
+  before: RenderedUnit,
+  after: RenderedUnit,
+  snapshots: readonly Snapshot[],
+  isIntended: (field: AffectedField) => boolean,
+): ChartSideEffects {
+  const editedValues = after.rendering.objects.map(({ value }) => value);
+  const snapshotsByValue = new Map(snapshots.map((snapshot) => [snapshot.object.value, snapshot]));
+  const fields: AffectedField[] = [];
+  const counterparts = new Set<Value>();
+  let obstacle: string | undefined;
+  for (const [index, object] of before.rendering.objects.entries()) {
+    const atSameIndex = editedValues[index] ?? null;
+    const edited = equalValues(atSameIndex, object.value) ? atSameIndex : findSameValue(editedValues, object.value);
+    if (edited === undefined) {
+      obstacle ??= `remove ${nameObject(object.value)}`;
+      continue;
+    }
+    counterparts.add(edited);
+    if (edited === atSameIndex && equalValues(edited, object.value)) continue;
+    const snapshot = snapshotsByValue.get(findSameValue([...snapshotsByValue.keys()], object.value) ?? null);
+    const type = snapshot?.kind.type ?? deducedType;
+    const changedFields = [...splitDifference({ path: [], before: object.value, after: edited }, type, () => true)]
+      .map((difference) => ({ ...difference, object, snapshot }))
+      .filter((field) => !isIntended(field) && !getsLiveValue(field) && !isVolatile(field));
+    fields.push(...changedFields);
+    obstacle ??= findHarm(changedFields, edited);
+  }
+  const addedObjects = editedValues.filter((value) => !counterparts.has(value));
+  const names = [...nameFields(fields), ...addedObjects.map((value) => `the release by adding ${nameObject(value)}`)];
+  return { fields, addedObjects, names, obstacle };
+}
+
+function getsLiveValue({ path, after, snapshot }: AffectedField): boolean {
+  const live = snapshot && valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
+  return after !== undefined && live !== undefined && equalValues(after, live);
+}
+
+/** Whether the field differs between any two renderings, because it prints the time. */
+function isVolatile({ object, path, snapshot, after }: AffectedField): boolean {
+  const pointer = toJsonPointer(toKeyPath(object.value, path, snapshot?.kind.type ?? deducedType) ?? []);
+  const inputs = after === undefined ? [] : (object.unknownInputs ?? []);
+  return inputs.some(({ name, fields }) => name === timeInputName && fields.includes(pointer));
+}
+
+function findHarm(fields: readonly AffectedField[], edited: Value): string | undefined {
+  const [{ object, snapshot } = {}] = fields;
+  if (object === undefined) return undefined;
+  // The snapshot of a Secret has masked values, so it cannot take the rendered ones.
+  if (stringAt(edited, "kind") === "Secret" || snapshot?.object.hasMaskedValues)
+    return fields.some(({ after }) => after === undefined) ? `remove data from ${nameObject(edited)}` : undefined;
+  if (snapshot === undefined) return undefined;
+  const withValue = (value: Value): Snapshot => ({ ...snapshot, object: { ...snapshot.object, value } });
+  return causesNewError(withValue(object.value), withValue(edited))
+    ? `make the apply of ${nameObject(edited)} fail or lose data`
+    : undefined;
+}
+
+/** Names a field once for all objects that have it, such as a label with the version. */
+function nameFields(fields: readonly AffectedField[]): readonly string[] {
+  return [...groupBy(fields, ({ path }) => formatShortFieldPath(path))].map(([name, namesakes]) => {
+    const objects = new Set(namesakes.map(({ object }) => object));
+    return `${name} of ${objects.size > 1 ? formatCount(objects.size, "object") : nameObject(namesakes[0].object.value)}`;
+  });
+}
+
+export function nameObject(value: Value): string {
+  return `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
+}
+
+/** Whether a side effect is only a digest of other content, such as the checksum that restarts pods. */
+export function isDerivedField(name: string): boolean {
+  return /checksum|hash/i.test(name);
+}
+
+/** Whether a side effect follows from the field itself: a checksum, or a label that repeats the image's version. */
+export function isMinorSideEffect({ path, after }: AffectedField): boolean {
+  const name = formatShortFieldPath(path);
+  return after !== undefined && (isDerivedField(name) || /labels\..*version$/.test(name));
+}

@@ -1,0 +1,432 @@
+/**
+ * `resolve` finds the value or template line for a contested field of a chart, and the real Helm then keeps the live
+ * value over two upgrades.
+ */
+import { randomUUID } from "node:crypto";
+import { chmodSync, readFileSync, rmSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, inject, test } from "vitest";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import { cli } from "../support/cli.ts";
+import { folderWith } from "../support/folder.ts";
+import { createSourceEnvironment } from "../support/remoteSources.ts";
+import { programsIn } from "./repositories/programs.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+
+type Files = Readonly<Record<string, string>>;
+
+interface ProjectOptions {
+  /** The chart's files other than Chart.yaml. */
+  readonly chart: Files;
+  readonly values?: string;
+  readonly isPacked?: boolean;
+  readonly helm?: "helm3" | "helm4";
+}
+
+async function installProject({ chart, values = "team: books\n", isPacked = true, helm = "helm4" }: ProjectOptions) {
+  const chartFiles = { "Chart.yaml": 'apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: "1.0"\n', ...chart };
+  const { root, write } = folderWith({
+    ...Object.fromEntries(Object.entries(chartFiles).map(([name, text]) => [`web/${name}`, text])),
+    "prod.yaml": values,
+  });
+  const { must } = programsIn(root, cluster, inject("deployers"));
+  const namespace = `values-${randomUUID().slice(0, 8)}`;
+  const chartPath = isPacked ? "web-1.0.0.tgz" : "web";
+  if (isPacked) {
+    await must(helm, ["package", "web"]);
+    rmSync(path.join(root, "web"), { recursive: true });
+  }
+  const startLog = path.join(folderWith({ starts: "" }).root, "starts");
+  const realHelm = path.join(inject("deployers"), helm);
+  const countingHelm = folderWith().write("helm", `#!/bin/sh\necho >> "${startLog}"\nexec "${realHelm}" "$@"\n`);
+  chmodSync(countingHelm, 0o755);
+  const upgrade = (flags: readonly string[] = [], release = "web", target = namespace): Promise<string> =>
+    must(helm, ["upgrade", "-i", release, chartPath, "-f", "prod.yaml", "-n", target, "--create-namespace", ...flags]);
+  await upgrade();
+  const inputs = `--helm ${chartPath} --release web --values prod.yaml -n ${namespace} --kubeconfig ${cluster.kubeconfig}`;
+  return {
+    namespace,
+    upgrade,
+    write,
+    read: (file: string): string => readFileSync(path.join(root, file), "utf8"),
+    countStarts: (): number => readFileSync(startLog, "utf8").length,
+    kubectl: (line: string, target = namespace): Promise<string> => must("kubectl", [...line.split(" "), "-n", target]),
+    run: (command: string) =>
+      cli(`${command} ${inputs}`, {
+        cwd: root,
+        client: createCluster(),
+        variables: { ...createSourceEnvironment(countingHelm), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath },
+      }),
+  };
+}
+
+interface DeploymentParts {
+  readonly name?: string;
+  readonly labels?: string;
+  readonly selector?: string;
+  readonly podMetadata?: string;
+  readonly image?: string;
+  readonly container?: string;
+}
+
+function printDeployment(parts: DeploymentParts): string {
+  const { name = "web", labels = "{}", selector = `{app: ${name}}`, podMetadata = "", container = "" } = parts;
+  return `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: ${name}
+  labels: ${labels}
+spec:
+  selector:
+    matchLabels: ${selector}
+  template:
+    metadata:
+      labels: ${selector}
+${podMetadata}
+    spec:
+      containers:
+        - name: app
+          image: "${parts.image ?? "example.test/app:1.0"}"
+${container}
+`;
+}
+
+function createChart(defaults: string, parts: DeploymentParts): Files {
+  return { "values.yaml": defaults, "templates/web.yaml": printDeployment(parts) };
+}
+
+const containerPointer = "/spec/template/spec/containers/0";
+const patchContainer = (op: string, pointer: string, value: unknown): string =>
+  `patch deploy/web --type=json -p ${JSON.stringify([{ op, path: containerPointer + pointer, value }])}`;
+const readPod = "get deploy/web -o jsonpath={.spec.template}";
+
+const splitImage = "{{ .Values.image.registry }}/{{ .Values.image.repository }}:{{ .Values.image.tag }}";
+const splitImageDefaults = 'image:\n  registry: example.test\n  repository: shop/app\n  tag: "1.0"\n';
+const digest = `sha256:${"a".repeat(64)}`;
+const withDigest = createChart(`${splitImageDefaults}  digest: ${digest}\n`, {
+  image: `${splitImage}{{ with .Values.image.digest }}@{{ . }}{{ end }}`,
+});
+const printArguments = (extra: string, last = ""): string =>
+  `          args:\n            - --level={{ .Values.level }}\n${extra}\n${last}`;
+const listedArguments = "{{- range .Values.extraArgs }}\n            - {{ . }}\n{{- end }}";
+const mappedArguments =
+  "{{- range $name, $value := .Values.extraArgs }}\n            - --{{ $name }}={{ $value }}\n{{- end }}";
+const manySections = Array.from({ length: 20 }, (_, index) => `part${index}:\n  resources: {}\n`).join("");
+
+describe.each(["helm4", "helm3"] as const)("take-theirs with %s", (helm) => {
+  test.each([
+    {
+      name: "a tag that a label repeats",
+      chart: createChart(splitImageDefaults, { image: splitImage, labels: '{version: "{{ .Values.image.tag }}"}' }),
+      edit: "set image deploy/web app=example.test/shop/app:1.1",
+      field: "image",
+      values: 'image:\n  tag: "1.1"\n',
+    },
+    {
+      name: "another registry, repository and tag",
+      chart: createChart(splitImageDefaults, { image: splitImage }),
+      edit: "set image deploy/web app=mirror.test:5000/fork/app:v2",
+      field: "image",
+      values: "image:\n  registry: mirror.test:5000\n  repository: fork/app\n  tag: v2\n",
+    },
+    {
+      name: "a tag in place of a digest",
+      chart: withDigest,
+      edit: "set image deploy/web app=example.test/shop/app:v2",
+      field: "image",
+      values: 'image:\n  tag: v2\n  digest: ""\n',
+    },
+    {
+      name: "a tag that is only a comment, and is read through a variable",
+      chart: createChart(
+        "other:\n  image:\n    tag: x\nmain:\n  image:\n    # Overrides the version.\n    # tag: v0\n    pull: no\n",
+        {
+          image: "example.test/app:{{ $image := .Values.main.image }}{{ $image.tag | default .Chart.AppVersion }}",
+        },
+      ),
+      edit: "set image deploy/web app=example.test/app:v2",
+      field: "image",
+      values: "main:\n  image:\n    tag: v2\n",
+    },
+    {
+      name: "a flag in a map of extraArgs, beside a changed flag with a value of its own",
+      chart: createChart("level: 2\nextraArgs: {}\n", { container: printArguments(mappedArguments) }),
+      edit: patchContainer("replace", "/args", ["--level=5", "--mode=fast"]),
+      field: "args",
+      values: "level: 5\nextraArgs:\n  mode: fast\n",
+    },
+    {
+      name: "a flag of the command",
+      chart: createChart("level: 2\nextraArgs: []\n", {
+        container: printArguments(listedArguments).replace("args:", "command:"),
+      }),
+      edit: patchContainer("add", "/command/-", "--verbose"),
+      field: "command",
+      values: "extraArgs:\n- --verbose\n",
+    },
+    {
+      name: "a number to which the template adds one",
+      chart: createChart("timeout: 5\n", {
+        container:
+          "          livenessProbe:\n            tcpSocket: {port: 80}\n            timeoutSeconds: {{ add1 .Values.timeout }}",
+      }),
+      edit: patchContainer("replace", "/livenessProbe/timeoutSeconds", 9),
+      field: "timeoutSeconds",
+      values: "timeout: 8\n",
+    },
+    {
+      name: "a subchart's image",
+      chart: {
+        "charts/db/Chart.yaml": "apiVersion: v2\nname: db\nversion: 1.0.0\n",
+        "charts/db/values.yaml": splitImageDefaults,
+        "charts/db/templates/web.yaml": printDeployment({ image: splitImage }),
+      },
+      edit: "set image deploy/web app=mirror.test/shop/app:v2",
+      field: "image",
+      values: "db:\n  image:\n    registry: mirror.test\n    tag: v2\n",
+    },
+    {
+      name: "a limit, where an empty value stands for a preset and many sections have one",
+      chart: createChart(`${manySections}zone:\n  resources: {}\n`, {
+        container: `          resources: {{ .Values.zone.resources | default (dict "limits" (dict "cpu" "1" "memory" "1Gi")) | toJson }}`,
+      }),
+      edit: "set resources deploy/web --limits=memory=2Gi",
+      field: "memory",
+      values: 'zone:\n  resources:\n    limits:\n      cpu: "1"\n      memory: 2Gi\n',
+    },
+  ])("$name", async ({ chart, edit, field, values }) => {
+    const { kubectl, run, read, upgrade } = await installProject({ chart, helm });
+    await kubectl(edit);
+    const livePod = await kubectl(readPod);
+    expect(await run(`resolve --choose ${field}=take-theirs --write`)).toMatchObject({ code: 0 });
+    expect(read("prod.yaml")).toBe(`team: books\n${values}`);
+    await upgrade();
+    await upgrade();
+    expect(await kubectl(readPod)).toBe(livePod);
+  });
+});
+
+test("a pod annotation goes to the documented value, and not to an older or a global one", async () => {
+  const merged =
+    "merge (dict) .Values.global.podAnnotations (.Values.annotations | default dict) (.Values.podAnnotations | default dict)";
+  const { kubectl, run, read } = await installProject({
+    chart: createChart("global:\n  podAnnotations: {}\n# podAnnotations: {}\n", {
+      podMetadata: `      annotations: {{ ${merged} | toJson }}`,
+    }),
+  });
+  await kubectl('patch deploy/web -p {"spec":{"template":{"metadata":{"annotations":{"scrape":"often"}}}}}');
+  expect(await run("fix --keep-live scrape --write")).toMatchObject({ code: 0 });
+  expect(read("prod.yaml")).toBe("team: books\npodAnnotations:\n  scrape: often\n");
+});
+
+test("a flag that the chart prints at another position is kept by one forced upgrade", async () => {
+  const { kubectl, run, upgrade } = await installProject({
+    chart: createChart("level: 2\nextraArgs: []\n", {
+      container: printArguments(listedArguments, "            - --port=80"),
+    }),
+  });
+  await kubectl(patchContainer("add", "/args/-", "--verbose"));
+  expect((await run("fix --keep-live args")).stderr).toContain("which needs a forced apply");
+  const { stdout } = await run("resolve --choose args=take-theirs --write");
+  expect(stdout).toContain("--force-conflicts");
+  await upgrade(["--server-side=true", "--force-conflicts"]);
+  await upgrade();
+  expect(await kubectl(readPod)).toContain('["--level=2","--verbose","--port=80"]');
+});
+
+test("a value that would also change the selector is refused, with that reason", async () => {
+  const { kubectl, run } = await installProject({
+    chart: createChart(splitImageDefaults, { image: splitImage, selector: '{version: "{{ .Values.image.tag }}"}' }),
+  });
+  await kubectl("set image deploy/web app=example.test/shop/app:1.1");
+  expect((await run("resolve")).stdout).toContain(
+    "take-theirs, since the edit that sets it would also make the apply of Deployment web fail or lose data",
+  );
+  expect((await run("check")).stdout).toContain("No safe edit was found to keep the live value");
+  expect((await run("fix --keep-live image --write")).stderr).toContain("would also make the apply");
+});
+
+test("a value that the chart rejects is refused with the chart's own words", async () => {
+  const guard = '{{ if ne .Values.image.registry "example.test" }}{{ fail "unknown registry" }}{{ end }}';
+  const { kubectl, run } = await installProject({
+    chart: { ...createChart(splitImageDefaults, { image: splitImage }), "templates/NOTES.txt": guard },
+  });
+  await kubectl("set image deploy/web app=mirror.test/shop/app:1.0");
+  expect((await run("resolve")).stdout).toMatch(/take-theirs, since the chart rejects .*unknown registry/);
+});
+
+describe("a switch that leaves a field, and also renders an object", () => {
+  const chart = {
+    "values.yaml": "isManaged: false\n",
+    "templates/settings.yaml": `apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: settings
+data:
+  region: north
+  {{- if not .Values.isManaged }}
+  mode: passive
+  {{- end }}
+`,
+    "templates/note.yaml":
+      "{{- if .Values.isManaged }}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: note}\n{{- end }}\n",
+  };
+  const setMode = 'patch configmap/settings --field-manager=manager -p {"data":{"mode":"active"}}';
+
+  test("is offered with that consequence", async () => {
+    const { kubectl, run, upgrade } = await installProject({ chart });
+    await kubectl(setMode);
+    expect((await run("check")).stdout).toContain(
+      "set isManaged: true in prod.yaml (the edit also changes the release by adding ConfigMap note)",
+    );
+    expect(await run("resolve --choose mode=leave --write")).toMatchObject({ code: 0 });
+    await upgrade();
+    expect(await kubectl("get configmap/settings -o jsonpath={.data.mode}")).toBe("active");
+  });
+
+  test("is refused if that object exists outside the release", async () => {
+    const { kubectl, run } = await installProject({ chart });
+    await kubectl(setMode);
+    await kubectl("create configmap note");
+    expect((await run("resolve")).stdout).toContain(
+      "leave, since its edit would add ConfigMap note, whose apply would fail",
+    );
+  });
+});
+
+test("check does not search for values, and resolve renders each choice once", async () => {
+  const { kubectl, run, countStarts } = await installProject({
+    chart: createChart(`${splitImageDefaults}level: 2\nextraArgs: []\n${manySections}`, {
+      image: splitImage,
+      container: printArguments(listedArguments),
+    }),
+  });
+  await run("check");
+  const uncontestedStarts = countStarts();
+  await kubectl("set image deploy/web app=mirror.test/shop/app:1.1");
+  await kubectl(patchContainer("add", "/args/-", "--verbose"));
+  expect(await run("check")).toMatchObject({ code: 1 });
+  const checkStarts = countStarts() - uncontestedStarts;
+  expect(checkStarts).toBeLessThanOrEqual(5);
+  expect((await run("resolve")).stdout.match(/\[take-theirs\]/g)).toHaveLength(2);
+  expect(countStarts() - uncontestedStarts - checkStarts).toBeLessThanOrEqual(checkStarts + 2);
+});
+
+describe("the user's own template", () => {
+  const settings = (data: string): Files => ({
+    "values.yaml": "tenants: [red, blue]\n",
+    "templates/settings.yaml": `{{- range .Values.tenants }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ . }}
+data:
+  region: north
+${data}{{- end }}
+`,
+  });
+  const setMode = (name: string, mode: string): string =>
+    `patch configmap/${name} --field-manager=manager -p {"data":{"mode":"${mode}"}}`;
+  const readModes = "get configmap/red configmap/blue -o jsonpath={.items[*].data.mode}";
+  const chooseForBoth = (intent: string): string =>
+    `resolve --choose ConfigMap/red:data.mode=${intent} --choose ConfigMap/blue:data.mode=${intent} --write`;
+
+  test("a line in a loop is left for all its objects", async () => {
+    const { kubectl, run, upgrade } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
+    for (const name of ["red", "blue"]) await kubectl(setMode(name, "active"));
+    expect(await run(chooseForBoth("leave"))).toMatchObject({ code: 0 });
+    await upgrade();
+    await kubectl(setMode("red", "paused"));
+    await upgrade();
+    expect(await kubectl(readModes)).toBe("paused active");
+  });
+
+  test("a literal in a branch of a loop takes the live value", async () => {
+    const branches =
+      "  {{- if $.Values.isTest }}\n  mode: test\n  {{- else }}\n  mode: passive # at first\n  {{- end }}\n";
+    const { kubectl, run, read, upgrade } = await installProject({ chart: settings(branches), isPacked: false });
+    for (const name of ["red", "blue"]) await kubectl(setMode(name, "active"));
+    expect(await run(chooseForBoth("take-theirs"))).toMatchObject({ code: 0 });
+    expect(read("web/templates/settings.yaml")).toBe(
+      settings(branches.replace("passive", "active"))["templates/settings.yaml"],
+    );
+    await upgrade();
+    expect(await kubectl(readModes)).toBe("active active");
+  });
+
+  test("an edit that also changes an uncontested object says so, and is not recommended", async () => {
+    const { kubectl, run } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
+    await kubectl(setMode("red", "active"));
+    const { stdout } = await run("resolve --yes");
+    expect(stdout).toMatch(/\[leave\] .*also changes data\.mode of ConfigMap blue/);
+    expect(stdout).toContain("Choose for 1 open field");
+  });
+
+  test("a live value never becomes template code", async () => {
+    const { kubectl, run } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
+    await kubectl(setMode("red", "{{.Release.Name}}"));
+    expect((await run("resolve")).stdout).not.toContain("[take-theirs]");
+  });
+
+  test("the last keys of a block inside a condition go with their parent", async () => {
+    const printSecret = (data: string): string =>
+      `{{- if not .Values.external }}\napiVersion: v1\nkind: Secret\nmetadata:\n  name: serving\n${data}{{- end }}\n`;
+    const { kubectl, run, read, upgrade } = await installProject({
+      chart: { "templates/secret.yaml": printSecret('data:\n  server.crt: ""\n  "server.key": ""\n') },
+      isPacked: false,
+    });
+    await kubectl('patch secret/serving --field-manager=queue -p {"data":{"server.crt":"YQ==","server.key":"Yg=="}}');
+    expect(await run("resolve --yes --write")).toMatchObject({ code: 0 });
+    expect(read("web/templates/secret.yaml")).toBe(printSecret(""));
+    await upgrade();
+    expect(await kubectl("get secret/serving -o jsonpath={.data}")).toBe('{"server.crt":"YQ==","server.key":"Yg=="}');
+  });
+
+  describe.each(["helm4", "helm3"] as const)("lookup with %s", (helm) => {
+    test("keeps a selector's key, and a new release still gets the template's", async () => {
+      const service = `apiVersion: v1
+kind: Service
+metadata:
+  name: "{{ .Release.Name }}-writer"
+spec:
+  clusterIP: None
+  selector:
+    app: {{ .Release.Name }}
+    pod: {{ .Release.Name }}-0
+`;
+      const chart = { "templates/service.yaml": service };
+      const { kubectl, run, upgrade } = await installProject({ chart, isPacked: false, helm });
+      const failOver = (pod: string): Promise<string> =>
+        kubectl(`patch service/web-writer --type=merge -p {"spec":{"selector":{"pod":"${pod}"}}}`);
+      const readPodName = (name: string): Promise<string> =>
+        kubectl(`get service/${name} -o jsonpath={.spec.selector.pod}`);
+      await failOver("web-1");
+      expect(await run("resolve --choose selector=leave --write")).toMatchObject({ code: 0 });
+      await upgrade();
+      expect(await readPodName("web-writer")).toBe("web-1");
+      await failOver("web-2");
+      expect(await run("check")).toMatchObject({ code: 0 });
+      await upgrade();
+      await upgrade([], "other");
+      expect([await readPodName("web-writer"), await readPodName("other-writer")]).toEqual(["web-2", "other-0"]);
+    });
+
+    test("keeps the image that an updater sets", async () => {
+      const { kubectl, run, upgrade } = await installProject({ chart: createChart("", {}), isPacked: false, helm });
+      const update = (tag: string): Promise<string> =>
+        kubectl(`set image deploy/web app=example.test/app:${tag} --field-manager=updater`);
+      await update("1.1");
+      expect(await run("resolve --choose image=leave --write")).toMatchObject({ code: 0 });
+      await upgrade();
+      await update("1.2");
+      await upgrade();
+      expect(await kubectl(readPod)).toContain("app:1.2");
+      await kubectl("delete deploy/web");
+      await upgrade();
+      expect(await kubectl(readPod)).toContain("app:1.0");
+    });
+  });
+});
