@@ -105,7 +105,7 @@ test.each([
   ]);
   for (const flags of byFiles) expect(await planByCommand(root, flags), flags).toEqual(plan);
   // The editor tries resolutions only when fixes are requested.
-  const findings = plan.findings.map(({ changedBy, resolutions, ...finding }) => finding);
+  const findings = plan.findings.map(({ changedBy, hunks, resolutions, ...finding }) => finding);
   for (const file of opened) expect(await planInEditor(root, file), file).toEqual({ ...plan, findings });
 });
 
