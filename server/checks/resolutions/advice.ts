@@ -6,6 +6,7 @@
  * again" only if there is evidence for that.
  */
 
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
@@ -31,7 +32,7 @@ import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { findAdoption } from "./adoption.ts";
-import { dropsOwnEdit, isRuntimePlaceholder } from "./dispute.ts";
+import { dropsOwnEdit, findUnownedWriterName, isRuntimePlaceholder } from "./dispute.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
 import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
@@ -320,7 +321,8 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
   if (kind === "overwrite" && isSecretData(snapshot, field.path))
     return [`To keep it, first ${separateSecretInstruction}`];
-  if (kind === "overwrite" && field.managers.every((owner) => classifyManager(snapshot, owner).kind === "deployer"))
+  const isDeployer = (owner: ManagedFieldsEntry): boolean => classifyManager(snapshot, owner).kind === "deployer";
+  if (kind === "overwrite" && field.managers.length > 0 && field.managers.every(isDeployer))
     return ["To deploy it from one place only, first protect it from pruning in the other"];
   const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
@@ -384,6 +386,7 @@ function describeDoingNothing({ authorship }: Dispute): string {
 }
 
 function nameOwners({ snapshot, field }: Dispute): string {
+  if (field.managers.length === 0) return findUnownedWriterName(snapshot, field) ?? "the other writer";
   const others = field.managers.filter((owner) => !isEntryOfApplier(snapshot, owner));
   return formatOwnerNames(snapshot, others.length > 0 ? others : field.managers);
 }

@@ -22,6 +22,7 @@ import { isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, isManualEdit } from "../../../shared/ownership/owners/roles.ts";
 import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findLeftovers } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { isScaleToZero, listUndoneUnownedChanges } from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
@@ -48,6 +49,7 @@ import { removesField } from "../rules/removals/removesField.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { invalidField } from "../rules/validity/invalidField.ts";
+import { findFieldDeletedByNull, nullValue } from "../rules/validity/nullValue.ts";
 import { findFlippingField } from "./flippingField.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
 
@@ -65,11 +67,8 @@ const disputeCodes: readonly string[] = [
   staysOutOfSync,
 ].map(({ code }) => code);
 
-/**
- * The codes of the findings that say the API server rejects the object. Such a finding is a dispute only if it names
- * another manager.
- */
-const refusalCodes: readonly string[] = [invalidField.code, excludedField.code];
+/** The codes of the findings about a value of the file. Such a finding is a dispute only if it names another manager. */
+const valueCodes: readonly string[] = [invalidField.code, excludedField.code, nullValue.code];
 
 /** A cheap test before `findDispute`: false if the finding cannot have a dispute. */
 export function mayBeDisputed({
@@ -78,7 +77,7 @@ export function mayBeDisputed({
   dataLoss,
 }: Pick<Finding, "code"> & Partial<Pick<Finding, "managers" | "dataLoss">>): boolean {
   if (code === removesField.code) return dataLoss === true;
-  return disputeCodes.includes(code) || (refusalCodes.includes(code) && managers.length > 0);
+  return disputeCodes.includes(code) || (valueCodes.includes(code) && managers.length > 0);
 }
 
 /**
@@ -86,7 +85,7 @@ export function mayBeDisputed({
  * involved. Memoized.
  */
 export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
-  const isKnownCode = disputeCodes.includes(code) || refusalCodes.includes(code) || code === removesField.code;
+  const isKnownCode = disputeCodes.includes(code) || valueCodes.includes(code) || code === removesField.code;
   if (!isKnownCode || !snapshot.applier.decided) return undefined;
   const disputes = getOrCompute(getDisputeCache(snapshot), snapshot.committed?.(), () => new Map());
   return getOrCompute(disputes, `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
@@ -130,11 +129,17 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
     const { live, owner } = changedKey.liveItem;
     return toDispute("changed-key", { ...readField(snapshot, changedKey.path), live, managers: [owner] });
   }
+  if (code === nullValue.code) {
+    const field = findFieldDeletedByNull(snapshot, path);
+    return field && toDispute("overwrite", field);
+  }
   if (!disputeCodes.includes(code)) return undefined;
   if (code === lostItem.code) return toDispute("lost-item", readField(snapshot, path));
   if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
   const contested = findContestedField(snapshot, path);
   if (contested !== undefined) return toDispute(contested.taken ? "overwrite" : "conflict", contested.conflict);
+  const unowned = listUndoneUnownedChanges(snapshot).find((change) => equalPaths(change.path, path));
+  if (unowned !== undefined) return toDispute("overwrite", unowned);
   const field = findFlippingField(snapshot, path) ?? readField(snapshot, path);
   return field.managers.length === 0 || field.sent === undefined ? undefined : toDispute("overwrite", field);
 }
@@ -174,7 +179,7 @@ function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: A
   // by hand, there is no injector to rewrite it.
   if ((isInjectedValue(snapshot, field) && !isManualEdit(snapshot, managers)) || isAtOrBelow(path, fieldPath("status")))
     return "rewrites";
-  if (managers.length === 0) return "unknown";
+  if (managers.length === 0) return findUnownedWriterName(snapshot, field) === undefined ? "unknown" : "rewrites";
   if (managers.every((owner) => isRetirable(snapshot, owner))) return "former";
   if (findFlippingField(snapshot, path) !== undefined) return "rewrites";
   if (isManualEdit(snapshot, managers)) return "hand";
@@ -190,6 +195,11 @@ function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: A
   return managers.some((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")
     ? "rewrites"
     : "controller";
+}
+
+/** Names who wrote a field that has no owner, if that is known. */
+export function findUnownedWriterName({ zeroScalerName }: Snapshot, field: FieldConflict): string | undefined {
+  return field.managers.length === 0 && isScaleToZero(field) ? zeroScalerName : undefined;
 }
 
 /**

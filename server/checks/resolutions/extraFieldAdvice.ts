@@ -36,13 +36,14 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     return { advice: `To keep ${pronoun}, first ${lastAppliedRemovalInstruction}`, command };
   }
   if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
-  if (habit === "hand") {
+  const isCopy = leftovers[0]?.role === "copy";
+  if (habit === "hand" || isCopy) {
     const { writes = [], liveChange } = findProposal("keep-mine") ?? {};
     const command = liveChange && planCommands(snapshot, [liveChange])?.[0];
-    return {
-      advice: [...writes.map((write) => describeWritingDefault(snapshot, write)), keepAdvice].join(". "),
-      command,
-    };
+    const undoAdvice = isCopy
+      ? [`Remove ${pronoun} in the cluster once`]
+      : writes.map((write) => describeWritingDefault(snapshot, write));
+    return { advice: [...undoAdvice, keepAdvice].join(". "), command };
   }
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);

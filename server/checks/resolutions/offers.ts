@@ -11,7 +11,7 @@ import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownershi
 import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
-import { dropsOwnEdit } from "./dispute.ts";
+import { dropsOwnEdit, findUnownedWriterName } from "./dispute.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { type DisputeWords, describeApplyEffect, describeOfferEffect } from "./offerEffects.ts";
 import { listProposals } from "./proposals.ts";
@@ -64,8 +64,9 @@ export function describeContestedField(
 function chooseWords(dispute: Dispute): Omit<DisputeWords, "isEditedInPlace"> {
   const { snapshot, field, leftovers } = dispute;
   const others = field.managers.filter((owner) => getManagerRole(snapshot, owner) !== "own");
+  const names = others.length === 0 ? findUnownedWriterName(snapshot, field) : formatOwnerNames(snapshot, others);
   return {
-    managers: others.length === 0 ? undefined : truncate(formatOwnerNames(snapshot, others), maxNameLength),
+    managers: names && truncate(names, maxNameLength),
     values: formatValues(dispute),
     fields:
       leftovers.length > 1

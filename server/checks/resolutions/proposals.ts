@@ -23,6 +23,7 @@ import {
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { isScaleToZero } from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -182,7 +183,10 @@ function proposeLeaving({ snapshot, field, habit }: Dispute): readonly Steps[] {
   if (live === undefined || !applier.decided) return [];
   // Nobody would keep the field up to date if its owners are only anonymous entries, such as that of a restore, or old
   // entries of this file's own applier.
-  if (managers.every((owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own")) return [];
+  const isAbandoned = managers.every(
+    (owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own",
+  );
+  if (isAbandoned && !isScaleToZero(field)) return [];
   const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
   const isRemovable = isFilledIn || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
   if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
@@ -258,7 +262,10 @@ function findDefaultToWrite({ snapshot, leftovers, habit, field: { path } }: Dis
 }
 
 function proposeRetiringHolders({ snapshot, leftovers }: Dispute): readonly Steps[] {
-  if (leftovers.some(({ role, fate }) => role === "hand" || fate === "adopted" || fate === "dropped")) return [];
+  if (
+    leftovers.some(({ role, fate }) => role === "hand" || role === "copy" || fate === "adopted" || fate === "dropped")
+  )
+    return [];
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   if (retirement.step === undefined || leftovers.every((leftover) => isWithheld(retirement, leftover))) return [];
   return [{ liveChange: { kind: "retire", entries: retirement.entries } }];

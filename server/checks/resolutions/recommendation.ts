@@ -68,6 +68,8 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   const { snapshot, kind, field, authorship, habit } = dispute;
   if (kind === "lost-item") return ["keep-mine"];
   if (kind === "changed-key") return [];
+  // The user has removed these fields, and their holder only copied them.
+  if (dispute.leftovers[0]?.role === "copy") return ["keep-mine"];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined)
     return [];

@@ -182,7 +182,9 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
   const { type, resetFields } = applied.kind;
   const [writer] = managers;
   const keys = toKeyPath(state.object, path, type);
-  if (writer === undefined || readSentValue(applied, path) === undefined) return false;
+  if (readSentValue(applied, path) === undefined) return false;
+  // A write that leaves no owner cannot be simulated, and the next apply undoes it unless it ignores the field.
+  if (writer === undefined) return findIgnoredField(applied, path)?.isApplied !== false;
   // The file sends the field but the server did not store it, so the file's value is a Go zero value. Any value that
   // the other manager writes differs from it, so the field is contested again.
   if (keys === undefined) return true;

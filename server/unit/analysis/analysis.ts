@@ -35,7 +35,7 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
-import { combineRequests, needsBase, requestHistory } from "./historyRequests.ts";
+import { combineRequests, mayHaveHiddenDispute, needsBase, requestHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -235,7 +235,9 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       findings.filter(({ finding }) => needsBase(finding)).map(({ objectIndex }) => objectIndex),
     );
     const historyRequest = requestHistory(
-      [...indexesNeedingBase].flatMap((objectIndex) => objectSnapshots[objectIndex] ?? []),
+      objectSnapshots.flatMap((snapshot, objectIndex) =>
+        snapshot && (indexesNeedingBase.has(objectIndex) || mayHaveHiddenDispute(snapshot)) ? snapshot : [],
+      ),
     );
     const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };
     snapshotCache.set(documentAnalysis, objectSnapshots);

@@ -9,6 +9,7 @@ import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { getVersionedId } from "../../repository/deployers/public.ts";
 import { type DocumentCache, isComparedWithLive, toNamespaceId } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
+import { listZeroScalers, type ZeroScaler } from "./zeroScalers.ts";
 
 export interface ApplySet {
   /** Duplicate objects, keyed by analyzed document and then by object index. */
@@ -18,6 +19,7 @@ export interface ApplySet {
   /** The objects that are declared before their own Namespace, each identified by `getIdInFile`. */
   readonly beforeNamespace: ReadonlySet<string>;
   readonly podPolicies: readonly PodPolicyChange[];
+  readonly zeroScalers: readonly ZeroScaler[];
 }
 
 /** The location of an object in its file. */
@@ -41,6 +43,7 @@ export const emptyApplySet: ApplySet = {
   provided: new Set(),
   beforeNamespace: new Set(),
   podPolicies: [],
+  zeroScalers: [],
 };
 
 /** The part of an apply set that depends only on object names, which few edits change. */
@@ -105,8 +108,12 @@ export function buildApplySet(
   { duplicateIds, ...names }: ApplySetNames,
   { files, documentCache, isSingleCommand }: FileGroup,
 ): ApplySet {
-  const podPolicies = listPodPolicies(files, documentCache);
-  if (duplicateIds.size === 0) return { ...names, podPolicies, duplicates: emptyApplySet.duplicates };
+  const declared = {
+    ...names,
+    podPolicies: listPodPolicies(files, documentCache),
+    zeroScalers: listZeroScalers(files, documentCache),
+  };
+  if (duplicateIds.size === 0) return { ...declared, duplicates: emptyApplySet.duplicates };
   const locationsById = new Map<string, ObjectLocation[]>([...duplicateIds].map((id) => [id, []]));
   for (const file of files) {
     for (const document of file.parts) {
@@ -116,7 +123,7 @@ export function buildApplySet(
       }
     }
   }
-  return { ...names, podPolicies, duplicates: indexDuplicates(locationsById.values(), documentCache) };
+  return { ...declared, duplicates: indexDuplicates(locationsById.values(), documentCache) };
 }
 
 /**

@@ -1,9 +1,14 @@
-/** Decides what to read from Git. History is read only for objects with a finding about another manager's field. */
+/**
+ * Decides what to read from Git. History is read only for objects with a finding about another manager's field, or for
+ * which it decides whether there is one.
+ */
 
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findHistoryRequest } from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import { listCopyingEntries } from "../../../shared/ownership/prediction/fields/copiedFields.ts";
+import { listUnownedDifferences } from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { findHistoryRequest, readRecordedManifest } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 
 /** The findings whose words or fixes depend on what the user changed. */
 const codesNeedingBase: ReadonlySet<string> = new Set([
@@ -21,6 +26,12 @@ const codesNeedingBase: ReadonlySet<string> = new Set([
 
 export function needsBase({ code }: Finding): boolean {
   return codesNeedingBase.has(code);
+}
+
+/** Whether only the file's earlier versions can tell who added or removed a field of this object. */
+export function mayHaveHiddenDispute(snapshot: Snapshot): boolean {
+  if (listCopyingEntries(snapshot).length > 0) return true;
+  return listUnownedDifferences(snapshot).length > 0 && readRecordedManifest(snapshot) === undefined;
 }
 
 /** Returns the Git history that the snapshots need. Undefined if none needs any, so that Git is not run at all. */

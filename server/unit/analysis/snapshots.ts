@@ -56,6 +56,7 @@ import { findReinstall } from "./reinstalls.ts";
 import type { RemovedObject } from "./removalFindings.ts";
 import { collectSecondOwners, type SecondOwnerFacts } from "./secondOwners.ts";
 import { judgeStorageClass } from "./storageClasses.ts";
+import { findZeroScalerName } from "./zeroScalers.ts";
 
 export interface SnapshotDependencies extends PodPolicySources {
   readonly appliers: ApplierResolver;
@@ -90,6 +91,7 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
     Snapshot,
     | "precedesNamespace"
     | "definesKind"
+    | "zeroScalerName"
     | "keepsLiveCrd"
     | "storageClass"
     | "dryRun"
@@ -184,7 +186,7 @@ export function collectSnapshotFacts(
   sources: SnapshotDependencies,
   object: LocatedObject,
   { applier, deployerIndex, timestamps, otherUnits }: ResolvedApplier,
-  { duplicates, provided, beforeNamespace, podPolicies: declaredPolicies }: ApplySet,
+  { duplicates, provided, beforeNamespace, podPolicies: declaredPolicies, zeroScalers }: ApplySet,
 ): SnapshotFacts {
   const { live, crds, namespaces, pruning } = sources;
   const now = sources.clock();
@@ -232,6 +234,7 @@ export function collectSnapshotFacts(
       dryRun: sources.dryRunFacts.get(object, storedAnswer),
       evidentControllers: sources.evidentControllers.get(),
       liveCrd: findLiveCrd(sources, file, key),
+      zeroScalerName: findZeroScalerName(zeroScalers, file, key),
       storageClass: judgeStorageClass(sources, object),
       ...(otherUnits && { otherUnits }),
       ...findReleaseHistory(sources, file, config),

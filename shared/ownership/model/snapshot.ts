@@ -123,6 +123,8 @@ export interface Snapshot {
   readonly dryRun?:
     | { readonly warnings: readonly string[]; readonly changedPaths: readonly FieldPath[]; readonly object: Value }
     | undefined;
+  /** For a workload: an autoscaler among the checked files that may scale it to zero, such as "ScaledObject worker". */
+  readonly zeroScalerName?: string | undefined;
   /** For a workload: what restricts the pods of its namespace, if anything is known to. */
   readonly podPolicies?: PodPolicies | undefined;
   /** Set if the object's namespace is missing, and the apply creates it only after sending the object. */

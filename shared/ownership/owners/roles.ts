@@ -288,6 +288,17 @@ export function hasDeployedManifest(context: RoleContext, entry: ManagedFieldsEn
 }
 
 /**
+ * Whether a manager that is no deployer has applied most of the file's fields, as a program does that reads the live
+ * object, changes it and applies all of it.
+ */
+export function hasCopiedManifest(context: RoleContext, entry: ManagedFieldsEntry): boolean {
+  if (entry.operation !== "Apply" || entry.subresource !== "") return false;
+  if (!["controller", "unknown"].includes(getManagerRole(context, entry))) return false;
+  const { sharedCount, manifestCount } = measureOverlap(context, entry.fields);
+  return sharedCount >= 3 && sharedCount * 3 >= manifestCount * 2;
+}
+
+/**
  * Whether the file is a version of the manifest from which the object was created, rather than a patch of a few fields.
  */
 function isVersionOfCreatedObject(context: RoleContext): boolean {

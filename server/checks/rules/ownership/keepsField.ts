@@ -4,6 +4,7 @@ import { isList } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { findCopiedLeftovers } from "../../../../shared/ownership/prediction/fields/copiedFields.ts";
 import {
   type FieldKeptByOtherOwners,
   findDroppedExceptRekeyed,
@@ -47,7 +48,7 @@ export const keepsField: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const leftoverPaths = findLeftovers(snapshot).map(({ path }) => path);
+    const leftoverPaths = [...findLeftovers(snapshot), ...findCopiedLeftovers(snapshot)].map(({ path }) => path);
     const droppedFields = findDroppedExceptRekeyed(snapshot);
     const keptFields = droppedFields.keptByOtherOwners.filter(
       ({ path }) => !leftoverPaths.some((leftoverPath) => pathsOverlap(leftoverPath, path)),

@@ -3,6 +3,10 @@ import type { FindingStatement } from "../../../../shared/ownership/model/findin
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import {
+  isScaleToZero,
+  listUndoneUnownedChanges,
+} from "../../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import {
   attributeCollectionChanges,
   hasOnlyOwnChanges,
 } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
@@ -12,7 +16,11 @@ import {
   describeValueChange,
   explainEquivalentValues,
 } from "../../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+} from "../../../../shared/ownership/wording/words.ts";
 import { describeOverwrittenSecretKeys, listOverwrittenCopies } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { Rule } from "../rule.ts";
@@ -25,6 +33,9 @@ import { locateConflict } from "./applyConflict.ts";
  * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may
  * be what you want. An autoscaler or another controller writes its value again, and both change the field back and
  * forth.
+ *
+ * Two changes in the cluster leave no owner, so any apply undoes them without a conflict: a scale to zero, and the
+ * removal of a field. A removal is reported if your last applied version is known, and had the field.
  *
  * A list that has the other manager's items and differs only by your own edits is not reported.
  *
@@ -62,8 +73,28 @@ export const takesOver: Rule = {
         continue;
       report({ ...locateConflict(conflict), ...describeFieldOverwrite(snapshot, conflict) });
     }
+    for (const field of listUndoneUnownedChanges(snapshot))
+      report({
+        ...locateConflict(field),
+        ...describeUnownedChange(snapshot, field),
+        // A removal is most likely an edit by hand, which a client-side apply reports as information too.
+        ...(isClientSideApply && !isScaleToZero(field) && { severity: "information" }),
+      });
   },
 };
+
+function describeUnownedChange(snapshot: Snapshot, field: FieldConflict): FindingStatement {
+  const { zeroScalerName } = snapshot;
+  if (!isScaleToZero(field))
+    return {
+      verdict: "changes",
+      detail: `put back ${formatShortFieldPath(field.path)}, which was removed in the cluster`,
+    };
+  if (zeroScalerName === undefined)
+    return { verdict: "changes", detail: `undo a scale to zero: replicas (${describeValueChange(snapshot, field)})` };
+  const detail = `raise replicas from 0 to ${formatShortValue(field.sent)} until ${zeroScalerName} lowers it again`;
+  return { verdict: "changesRepeatedly", detail };
+}
 
 function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
   const { path, live, sent, managers } = conflict;

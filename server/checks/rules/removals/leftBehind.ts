@@ -6,6 +6,7 @@ import {
   getManagerTool,
 } from "../../../../shared/ownership/owners/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
+import { findCopiedLeftovers } from "../../../../shared/ownership/prediction/fields/copiedFields.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import {
   findDeployerLeftovers,
@@ -28,7 +29,10 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * Helm 3 also leaves what only a failed upgrade had, because it compares with the last deployed revision.
  *
- * Fields of controllers and of unknown managers are not reported, nor are defaults. Where the deployer takes over the
+ * A program that applies a copy of the whole live object shares every field. So a field that you then remove from the
+ * file stays too, until the finding's command removes it.
+ *
+ * Other fields of controllers and unknown managers are not reported, nor are defaults. Where the deployer takes over the
  * old entry by itself, as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply
  * deletes the fields.
  *
@@ -56,7 +60,7 @@ export const leftBehind: Rule = {
  * come first, since the finding is placed at its first field and its command should resolve it.
  */
 export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
-  const leftovers = findDeployerLeftovers(snapshot);
+  const leftovers = [...findDeployerLeftovers(snapshot), ...findCopiedLeftovers(snapshot)];
   if (leftovers.length === 0) return [];
   const { removed } = findDroppedFields(snapshot);
   // Skip a live field that cannot be combined with a field of the manifest: the `excluded-field` rule reports it.
@@ -69,7 +73,7 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
     ({ owner, fate }) => `${fate} ${owner.manager}`,
   );
   return [...groups.values()].map((group) => {
-    if (group[0].fate !== "stays") return group;
+    if (group[0].fate !== "stays" || group[0].role === "copy") return group;
     const retirement = planLeftoverRetirement(snapshot, group);
     return group.sort((a, b) => Number(isWithheld(retirement, a)) - Number(isWithheld(retirement, b)));
   });
@@ -127,6 +131,7 @@ function nameOrigin(snapshot: Snapshot, leftover: Leftover): string {
       ? "a failed upgrade or another release"
       : `the failed revision ${failedRevision.number}`;
   const name = getManagerDisplayName(owner, names);
+  if (role === "copy") return `a copy of the whole object that ${name} applied`;
   if (ownsLastAppliedAnnotation(owner) && getManagerTool(owner.manager) === "kubectl") return "a client-side apply";
   if (role === "deployer") return nameFormerDeployer(snapshot, owner);
   if (name === "Helm") return "an older release";

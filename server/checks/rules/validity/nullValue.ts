@@ -6,12 +6,13 @@ import { hasChildren, isCollection, isMap, type Value } from "../../../../shared
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { findServerDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { FindingVerdict } from "../../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   findAppliersManagedFieldsEntry,
   findFieldOwners,
   isApplyEntryOf,
 } from "../../../../shared/ownership/owners/owners.ts";
+import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { isNormalizedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import {
   formatOwnerNames,
@@ -71,7 +72,7 @@ export const nullValue: Rule = {
       }
       const otherOwners = listOtherOwnersOfSubfields(snapshot, path);
       const predictedValue = valueAtPath(predictedObject, path, kind.type);
-      if (otherOwners.length > 0 && written === null && predictedValue === undefined) {
+      if (findFieldDeletedByNull(snapshot, path) !== undefined) {
         const detail = `delete ${fieldName}, including fields owned by ${formatOwnerNames(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
         report({
           path,
@@ -90,6 +91,17 @@ export const nullValue: Rule = {
     }
   },
 };
+
+/** The live list or map that a null in a patch deletes, if other managers own some of it. */
+export function findFieldDeletedByNull(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
+  const { object, kind, live } = snapshot;
+  const predictedObject = predict(snapshot).result?.object;
+  if (predictedObject === undefined || valueAtPath(predictedObject, path, kind.type) !== undefined) return undefined;
+  const managers = listOtherOwnersOfSubfields(snapshot, path);
+  if (managers.length === 0 || valueAtPath(object.value, path, kind.type) !== null) return undefined;
+  const liveValue = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
+  return { path, managers, live: liveValue, sent: null, certainty: { kind: "certain" } };
+}
 
 /**
  * Lists the nulls in an Argo CD Application's `valuesObject` that the apply drops. A null there removes a default of

@@ -39,9 +39,10 @@ export interface Leftover {
   readonly live: Value;
   /**
    * Who left the field behind. `own` means this file's deployer, in an earlier apply under another manager name or
-   * operation, or in a Helm upgrade that failed.
+   * operation, or in a Helm upgrade that failed. `copy` is a program that applied the whole live object; see
+   * `findCopiedLeftovers`.
    */
-  readonly role: "own" | "deployer" | "hand";
+  readonly role: "own" | "deployer" | "hand" | "copy";
   readonly owner: ManagedFieldsEntry;
   /** The other deployers' entries that keep the field too. */
   readonly otherHolders: readonly ManagedFieldsEntry[];
