@@ -46,6 +46,8 @@ export interface Proposal {
   readonly intent: Intent;
   /** The values to write into the manifest. */
   readonly writes?: readonly FieldValueWrite[];
+  /** The other contested fields among the `writes`. The same intent decides them too. */
+  readonly coupled?: readonly FieldPath[];
   /** The manifest's fields that cannot stay beside the written values. */
   readonly displaced?: readonly FieldPath[];
   /** How the manifest stops sending the disputed field. With `lookup`, a chart sends whatever the cluster has. */

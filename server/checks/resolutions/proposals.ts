@@ -40,6 +40,7 @@ import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
+import { listCoupledWrites } from "./coupledFields.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { withApplyOptions } from "./steps.ts";
 
@@ -152,7 +153,9 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   if (isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || snapshot.object.kind === "Secret" || equalValues(live, sent)) return [];
-  return [{ writes: [{ path, value: live }] }];
+  const write = { path, value: live };
+  const partners = listCoupledWrites(dispute, write);
+  return [{ writes: [write, ...partners], ...(partners.length > 0 && { coupled: partners.map(({ path }) => path) }) }];
 }
 
 function proposeReplacement({ snapshot, field }: Dispute): readonly Steps[] {

@@ -6,6 +6,7 @@
 
 import { type Intent, intents } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { ResolutionRequest } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -17,7 +18,7 @@ import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
 import type { DisputedField, FieldChoice } from "../resolve/choices.ts";
-import { findChosenIntent, identifyField, namesField, parseChoice } from "../resolve/choices.ts";
+import { findChosenIntent, identifyField, namesField, namesManager, parseChoice } from "../resolve/choices.ts";
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
 import { askForChoices, askForConfirmation, askToReadReleases } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
@@ -27,6 +28,7 @@ import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.
 
 interface ResolveOptions extends CheckOptions {
   readonly choices: readonly FieldChoice[];
+  readonly managerChoices: readonly FieldChoice[];
   readonly takesRecommendations: boolean;
   readonly writesFiles: boolean;
 }
@@ -55,6 +57,11 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
       value: "PATH=INTENT",
       description: "decide the fields at a path, which KIND/NAME: may precede (repeatable)",
     },
+    {
+      name: "choose-all",
+      value: "MANAGER=INTENT",
+      description: "decide a manager's other fields, where that intent is possible (repeatable)",
+    },
     { name: "write", description: "change the files without asking; otherwise only the diff is printed" },
   ],
   read(parsedFlags) {
@@ -62,11 +69,11 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
     const writesFiles = parsedFlags.getBoolean("write");
     if (writesFiles && options.inputs.includes("-"))
       throw new UsageError("--write cannot change stdin: save it to a file first");
-    const choices = parsedFlags.list("choose").map(parseChoice);
     return {
       ...defaultCheckOptions,
       ...options,
-      choices,
+      choices: parsedFlags.list("choose").map((text) => parseChoice(text, "choose")),
+      managerChoices: parsedFlags.list("choose-all").map((text) => parseChoice(text, "choose-all")),
       takesRecommendations: parsedFlags.getBoolean("yes"),
       writesFiles,
     };
@@ -75,12 +82,13 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
 };
 
 async function runResolve(options: ResolveOptions, environment: CliEnvironment): Promise<number> {
-  const { choices, takesRecommendations, output } = options;
+  const { choices, managerChoices, takesRecommendations, output } = options;
   const ask = output === "text" && !takesRecommendations && !options.inputs.includes("-") ? environment.ask : undefined;
   let answers: ReadonlyMap<string, Intent> = new Map();
   const choose: ResolutionRequest["choose"] = (finding) =>
     findChosenIntent(choices, finding) ??
     answers.get(identifyField(finding)) ??
+    managerChoices.findLast((choice) => namesManager(choice, finding))?.intent ??
     (takesRecommendations ? "recommended" : undefined);
   const toRequest = (tries: ResolutionRequest["tries"]): PlanRequest => ({
     isForReport: true,
@@ -105,7 +113,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   if (readExitCode !== exitCodes.clean)
     return failWith(environment, "nothing was resolved: some inputs or live objects could not be read", readExitCode);
   let result = combineResult(run);
-  const choiceProblem = findChoiceProblem(choices, result.fields);
+  const choiceProblem = findChoiceProblem(options, result.fields);
   if (choiceProblem !== undefined) return failWith(environment, choiceProblem);
 
   const questions = result.openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
@@ -144,7 +152,15 @@ function mayReadReleases({ readRelease, live, released }: CheckOptions): boolean
   return !readRelease && live === undefined && released === undefined;
 }
 
-function findChoiceProblem(choices: readonly FieldChoice[], fields: readonly DisputedField[]): string | undefined {
+function findChoiceProblem(
+  { choices, managerChoices }: ResolveOptions,
+  fields: readonly DisputedField[],
+): string | undefined {
+  const unknownManager = managerChoices.find((choice) => !fields.some(({ finding }) => namesManager(choice, finding)));
+  if (unknownManager !== undefined) {
+    const names = [...new Set(fields.flatMap(({ finding }) => finding.managers.map(({ manager }) => manager)))];
+    return `no contested field belongs to ${unknownManager.text}${names.length === 0 ? "" : `, only to ${formatList(names, 8)}`}`;
+  }
   const unmatched = choices.find((choice) => !fields.some(({ finding }) => namesField(choice, finding)));
   if (unmatched !== undefined)
     return `no contested field is named ${unmatched.text}: run resolve without --choose to list them`;

@@ -1,4 +1,4 @@
-/** Names the disputed fields of a run, and matches `--choose PATH=INTENT` against them. */
+/** Names the disputed fields of a run, and matches `--choose` and `--choose-all` against them. */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { type Intent, intents } from "../../../shared/intents.ts";
@@ -42,19 +42,23 @@ function listObjectNames({ kind, namespace, name }: ObjectKey): readonly string[
 }
 
 export interface FieldChoice {
-  /** A field path, which `KIND/NAME:` may precede. */
+  /** A field path, which `KIND/NAME:` may precede. For `--choose-all`, a field manager's name. */
   readonly text: string;
   readonly intent: Intent;
 }
 
+const formsByFlag = {
+  choose: "PATH=INTENT, such as replicas=leave",
+  "choose-all": "MANAGER=INTENT, such as kubectl-edit=take-theirs",
+} as const;
+
 /** A path may have `=` in it, and an intent has none. */
-export function parseChoice(argument: string): FieldChoice {
+export function parseChoice(argument: string, flag: keyof typeof formsByFlag): FieldChoice {
   const separator = argument.lastIndexOf("=");
-  if (separator < 1)
-    throw new UsageError(`invalid value "${argument}" for --choose: write PATH=INTENT, such as replicas=leave`);
+  if (separator < 1) throw new UsageError(`invalid value "${argument}" for --${flag}: write ${formsByFlag[flag]}`);
   return {
     text: argument.slice(0, separator),
-    intent: requireChoice("the intent of --choose", argument.slice(separator + 1), intents),
+    intent: requireChoice(`the intent of --${flag}`, argument.slice(separator + 1), intents),
   };
 }
 
@@ -74,3 +78,29 @@ export function namesField({ text }: Pick<FieldChoice, "text">, finding: NamedFi
 export function findChosenIntent(choices: readonly FieldChoice[], finding: NamedFinding): Intent | undefined {
   return choices.findLast((choice) => namesField(choice, finding))?.intent;
 }
+
+export function namesManager({ text }: Pick<FieldChoice, "text">, { managers }: Pick<Finding, "managers">): boolean {
+  return managers.some(({ manager }) => manager === text);
+}
+
+/**
+ * Groups the fields that get one question. A field whose resolution decides others too is the first of its group, and
+ * the question is about that field.
+ */
+export function groupCoupledFields(fields: readonly DisputedField[]): readonly FieldGroup[] {
+  const listPartners = ({ finding, dispute }: DisputedField): readonly DisputedField[] => {
+    const ids = dispute.resolutions.flatMap(({ coupledPaths }) =>
+      coupledPaths.map((path) => identifyField({ ...finding, path })),
+    );
+    return ids.length === 0 ? [] : fields.filter(({ id }) => ids.includes(id));
+  };
+  const groupsByField = new Map<DisputedField, FieldGroup>();
+  for (const field of fields) {
+    const partners = groupsByField.has(field) ? [] : listPartners(field).filter((other) => !groupsByField.has(other));
+    const group: FieldGroup = [field, ...partners];
+    if (partners.length > 0) for (const member of group) groupsByField.set(member, group);
+  }
+  return [...new Set(fields.map((field): FieldGroup => groupsByField.get(field) ?? [field]))];
+}
+
+export type FieldGroup = readonly [lead: DisputedField, ...partners: DisputedField[]];

@@ -1,14 +1,25 @@
-/** Asks one question per field on a terminal. */
+/** Asks on a terminal: one question per field, or per group of fields that are valid only together. */
 
 import type { Intent } from "../../../shared/intents.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
-import type { Resolution } from "../../unit/types/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { printLine, sanitizeLine } from "../terminal/printable.ts";
-import type { DisputedField } from "./choices.ts";
+import { type DisputedField, type FieldGroup, groupCoupledFields } from "./choices.ts";
 import { describeDisputedField } from "./resolutionText.ts";
 
 type Ask = NonNullable<CliEnvironment["ask"]>;
+
+interface Answer {
+  /** Undefined if the question is skipped. */
+  readonly intent: Intent | undefined;
+  /** Whether it also answers the later questions about the same managers. */
+  readonly coversManager: boolean;
+}
+
+interface AnsweredGroups {
+  readonly groups: readonly FieldGroup[];
+  readonly intent: Intent | undefined;
+}
 
 /** Returns the intents by field id. A skipped field has none. Undefined if the user quits. */
 export async function askForChoices(
@@ -17,37 +28,69 @@ export async function askForChoices(
   ask: Ask,
   print: (text: string) => void,
 ): Promise<ReadonlyMap<string, Intent> | undefined> {
-  const intentsById = new Map<string, Intent>();
-  let index = 0;
-  for (let field = fields[index]; field !== undefined; field = fields[index]) {
-    print("\n");
+  const groups = groupCoupledFields(fields);
+  const answered: AnsweredGroups[] = [];
+  for (;;) {
+    const done = new Set(answered.flatMap((answer) => answer.groups));
+    const [group, ...laterGroups] = groups.filter((candidate) => !done.has(candidate));
+    if (group === undefined) return new Map(answered.flatMap(listIntentsById));
+    const [field, ...partners] = group;
     const [heading, ...lines] = describeDisputedField(field, run.getFileName, (_, position) => `${position + 1})`);
-    for (const line of [`(${index + 1}/${fields.length}) ${heading}`, ...lines]) printLine(print, line);
-    const answer = await askUntilValid(field.dispute.resolutions, index > 0, ask);
+    const partnerLines = partners.map(({ dispute }) => `  Your choice also decides ${dispute.subject}`);
+    print("\n");
+    for (const line of [`(${done.size + 1}/${groups.length}) ${heading}`, ...partnerLines, ...lines])
+      printLine(print, line);
+    const sameManagerGroups = laterGroups.filter(([other]) => nameManagers(other) === nameManagers(field));
+    const answer = await askUntilValid(
+      field,
+      answered.length > 0,
+      nameManagers(field) !== "" && sameManagerGroups.length > 0,
+      ask,
+    );
     if (answer === "quit") return undefined;
-    if (answer === "back" || answer === "skip") intentsById.delete(field.id);
-    else intentsById.set(field.id, answer);
-    index += answer === "back" ? -1 : 1;
+    if (answer === "back") answered.pop();
+    else {
+      const { intent, coversManager } = answer;
+      const covered = coversManager ? sameManagerGroups.filter(([other]) => offers(other, intent)) : [];
+      answered.push({ groups: [group, ...covered], intent });
+    }
   }
-  return intentsById;
+}
+
+function listIntentsById({ groups, intent }: AnsweredGroups): readonly (readonly [string, Intent])[] {
+  if (intent === undefined) return [];
+  return groups.flat().flatMap((field) => (offers(field, intent) ? [[field.id, intent] as const] : []));
+}
+
+function offers({ dispute }: DisputedField, intent: Intent | undefined): boolean {
+  return dispute.resolutions.some((resolution) => resolution.intent === intent);
+}
+
+function nameManagers({ finding }: DisputedField): string {
+  return formatList([...new Set(finding.managers.map(({ manager }) => manager))].sort());
 }
 
 /** Enter takes the recommended resolution, and nothing if there is none. */
 async function askUntilValid(
-  resolutions: readonly Resolution[],
+  field: DisputedField,
   canGoBack: boolean,
+  canCoverManager: boolean,
   ask: Ask,
-): Promise<Intent | "skip" | "back" | "quit"> {
+): Promise<Answer | "back" | "quit"> {
+  const { resolutions } = field.dispute;
   const recommendedIndex = resolutions.findIndex(({ isRecommended }) => isRecommended);
   const numbers = resolutions.length === 1 ? "1" : `1-${resolutions.length}`;
-  const question = `Choose ${numbers}, s to skip, ${canGoBack ? "b to go back, " : ""}q to quit${recommendedIndex < 0 ? "" : ` [${recommendedIndex + 1}]`}: `;
+  const allHint = canCoverManager ? ` (add a for all fields of ${sanitizeLine(nameManagers(field))})` : "";
+  const question = `Choose ${numbers}${allHint}, s to skip, ${canGoBack ? "b to go back, " : ""}q to quit${recommendedIndex < 0 ? "" : ` [${recommendedIndex + 1}]`}: `;
   for (;;) {
     const answer = (await ask(question))?.trim().toLowerCase();
     if (answer === undefined || answer === "q") return "quit";
-    if (answer === "s") return "skip";
+    if (answer === "s") return { intent: undefined, coversManager: false };
     if (answer === "b" && canGoBack) return "back";
-    const resolution = resolutions[answer === "" ? recommendedIndex : Number(answer) - 1];
-    if (resolution !== undefined) return resolution.intent;
+    const coversManager = canCoverManager && /^\d+ ?a$/.test(answer);
+    const number = Number(coversManager ? answer.slice(0, -1) : answer);
+    const resolution = resolutions[answer === "" ? recommendedIndex : number - 1];
+    if (resolution !== undefined) return { intent: resolution.intent, coversManager };
   }
 }
 

@@ -28,6 +28,7 @@ export interface JsonResolution
     Pick<Resolution, "intent" | "dropsEdit" | "nextApply" | "laterEdit" | "otherConflicts"> {
   readonly title: string;
   readonly recommended: boolean;
+  readonly alsoDecides?: readonly string[];
 }
 
 export type JsonStep = { readonly description: string } & (
@@ -53,7 +54,7 @@ export interface JsonConsequence extends Pick<Consequence, "category" | "text" |
 type FileNamer = (file: string) => string;
 
 export function toJsonResolution(resolution: Resolution, getFileName: FileNamer): JsonResolution {
-  const { intent, isRecommended, dropsEdit, nextApply, laterEdit, otherConflicts } = resolution;
+  const { intent, isRecommended, dropsEdit, coupledPaths, nextApply, laterEdit, otherConflicts } = resolution;
   const title = composeResolutionTitle(resolution);
   return {
     intent,
@@ -61,6 +62,7 @@ export function toJsonResolution(resolution: Resolution, getFileName: FileNamer)
     recommended: isRecommended,
     ...toJsonPreview(resolution, getFileName),
     dropsEdit,
+    ...(coupledPaths.length > 0 && { alsoDecides: coupledPaths.map((path) => printPath(path)) }),
     nextApply,
     laterEdit,
     otherConflicts,

@@ -3,6 +3,7 @@
  * simulation.
  */
 
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Hunk } from "../../../shared/hunks/hunks.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
@@ -57,6 +58,8 @@ export interface Resolution extends Preview {
   readonly isRecommended: boolean;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
+  /** The object's other contested fields that it decides too, since their values are valid only together. */
+  readonly coupledPaths: readonly FieldPath[];
   readonly nextApply: NextApply;
   readonly laterEdit: LaterEdit;
   /** The apply's other conflicts, which the steps either leave open or force too. */

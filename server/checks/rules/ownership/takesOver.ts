@@ -92,7 +92,7 @@ function describeUnownedChange(snapshot: Snapshot, field: FieldConflict): Findin
     };
   if (zeroScalerName === undefined)
     return { verdict: "changes", detail: `undo a scale to zero: replicas (${describeValueChange(snapshot, field)})` };
-  const detail = `raise replicas from 0 to ${formatShortValue(field.sent)} until ${zeroScalerName} lowers it again`;
+  const detail = `raise replicas from 0 to ${formatShortValue(field.sent ?? null)} until ${zeroScalerName} lowers it again`;
   return { verdict: "changesRepeatedly", detail };
 }
 

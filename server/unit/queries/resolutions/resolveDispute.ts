@@ -119,7 +119,8 @@ function pointsToChartValues({ object, dispute, finding }: UnitDispute): boolean
 /** Whether a resolution does more than to edit the files for its field. */
 function needsReview({ choice, trial: { preview } }: PassedProposal): boolean {
   if (preview.files.length === 0 || preview.commands.length + preview.options.length > 0) return true;
-  if (choice.hasSideEffects || choice.hasDrawback || choice.proposal.resetsOnce) return true;
+  const { resetsOnce, coupled } = choice.proposal;
+  if (choice.hasSideEffects || choice.hasDrawback || resetsOnce || coupled !== undefined) return true;
   return preview.effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive));
 }
 
@@ -160,9 +161,9 @@ function toResolution(
   const { proposal, dispute, nextApply, laterEdit } = choice;
   const conflictCount = objects.reduce((sum, { planned }) => sum + (planned.extent?.conflicts ?? 0), 0);
   const otherConflicts = Math.max(0, conflictCount - Number(dispute.kind === "conflict"));
-  const { intent } = proposal;
+  const { intent, coupled: coupledPaths = [] } = proposal;
   const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
-  return { ...trial.preview, intent, isRecommended, dropsEdit, nextApply, laterEdit, otherConflicts };
+  return { ...trial.preview, intent, isRecommended, dropsEdit, coupledPaths, nextApply, laterEdit, otherConflicts };
 }
 
 function describeDispute(dispute: Dispute): Omit<DisputeReport, "hunks" | "resolutions" | "failures" | "chosen"> {

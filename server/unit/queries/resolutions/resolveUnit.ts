@@ -1,11 +1,10 @@
 import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
-import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
-import { resolveDispute } from "./resolveDispute.ts";
+import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 import { tryChoices } from "./trial.ts";
 import type { Choice, PlannedScope, UnitObject } from "./unitObjects.ts";
-import { listDisputes, listUnitObjects } from "./unitObjects.ts";
+import { decidesToo, listDisputes, listUnitObjects } from "./unitObjects.ts";
 
 export interface ResolvedUnit {
   /** Returns an object of the unit with the reports of its disputes. */
@@ -23,13 +22,9 @@ export async function resolveUnit(
   if (disputeCount === 0 || request.admits?.(unitId, disputeCount) === false)
     return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
-  const completedFindings = new Map<PlanFinding, ObjectFinding<PlanFinding>>();
-  const choices: Choice[] = [];
-  for (const target of objects.flatMap(listDisputes)) {
-    const { finding, choice } = await resolveDispute(objects, target, request);
-    completedFindings.set(target.finding, finding);
-    if (choice !== undefined) choices.push(choice);
-  }
+  const resolved = await resolveDisputes(objects, request);
+  const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
+  const choices = resolved.flatMap(({ choice }) => choice ?? []);
   return {
     complete: (object) => ({
       ...object,
@@ -37,6 +32,21 @@ export async function resolveUnit(
     }),
     recipe: completedFindings.size === 0 ? undefined : await combineChoices(objects, choices),
   };
+}
+
+/** A field without a choice of its own gets the intent of a choice that decides it too. */
+async function resolveDisputes(
+  objects: readonly UnitObject[],
+  request: ResolutionRequest,
+): Promise<readonly ResolvedDispute[]> {
+  const resolved: ResolvedDispute[] = [];
+  for (const target of objects.flatMap(listDisputes)) resolved.push(await resolveDispute(objects, target, request));
+  const couplingChoices = resolved.flatMap(({ choice }) => (choice?.proposal.coupled === undefined ? [] : choice));
+  for (const [index, { target, choice }] of resolved.entries()) {
+    const intent = choice === undefined && couplingChoices.find((other) => decidesToo(other, target))?.proposal.intent;
+    if (intent) resolved[index] = await resolveDispute(objects, target, { ...request, choose: () => intent });
+  }
+  return resolved;
 }
 
 async function combineChoices(objects: readonly UnitObject[], choices: readonly Choice[]): Promise<Recipe> {

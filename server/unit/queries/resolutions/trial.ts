@@ -15,7 +15,7 @@ import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapsh
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
-import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
+import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { causesNewFailure, hasError } from "../../../checks/fixes/public.ts";
 import type { ApplyOption, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
@@ -36,7 +36,7 @@ import type { EditedObjects } from "./editedObjects.ts";
 import { readEditedObjects } from "./editedObjects.ts";
 import { nameReachedObjects } from "./reachedObjects.ts";
 import type { Choice, UnitDispute, UnitObject } from "./unitObjects.ts";
-import { getSnapshot, listDisputes } from "./unitObjects.ts";
+import { decidesToo, getSnapshot, listDisputes } from "./unitObjects.ts";
 import type { WrittenChoice } from "./writeChoices.ts";
 import { writeChoices } from "./writeChoices.ts";
 
@@ -77,6 +77,8 @@ export async function tryChoices(
   coversWholeApply: boolean,
   earlier: Steps = noSteps,
 ): Promise<Trial | SimulationFailure> {
+  const contradiction = findContradiction(choices);
+  if (contradiction !== undefined) return { failure: contradiction };
   const edits = await writeChoices(choices, earlier.files);
   if ("failure" in edits) return edits;
   const written = coversWholeApply ? edits : await nameReachedObjects(edits, earlier.files);
@@ -121,6 +123,15 @@ export async function tryChoices(
     hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
     steps: { files: written.files, commands, options },
   };
+}
+
+function findContradiction(choices: readonly Choice[]): string | undefined {
+  for (const choice of choices.filter(({ proposal }) => proposal.coupled !== undefined)) {
+    const other = choices.find((one) => decidesToo(choice, one) && one.proposal.intent !== choice.proposal.intent);
+    if (other !== undefined)
+      return `the live ${formatShortFieldPath(choice.dispute.field.path)} is valid only with the live ${formatShortFieldPath(other.dispute.field.path)}`;
+  }
+  return undefined;
 }
 
 /**

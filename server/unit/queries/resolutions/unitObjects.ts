@@ -1,5 +1,6 @@
 /** The objects of one apply with their disputes, across the files and the rendering that it sends. */
 
+import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
 import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
@@ -32,6 +33,13 @@ export interface UnitDispute {
 /** One proposal for one dispute. */
 export interface Choice extends UnitDispute {
   readonly proposal: Proposal;
+}
+
+/** Whether a choice also decides the field of another dispute. */
+export function decidesToo({ object, proposal }: Choice, other: UnitDispute): boolean {
+  return (
+    other.object === object && proposal.coupled?.some((path) => equalPaths(path, other.dispute.field.path)) === true
+  );
 }
 
 /** Leaves out the objects that the unit no longer sends. */

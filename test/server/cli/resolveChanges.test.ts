@@ -1,0 +1,178 @@
+/** `resolve` asks once for what belongs together, and covers changes whose fields have no owner or a copying one. */
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { cli } from "../../support/cli.ts";
+import { answering, live, manifest, printLive, setUp } from "../../support/resolve.ts";
+
+const settled = manifest.replace("  replicas: 2\n", "");
+const settledLive = live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
+
+describe("a request that was raised above the file's limit, with that limit", () => {
+  const printResources = (request: string, limit: string) =>
+    `        resources:\n          requests:\n            memory: ${request}\n          limits:\n            memory: ${limit}\n`;
+  const setUpResources = () =>
+    setUp(
+      settled + printResources("64Mi", "128Mi"),
+      settledLive + printResources("256Mi # @kubectl-set=Update", "512Mi # @kubectl-set=Update"),
+    );
+
+  test.each([
+    "--choose requests.memory=take-theirs",
+    "--choose requests.memory=take-theirs --choose limits.memory=take-theirs",
+    "--choose-all kubectl-set=take-theirs",
+  ])("%s writes both", async (flags) => {
+    const { run, read } = setUpResources();
+    expect((await run(`resolve ${flags} --write`)).code).toBe(0);
+    expect(read()).toContain(printResources("256Mi", "512Mi"));
+  });
+
+  test("is one question", async () => {
+    const { run, read } = setUpResources();
+    const { code, stdout } = await run("resolve --write", answering("2"));
+    expect(stdout).toMatch(/\(1\/1\) .*requests\.memory.*\n {2}Your choice also decides .*limits\.memory/);
+    expect(code).toBe(0);
+    expect(read()).toContain(printResources("256Mi", "512Mi"));
+  });
+
+  test("cannot be taken while the file's limit is kept", async () => {
+    const { run, read, text } = setUpResources();
+    const { code, stdout } = await run(
+      "resolve --choose requests.memory=take-theirs --choose limits.memory=keep-mine --write",
+    );
+    expect(stdout).toMatch(/do not work together: .* is valid only with the live .*limits\.memory/);
+    expect(code).toBe(1);
+    expect(read()).toBe(text);
+  });
+});
+
+describe("all fields of one manager", () => {
+  const setUpKeys = () =>
+    setUp(
+      "kind: ConfigMap\ndata:\n  a: mine\n  b: mine\n  c: mine\n",
+      "data:\n  a: edit # @kubectl-edit=Update\n  b: patch # @kubectl-patch=Update\n  c: edit # @kubectl-edit=Update\n",
+    );
+
+  test("get one answer on a terminal, which b takes back", async () => {
+    const { run, read } = setUpKeys();
+    expect((await run("resolve --write", answering("1a", "b", "2a", "1"))).code).toBe(0);
+    expect(read()).toContain("  a: edit\n  b: mine\n  c: edit\n");
+  });
+
+  test("get one flag, which --choose overrides", async () => {
+    const { fields } = await setUpKeys().runJson("resolve --choose-all kubectl-edit=take-theirs --choose data.c=leave");
+    expect(fields).toMatchObject([{ chosen: "take-theirs" }, { chosen: null }, { chosen: "leave" }]);
+  });
+
+  test("an unknown manager is a usage error that names the others", async () => {
+    expect(await setUpKeys().run("resolve --choose-all edit=leave")).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("only to kubectl-edit and kubectl-patch"),
+    });
+  });
+});
+
+describe("a scale to zero, which leaves no owner", () => {
+  const scaledDown = `spec:\n  replicas: 0\n${settledLive.replace("spec:\n", "")}`;
+  const printScaler = (minimum: number) => `---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web, namespace: shop}
+spec: {minReplicas: ${minimum}, maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}
+`;
+  const findFinding = async (scaler: string) => {
+    const { runJson, root, text } = setUp(manifest, scaledDown);
+    writeFileSync(path.join(root, "web.yaml"), text + scaler);
+    return (await runJson("check")).findings.find(({ code }: { code: string }) => code === "takes-over");
+  };
+
+  test.each(["", printScaler(1)])(
+    "is reported without a recommendation if no autoscaler can have made it",
+    async (scaler) => {
+      const { message, resolutions } = await findFinding(scaler);
+      expect(message).toContain("Apply will undo a scale to zero: replicas (live 0, file 2)");
+      expect(resolutions).toHaveLength(3);
+      expect(resolutions).not.toContainEqual(expect.objectContaining({ recommended: true }));
+    },
+  );
+
+  test("is left to an autoscaler that can", async () => {
+    const { message, resolutions } = await findFinding(printScaler(0));
+    expect(message).toContain("from 0 to 2 until HorizontalPodAutoscaler web lowers it again");
+    expect(resolutions[0]).toMatchObject({ intent: "leave", recommended: true, nextApply: "holds" });
+    expect(resolutions.at(-1)).toMatchObject({ intent: "keep-mine", nextApply: "contested" });
+  });
+});
+
+describe("under a client-side apply", () => {
+  const owner = "# @kubectl-client-side-apply=Update";
+  const runClientSide = async (line: string, data: string, lastApplied: object | null, liveData: string) => {
+    const annotation = `kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify({ data: lastApplied })}'`;
+    const { root, read } = setUp(
+      `kind: ConfigMap\ndata:${data}\n`,
+      `metadata:\n  annotations:\n    ${annotation} ${owner}\ndata:\n${liveData}\n`,
+    );
+    const { stdout } = await cli(`${line} -f web.yaml --live live.json --apply-with client-side -o json`, {
+      cwd: root,
+    });
+    return { ...JSON.parse(stdout), text: read() };
+  };
+  const twoKeys = "\n  a: x\n  debug: 'on'";
+
+  test("a key that was removed in the cluster is reported, and take-theirs removes it from the file", async () => {
+    const situation = [twoKeys, { a: "x", debug: "on" }, `  a: x ${owner}`] as const;
+    expect((await runClientSide("check", ...situation)).findings).toMatchObject([
+      { code: "takes-over", changedBy: "them", message: expect.stringContaining("put back data.debug") },
+    ]);
+    const { text, resolved } = await runClientSide("resolve --choose debug=take-theirs --write", ...situation);
+    expect(resolved).toBe(true);
+    expect(text).not.toContain("debug");
+  });
+
+  test("a key that the user has added is not", async () => {
+    expect((await runClientSide("check", twoKeys, { a: "x" }, `  a: x ${owner}`)).findings).toEqual([]);
+  });
+
+  test("a null that deletes another writer's key has choices", async () => {
+    const situation = [" null", null, "  size: 50m # @kubectl-patch=Update"] as const;
+    const { fields } = await runClientSide("resolve", ...situation);
+    expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent).sort()).toEqual([
+      "keep-mine",
+      "leave",
+      "take-theirs",
+    ]);
+    expect((await runClientSide("resolve --choose data=take-theirs --write", ...situation)).text).toContain(
+      "size: 50m",
+    );
+  });
+});
+
+describe("a program that applied a copy of the whole object", () => {
+  const variable = "        env:\n        - name: SKIP_LOGIN # @ci\n          value: 'yes' # @ci\n";
+  /** A fixture's entries own only the fields of a list item, and a real apply also the item itself. */
+  const readWithOwnedItems = (liveText: string) =>
+    JSON.parse(printLive(settled, liveText), (key, value) => (key.startsWith("k:") ? { ".": {}, ...value } : value));
+  /** Gives kube-green the fields of an apply that had the variable, and the applier those of `appliedText`. */
+  const setUpCopy = (appliedText: string) => {
+    const workspace = setUp(settled, settledLive);
+    const object = readWithOwnedItems(settledLive + variable);
+    const [copy] = object.metadata.managedFields;
+    const { managedFields } = readWithOwnedItems(appliedText).metadata;
+    const entries = [...managedFields, { ...copy, manager: "kube-green" }];
+    Object.assign(object.metadata, { uid: "a1", resourceVersion: "7", managedFields: entries });
+    writeFileSync(path.join(workspace.root, "live.json"), JSON.stringify(object));
+    return workspace;
+  };
+
+  test("keeps what the user removes, so a command to remove it is recommended", async () => {
+    const { runJson } = setUpCopy(settledLive + variable);
+    expect((await runJson("check")).findings).toMatchObject([
+      { code: "left-behind", message: expect.stringMatching(/won't delete env\[SKIP_LOGIN\].*kube-green/) },
+    ]);
+    expect(await runJson("resolve --yes")).toMatchObject({ steps: [{ kind: "command" }], resolved: true });
+  });
+
+  test("may have fields of its own, which were never in the file", async () => {
+    expect((await setUpCopy(settledLive).runJson("check")).findings).toEqual([]);
+  });
+});
