@@ -9,7 +9,7 @@ import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pa
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { isCollection, isList, isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isList, isMap, isTruthy, stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
@@ -216,12 +216,19 @@ export function isRuntimePlaceholder({ object }: Snapshot, { path, live, sent }:
  * map, a change in an earlier commit counts too, since no surface shows all its values. A recommendation never does.
  */
 export function dropsOwnEdit(
-  { snapshot, kind, field, authorship }: Dispute,
+  { snapshot, kind, field, authorship, habit }: Dispute,
   intent: Intent,
   isRecommended: boolean,
 ): boolean {
   if (isRecommended || kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
+  // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.
+  if (habit === "rewrites" && isOutdatedExport(snapshot)) return false;
   return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));
+}
+
+function isOutdatedExport({ object, live }: Snapshot): boolean {
+  const version = stringAt(object.value, "metadata", "resourceVersion");
+  return version !== undefined && version !== stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion");
 }
 
 /**
