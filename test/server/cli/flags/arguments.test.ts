@@ -44,7 +44,7 @@ describe("parseCommandLine", () => {
     ["check -f a.yaml -o text -o json", { output: "json" }],
     ["check -f a.yaml -n shop --context prod --kubeconfig k", { namespace: "shop", context: "prod", kubeconfig: "k" }],
     ["check -f a.yaml --field-manager=team-cd --force-conflicts", { fieldManager: "team-cd", forceConflicts: true }],
-    ["check -f a.yaml --force-conflicts=false --color never", { color: "never" }],
+    ["check -f a.yaml --force-conflicts=false --color never", { color: "never", isForceOff: true }],
     ["check -f a.yaml --apply-with client-side", { applyWith: "client-side" }],
     ["check -f a.yaml --released last.yaml", { released: "last.yaml" }],
     ["check -f a.yaml --read-release", { readRelease: true }],
