@@ -1,6 +1,7 @@
 import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { valueAt } from "../../../../shared/fieldpath/value.ts";
+import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { forcesConflicts } from "../../../../shared/ownership/owners/managers.ts";
@@ -94,16 +95,8 @@ function compareImageVersions(a: string, b: string): number {
 }
 
 function parseImage(image: string): { readonly repository: string; readonly version: readonly number[] } {
-  const [name = ""] = image.split("@");
-  const tagStart = name.lastIndexOf(":");
-  if (tagStart <= name.lastIndexOf("/")) return { repository: name, version: [] };
-  const [numbers = ""] = name
-    .slice(tagStart + 1)
-    .replace(/^v/, "")
-    .split(/[-_]/);
+  const { name, tag = "" } = parseImageReference(image);
+  const [numbers = ""] = tag.replace(/^v/, "").split(/[-_]/);
   const version = numbers.split(".");
-  return {
-    repository: name.slice(0, tagStart),
-    version: version.every((part) => /^\d+$/.test(part)) ? version.map(Number) : [],
-  };
+  return { repository: name, version: version.every((part) => /^\d+$/.test(part)) ? version.map(Number) : [] };
 }

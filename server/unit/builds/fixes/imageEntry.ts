@@ -1,16 +1,11 @@
 /** Sets a container's image in an overlay's `images`, where people and tools such as `kustomize edit` look for it. */
 
 import { asMap, listAt, stringAt } from "../../../../shared/fieldpath/value.ts";
+import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
 import type { EditedText, RenderedObjectFix } from "./renderedFix.ts";
 import { findOverlayDocument } from "./targets.ts";
-
-interface ImageReference {
-  readonly name: string;
-  readonly tag: string | undefined;
-  readonly digest: string | undefined;
-}
 
 /**
  * Undefined unless the fix changes one image and nothing else. The entry applies to every container with that image, so
@@ -42,12 +37,4 @@ export function writeImageEntry(
   const keys = ["images", index < 0 ? entries.length : index];
   const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, keys, entry);
   return text === undefined ? undefined : { file: overlay.file, text };
-}
-
-function parseImageReference(image: string): ImageReference {
-  const [tagged = "", digest] = image.split("@");
-  const colon = tagged.lastIndexOf(":");
-  // A colon before the last slash belongs to the registry's port.
-  const hasTag = colon > tagged.lastIndexOf("/");
-  return { name: hasTag ? tagged.slice(0, colon) : tagged, tag: hasTag ? tagged.slice(colon + 1) : undefined, digest };
 }

@@ -1,14 +1,9 @@
 /** Guesses the chart values for an image, which most charts split into registry, repository, tag and digest. */
+
 import type { Value } from "../../../../../shared/fieldpath/value.ts";
+import { type ImageReference, parseImageReference } from "../../../../../shared/manifest/imageReference.ts";
 import type { Guess, ValueKeys } from "../valueSlots.ts";
 import { deriveValue, type KnownValues } from "./knownValues.ts";
-
-interface ImageReference {
-  /** The registry and the repository. */
-  readonly name: string;
-  readonly tag: string;
-  readonly digest: string;
-}
 
 /** The values of one image: the entries of a map such as `controller.image`. */
 interface ImageSection {
@@ -44,14 +39,6 @@ export function listImageGuesses(
       [...nameWrites, ...versionWrites].filter((write) => (known.get(write.keys) ?? "") !== write.value),
     ),
   );
-}
-
-function parseImageReference(image: string): ImageReference {
-  const [nameAndTag = "", digest = ""] = image.split("@");
-  const colon = nameAndTag.lastIndexOf(":");
-  return colon > nameAndTag.lastIndexOf("/")
-    ? { name: nameAndTag.slice(0, colon), tag: nameAndTag.slice(colon + 1), digest }
-    : { name: nameAndTag, tag: "", digest };
 }
 
 /** Lists those of the keys that the section has for a scalar. */
@@ -105,25 +92,27 @@ function listNameGuesses(section: ImageSection, rendered: string, wanted: string
 
 function listVersionGuesses(section: ImageSection, before: ImageReference, after: ImageReference): readonly Guess[] {
   const { keys, known } = section;
+  const { tag: tagBefore = "", digest: digestBefore = "" } = before;
+  const { tag: tagAfter = "", digest: digestAfter = "" } = after;
   const [tagEntry] = listEntries(section, tagKeys);
   const [digestEntry] = listEntries(section, digestKeys);
   const writeTag = (value: Value): Guess => (tagEntry === undefined ? [] : [{ keys: tagEntry, value }]);
   const currentTag = String((tagEntry && known.get(tagEntry)) ?? "");
   // A template may print a "v" before the tag, or a variant such as "-alpine" after it.
-  const tags = new Set([deriveValue(currentTag, before.tag, after.tag) ?? after.tag, after.tag.replace(/^v/, "")]);
-  const keepsTag = (before.tag === after.tag || after.tag === "") && !currentTag.includes("@");
+  const tags = new Set([deriveValue(currentTag, tagBefore, tagAfter) ?? tagAfter, tagAfter.replace(/^v/, "")]);
+  const keepsTag = (tagBefore === tagAfter || tagAfter === "") && !currentTag.includes("@");
   const tagGuesses = keepsTag ? [[]] : [...tags].map(writeTag);
-  if (after.digest === "" && before.digest === "") return tagGuesses;
-  if (after.digest === before.digest && !currentTag.includes("@")) return tagGuesses;
+  if (digestAfter === "" && digestBefore === "") return tagGuesses;
+  if (digestAfter === digestBefore && !currentTag.includes("@")) return tagGuesses;
   const digestSwitch = [...keys, "useDigest"];
   const writeDigest = (value: string): Guess => [
     ...(digestEntry === undefined ? [] : [{ keys: digestEntry, value }]),
     ...(known.get(digestSwitch) === undefined ? [] : [{ keys: digestSwitch, value: value !== "" }]),
   ];
   const withDigest = (value: string): readonly Guess[] => tagGuesses.map((tag) => [...tag, ...writeDigest(value)]);
-  if (after.digest === "") return withDigest("");
-  const spellings = [after.digest, after.digest.replace("sha256:", "")];
-  const inTag = [...writeTag(`${after.tag}@${after.digest}`), ...writeDigest("")];
+  if (digestAfter === "") return withDigest("");
+  const spellings = [digestAfter, digestAfter.replace("sha256:", "")];
+  const inTag = [...writeTag(`${tagAfter}@${digestAfter}`), ...writeDigest("")];
   if (digestEntry === undefined) return [inTag];
   return [...(digestEntry.at(-1) === "digest" ? spellings : spellings.toReversed()).flatMap(withDigest), inTag];
 }
