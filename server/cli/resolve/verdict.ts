@@ -4,7 +4,7 @@
  * open, left out or in an object that was not checked.
  */
 
-import type { FindingVerdict } from "../../../shared/ownership/model/finding.ts";
+import { verdictsOfChanges } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { countActions, describeOutOfScope, listFindings } from "../../unit/plan/public.ts";
@@ -63,23 +63,13 @@ function isRefusedSilently({ action, findings }: PlannedObject): boolean {
   return action === "fail" && findings.every(({ severity, dispute }) => severity !== "error" && dispute === undefined);
 }
 
-/** The verdicts which say that an apply changes a field, or that its change is undone. */
-const fieldVerdicts: readonly FindingVerdict[] = [
-  "changes",
-  "changesRepeatedly",
-  "possiblyChanges",
-  "losesData",
-  "mayLoseData",
-  "reverted",
-];
-
 function listLeftOutFields(plan: Plan): readonly LeftOutField[] {
   return plan.objects.flatMap(({ applier, findings }) => {
     const isOtherManager = ({ manager }: { readonly manager: string }): boolean =>
       applier?.decided !== true || manager !== applier.manager;
     return findings
       .filter(({ dispute, severity }) => dispute === undefined && severity === "warning")
-      .filter(({ verdict, managers }) => fieldVerdicts.includes(verdict) && managers.some(isOtherManager))
+      .filter(({ verdict, managers }) => verdictsOfChanges.includes(verdict) && managers.some(isOtherManager))
       .map((finding) => ({ plan, finding }));
   });
 }

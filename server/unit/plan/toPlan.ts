@@ -5,8 +5,8 @@
 import {
   composeAdvice,
   type Finding,
-  type FindingVerdict,
   rewordFinding,
+  verdictsOfChanges,
   warn,
 } from "../../../shared/ownership/model/finding.ts";
 import { ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
@@ -77,15 +77,6 @@ export function wordFinding<F extends Finding>(
     isRecreated ? `${unit} then creates a new one` : `That ${unit} now applies it does not protect it`,
   );
 }
-
-const verdictsOfChanges: readonly FindingVerdict[] = [
-  "changes",
-  "changesRepeatedly",
-  "possiblyChanges",
-  "losesData",
-  "mayLoseData",
-  "reverted",
-];
 
 function wordByFate<F extends Finding>(
   { fate, hook, action, comparison, findings }: PlannedObject,

@@ -42,6 +42,16 @@ const messagePrefixesByVerdict = {
 
 export type FindingVerdict = keyof typeof messagePrefixesByVerdict;
 
+/** The verdicts which say that an apply changes a field, or that its change is undone. */
+export const verdictsOfChanges: readonly FindingVerdict[] = [
+  "changes",
+  "changesRepeatedly",
+  "possiblyChanges",
+  "losesData",
+  "mayLoseData",
+  "reverted",
+];
+
 export interface ObjectName {
   readonly kind: string;
   readonly namespace: string | undefined;
