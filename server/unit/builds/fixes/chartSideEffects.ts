@@ -3,6 +3,7 @@
  * fields, which is no reason to refuse the edit. Invariant: an edit that removes an object, fails an apply or loses data
  * has an `obstacle`.
  */
+
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
@@ -19,6 +20,7 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { causesNewError } from "../../../checks/fixes/public.ts";
+import { formatKindAndName } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
@@ -67,7 +69,7 @@ export function findChartSideEffects(
     const atSameIndex = editedValues[index] ?? null;
     const edited = equalValues(atSameIndex, object.value) ? atSameIndex : findSameValue(editedValues, object.value);
     if (edited === undefined) {
-      obstacle ??= `remove ${nameObject(object.value)}`;
+      obstacle ??= `remove ${formatKindAndName(object.value)}`;
       continue;
     }
     counterparts.add(edited);
@@ -81,7 +83,10 @@ export function findChartSideEffects(
     obstacle ??= findHarm(changedFields, edited);
   }
   const addedObjects = editedValues.filter((value) => !counterparts.has(value));
-  const names = [...nameFields(fields), ...addedObjects.map((value) => `the release by adding ${nameObject(value)}`)];
+  const names = [
+    ...nameFields(fields),
+    ...addedObjects.map((value) => `the release by adding ${formatKindAndName(value)}`),
+  ];
   return { fields, addedObjects, names, obstacle };
 }
 
@@ -102,11 +107,13 @@ function findHarm(fields: readonly AffectedField[], edited: Value): string | und
   if (object === undefined) return undefined;
   // The snapshot of a Secret has masked values, so it cannot take the rendered ones.
   if (stringAt(edited, "kind") === "Secret" || snapshot?.object.hasMaskedValues)
-    return fields.some(({ after }) => after === undefined) ? `remove data from ${nameObject(edited)}` : undefined;
+    return fields.some(({ after }) => after === undefined)
+      ? `remove data from ${formatKindAndName(edited)}`
+      : undefined;
   if (snapshot === undefined) return undefined;
   const withValue = (value: Value): Snapshot => ({ ...snapshot, object: { ...snapshot.object, value } });
   return causesNewError(withValue(object.value), withValue(edited))
-    ? `make the apply of ${nameObject(edited)} fail or lose data`
+    ? `make the apply of ${formatKindAndName(edited)} fail or lose data`
     : undefined;
 }
 
@@ -114,12 +121,8 @@ function findHarm(fields: readonly AffectedField[], edited: Value): string | und
 function nameFields(fields: readonly AffectedField[]): readonly string[] {
   return [...groupBy(fields, ({ path }) => formatShortFieldPath(path))].map(([name, namesakes]) => {
     const objects = new Set(namesakes.map(({ object }) => object));
-    return `${name} of ${objects.size > 1 ? formatCount(objects.size, "object") : nameObject(namesakes[0].object.value)}`;
+    return `${name} of ${objects.size > 1 ? formatCount(objects.size, "object") : formatKindAndName(namesakes[0].object.value)}`;
   });
-}
-
-export function nameObject(value: Value): string {
-  return `${stringAt(value, "kind")} ${stringAt(value, "metadata", "name")}`;
 }
 
 /** Whether a side effect is only a digest of other content, such as the checksum that restarts pods. */

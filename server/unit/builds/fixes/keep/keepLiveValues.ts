@@ -26,6 +26,7 @@ import {
   listWrittenChanges,
   withLiveValue,
 } from "../../../../checks/fixes/public.ts";
+import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../../analysis/analysis.ts";
@@ -37,7 +38,6 @@ import {
   isDerivedField,
   isMinorSideEffect,
   listBuildSnapshots,
-  nameObject,
 } from "../chartSideEffects.ts";
 import { writeImageEntry } from "../imageEntry.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
@@ -480,7 +480,7 @@ function listOtherChanges(
   const changedFields = before.rendering.objects.flatMap((object) => {
     const isOwn = object === ownObject;
     const edited = isOwn ? findCounterpart(build, objectIndex, after) : findSameObject(after, object.value);
-    if (edited === undefined) return [nameObject(object.value)];
+    if (edited === undefined) return [formatKindAndName(object.value)];
     const differences = splitDifference(
       { path: [], before: object.value, after: edited.value },
       isOwn ? snapshot.kind.type : deducedType,
@@ -488,7 +488,7 @@ function listOtherChanges(
     );
     return [...differences]
       .filter(({ path, after: value }) => !isOwn || !isIntended(path, value))
-      .map(({ path }) => `${formatShortFieldPath(path)} of ${nameObject(object.value)}`);
+      .map(({ path }) => `${formatShortFieldPath(path)} of ${formatKindAndName(object.value)}`);
   });
   if (after.rendering.objects.length > before.rendering.objects.length)
     changedFields.push("which objects are rendered");

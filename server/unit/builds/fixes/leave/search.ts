@@ -3,6 +3,7 @@
  * Invariant: an edit is returned only if the unit then renders all objects as before, except for that field. For a
  * chart, an edit with side effects is returned if there is no other, and names them.
  */
+
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import { asMap, isMap, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
@@ -15,10 +16,11 @@ import { formatShortFieldPath } from "../../../../../shared/ownership/wording/wo
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { keepsLiveValue } from "../../../../checks/fixes/public.ts";
 import { isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
+import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
-import { type AffectedField, findChartSideEffects, isDerivedField, nameObject } from "../chartSideEffects.ts";
+import { type AffectedField, findChartSideEffects, isDerivedField } from "../chartSideEffects.ts";
 import { findSameValue, printObjectIdentity } from "../sameObject.ts";
 import { renderDraft } from "../valueSlots.ts";
 import type { CandidateEdit, CandidateTexts, RenderedField } from "./candidate.ts";
@@ -171,7 +173,7 @@ async function judgeDraft(
 /** Words a new autoscaler as an obstacle: it would take the field from the owner that the field is to be left to. */
 function findNewAutoscaler(addedObjects: readonly Value[]): string | undefined {
   const autoscaler = addedObjects.find((value) => valueAt(value, "spec", "scaleTargetRef") !== undefined);
-  return autoscaler === undefined ? undefined : `add ${nameObject(autoscaler)}, which then sets it`;
+  return autoscaler === undefined ? undefined : `add ${formatKindAndName(autoscaler)}, which then sets it`;
 }
 
 /**
@@ -193,7 +195,7 @@ function judgeChartEdit(
   );
   if (obstacle !== undefined) return { obstacle };
   if (removed !== undefined)
-    return { obstacle: `remove ${formatShortFieldPath(removed.path)} of ${nameObject(removed.object.value)}` };
+    return { obstacle: `remove ${formatShortFieldPath(removed.path)} of ${formatKindAndName(removed.object.value)}` };
   return { sideEffects: names.filter((name) => !isDerivedField(name)), obstacle: findNewAutoscaler(addedObjects) };
 }
 
