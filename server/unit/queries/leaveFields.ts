@@ -39,6 +39,11 @@ export async function findUnitToEdit(
   return unit === "unfinished" ? undefined : unit;
 }
 
+/** Whether the scope's own file takes the edits, since it is neither rendered nor generated. */
+export function isEditedInPlace({ file, build }: Pick<FixScope, "file" | "build">): boolean {
+  return build === undefined && !isGeneratedFile(file.text);
+}
+
 /** Whether an edit of another file can change how the scope's objects are applied. */
 export function hasUnitToEdit({ file, build }: Pick<FixScope, "file" | "build">): boolean {
   const isListed = file.role.kind === "manifest" && file.role.listedBy !== undefined;

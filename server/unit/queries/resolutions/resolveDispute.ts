@@ -29,6 +29,7 @@ import { canAdviseValuesUntried } from "../../builds/fixes/valuesAdvice.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
+import { isEditedInPlace } from "../leaveFields.ts";
 import type { Steps, Trial, TriedChoice } from "./trial.ts";
 import { tryChoices } from "./trial.ts";
 import type { UnitDispute, UnitObject } from "./unitObjects.ts";
@@ -93,9 +94,7 @@ export async function resolveDispute(
     failures: mergeObstacle === undefined ? failures : new Map(failures).set("merge", mergeObstacle),
     chosen: choice?.proposal.intent,
   };
-  const { build, file } = target.object.scope;
-  const isEditedInPlace = build === undefined && !isGeneratedFile(file.text);
-  const contested = describeContestedField(dispute, recommended, failures, isEditedInPlace);
+  const contested = describeContestedField(dispute, recommended, failures, isEditedInPlace(target.object.scope));
   const offers = contested?.offers.map((offer) => {
     const result = passed.get(offer.intent);
     return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };

@@ -4,7 +4,6 @@
  */
 
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
-import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
@@ -23,6 +22,7 @@ import {
   explainUnpatchedManifest,
   findUnitToEdit,
   hasUnitToEdit,
+  isEditedInPlace,
   patchGeneratedManifest,
   toFileEdits,
 } from "../leaveFields.ts";
@@ -87,12 +87,11 @@ export async function writeChoices(
 
 async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, object } = choice;
-  const { build, file } = object.scope;
   if (proposal.writes === undefined && proposal.leaving === undefined)
     return { proposal, texts: new Map(), textsBefore: new Map() };
-  const isEditedInPlace = build === undefined && !isGeneratedFile(file.text);
-  if (isEditedInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
-  if (!isEditedInPlace && !hasUnitToEdit(object.scope)) return { failure: explainUnpatchedManifest(file) };
+  const isInPlace = isEditedInPlace(object.scope);
+  if (isInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
+  if (!isInPlace && !hasUnitToEdit(object.scope)) return { failure: explainUnpatchedManifest(object.scope.file) };
   return proposal.leaving === undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
 }
 
