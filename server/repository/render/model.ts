@@ -188,7 +188,7 @@ export interface FieldSource {
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
   readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
-  /** Stands in for `writtenBy` if the template is in an archive, where no editor can show it. */
+  /** Set instead of `writtenBy` if the template is in an archive, where no editor can show it. */
   readonly packedLine?: Pick<FieldSource, "file" | "key">;
   /**
    * The chart value that sets the field. Present only if a values file can override that value without replacing a
