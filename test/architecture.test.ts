@@ -19,6 +19,9 @@ const belowFrontEnds = [
 const ownershipLayers = ["model", "owners", "wording", "prediction", "refusals", "consequences"].map(
   (name) => `shared/ownership/${name}/`,
 );
+/** The folders of `server/checks`, from the bottom. Each may import those before it. */
+const checksLayers = ["rules", "resolutions", "fixes", "printers", "hovers"].map((name) => `server/checks/${name}/`);
+const belowChecks = ["shared/", "server/io/cluster/ports.ts", "server/io/files/processDigest.ts", "diff"];
 const belowMasking = ["util", "fieldpath", "schema", "typed", "apply", "clientside", "yaml", "hunks", "manifest"].map(
   (name) => `shared/${name}/`,
 );
@@ -62,7 +65,7 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/protocol/": ["shared/intents.ts", "shared/messages.ts"],
   "shared/settings.ts": [],
   "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
-  "server/checks/": ["shared/", "server/io/cluster/ports.ts", "server/io/files/processDigest.ts", "diff"],
+  ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
   "server/repository/": [...foundation, "server/checks/"],
   "server/unit/": [...foundation, "server/checks/", "server/repository/"],
   "server/commit/": [...foundation, "server/checks/", "server/repository/", "server/unit/"],

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../server/checks/resolutions/checkSnapshot.ts";
 import { hashWithProcessKey } from "../../server/io/files/processDigest.ts";
 import { printPath } from "../../shared/fieldpath/printPath.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";

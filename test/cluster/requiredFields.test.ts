@@ -5,7 +5,7 @@
  * none.
  */
 import { beforeAll, expect, test } from "vitest";
-import { checkSnapshot } from "../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../server/checks/resolutions/checkSnapshot.ts";
 import { parseJson } from "../../shared/fieldpath/json.ts";
 import { parseDocument } from "../../shared/manifest/parseDocument.ts";
 import type { LiveLookupResult } from "../../shared/ownership/model/snapshot.ts";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { expect } from "vitest";
 import { findNamedPaths } from "../../server/checks/fixes/keepLive/namedPaths.ts";
-import type { FieldChange } from "../../server/checks/fixes/public.ts";
+import type { FieldChange } from "../../server/checks/resolutions/public.ts";
 import { openWorkspace } from "../../server/commit/planner/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { type KeepResult, keepLiveValues } from "../../server/unit/builds/fixes/keep/keepLiveValues.ts";

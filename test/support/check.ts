@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import type { OfferedFix, SavedFile } from "../../server/checks/fixes/fix.ts";
 import { fixAll } from "../../server/checks/fixes/fixAll.ts";
 import { listSimulatedFixes } from "../../server/checks/fixes/fixes.ts";
-import { checkSnapshot } from "../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../server/checks/resolutions/checkSnapshot.ts";
 import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
 import type { Finding } from "../../shared/ownership/model/finding.ts";

@@ -1,8 +1,8 @@
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { isJsonText } from "../../../shared/manifest/printYaml.ts";
 import { findRemovalsIfManifestComplete } from "../../../shared/ownership/prediction/fields/conditionalRemovals.ts";
+import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import type { FixProvider } from "./fix.ts";
-import { fitTextIntoTitle } from "./titles.ts";
 
 /** Declares the document's applier in a comment at its top. Offers the most likely managers, and kubectl. */
 export const declareFieldManager: FixProvider = {

@@ -1,8 +1,8 @@
 import { dropFields } from "../../../shared/manifest/dropFields.ts";
 import { findServerSetFields } from "../../../shared/ownership/prediction/fields/exportLeftovers.ts";
 import { formatCount } from "../../../shared/util/text.ts";
+import { keepsWritingField } from "../resolutions/leaveField.ts";
 import type { FixProvider } from "./fix.ts";
-import { keepsWritingField } from "./leaveField.ts";
 import { isExportedFromCluster } from "./unowned/candidates.ts";
 import { findUnownedFields } from "./unowned/unownedFields.ts";
 

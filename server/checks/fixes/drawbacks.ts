@@ -9,9 +9,9 @@ import { hasOwnChange, mergeWithLiveValue } from "../../../shared/ownership/pred
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { toForcedSnapshot } from "../resolutions/simulateEdits.ts";
+import { addRemarkToTitle } from "../resolutions/titles.ts";
 import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
-import { toForcedSnapshot } from "./simulate.ts";
-import { addRemarkToTitle } from "./titles.ts";
 
 /** The remark for each drawback, in menu order. */
 const remarksByDrawback: Readonly<Record<FixDrawback, string>> = {

@@ -5,9 +5,9 @@ import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { causesNewError, simulateEdits } from "../resolutions/simulateEdits.ts";
 import type { FindingToFix, OfferedFix } from "./fix.ts";
 import { proposePreferredFixes } from "./fixes.ts";
-import { causesNewError, simulateEdits } from "./simulate.ts";
 
 type CombinedFix = Pick<OfferedFix, "edits" | "resolves">;
 

@@ -6,6 +6,8 @@
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
 import { findDispute } from "../resolutions/dispute.ts";
 import { listProposals } from "../resolutions/proposals.ts";
+import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "../resolutions/simulateEdits.ts";
+import { buildOrderedWriteEdits } from "../resolutions/writeLiveValue.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
@@ -15,14 +17,12 @@ import type { FindingToFix, FixProvider, IdentifiedProposal, OfferedFix } from "
 import { forceFirstApply } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
 import { restoreMergeKey } from "./keepItemKey.ts";
-import { buildOrderedWriteEdits } from "./keepLive/writeLiveValue.ts";
 import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
 import { proposePreferredResolution } from "./preferredResolution.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
 import { renameField } from "./renameField.ts";
 import { addOrRemoveQuotes } from "./retypeValue.ts";
-import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "./simulate.ts";
 import { skipChartCrds } from "./skipCrds.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";

@@ -13,10 +13,10 @@ import { assumeNoManagedFields, type FieldConflict, predict } from "../../../sha
 import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { toForcedSnapshot } from "../resolutions/simulateEdits.ts";
+import { addRemarkToTitle, fitFieldIntoTitle } from "../resolutions/titles.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
 import type { FindingToFix, FixProposal, FixProvider, SavedFile } from "./fix.ts";
-import { toForcedSnapshot } from "./simulate.ts";
-import { addRemarkToTitle, fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Forces the first apply of an object that has no managedFields. The finding is about the whole object, so the fix is

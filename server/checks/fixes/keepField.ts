@@ -9,9 +9,9 @@ import { findMissingIgnoredFields } from "../../../shared/ownership/prediction/f
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
+import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
-import { fitFieldIntoTitle } from "./titles.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
 /** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */

@@ -7,8 +7,8 @@ import { findIncompleteMergeKeys } from "../../../shared/ownership/prediction/fi
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
-import { fitTextIntoTitle } from "./titles.ts";
 
 /** Restores a changed or omitted merge key, so that the manifest's item matches the live item. */
 export const restoreMergeKey: FixProvider = {

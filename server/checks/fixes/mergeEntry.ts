@@ -1,12 +1,12 @@
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
+import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import { planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { findHalfRemovedItem, planExclusionRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isAnonymous, planRetirement, type Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement, nameRetiredDeployers } from "../rules/retirement/retirementText.ts";
 import type { FindingToFix, FixProposal, FixProvider } from "./fix.ts";
-import { fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Offers the command that merges an old managedFields entry into the applier's current entry. The old entry belongs to

@@ -7,12 +7,12 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction
 import { findContestedField } from "../../../shared/ownership/prediction/predict.ts";
 import { findDispute } from "../resolutions/dispute.ts";
 import { findFlippingField } from "../resolutions/flippingField.ts";
+import { dropsLastingEdit, getInitialReplicas } from "../resolutions/leaveField.ts";
 import type { Dispute, Proposal } from "../resolutions/model.ts";
 import { listProposals } from "../resolutions/proposals.ts";
 import { isSpecificToLiveObject, recommendIntent, sendsLiveValue } from "../resolutions/recommendation.ts";
+import { buildLiveValueEdits, toWrittenPath } from "../resolutions/writeLiveValue.ts";
 import type { FindingToFix, IdentifiedProposal } from "./fix.ts";
-import { buildLiveValueEdits, toWrittenPath } from "./keepLive/writeLiveValue.ts";
-import { dropsLastingEdit, getInitialReplicas } from "./leaveField.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
 export const leaveFieldId = "drop-field";

@@ -4,8 +4,8 @@ import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import type { FieldLocation } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import type { FixProvider } from "./fix.ts";
-import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Removes a duplicate list item or map key. Preferred if the removed one had no effect: kubectl sends the last

@@ -1,7 +1,7 @@
 import { findFieldOwners } from "../../../shared/ownership/owners/owners.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import type { FixProvider } from "./fix.ts";
-import { fitFieldIntoTitle } from "./titles.ts";
 
 /**
  * Removes a field that the API server would reject, ignore or set itself, and any emptied parent. Preferred if the

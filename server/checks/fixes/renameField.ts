@@ -3,8 +3,8 @@ import { findAliasUsesAt, findFieldLocations } from "../../../shared/manifest/lo
 import { suggestFieldName } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { validate } from "../../../shared/typed/validate.ts";
+import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
-import { fitTextIntoTitle } from "./titles.ts";
 
 /**
  * Renames an unknown field to a similar name from the schema, keeping the key's quotes. Preferred only if the value

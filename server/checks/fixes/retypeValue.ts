@@ -3,8 +3,8 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { resolveSchemaType } from "../../../shared/schema/resolve.ts";
 import { typeAtPath } from "../../../shared/typed/atPath.ts";
+import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import type { FixProvider } from "./fix.ts";
-import { fitTextIntoTitle } from "./titles.ts";
 
 /** Adds or removes quotes so that kubectl sends the scalar type that the schema expects. */
 export const addOrRemoveQuotes: FixProvider = {

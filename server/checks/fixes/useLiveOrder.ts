@@ -3,8 +3,8 @@ import { printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listValueChildren, type MapFieldOrListItem, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import type { FixProvider } from "./fix.ts";
-import { fitFieldIntoTitle } from "./titles.ts";
 
 /** Reorders a list's items to match the live object, keeping each item's text and comments. */
 export const useLiveOrder: FixProvider = {

@@ -9,9 +9,9 @@ import { findImmutableFieldChanges } from "../../../shared/ownership/refusals/va
 import { compareCollections } from "../../../shared/ownership/wording/changeText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { fitFieldIntoTitle, fitValueIntoTitle } from "../resolutions/titles.ts";
+import { buildLiveValueEdits } from "../resolutions/writeLiveValue.ts";
 import type { FixProvider } from "./fix.ts";
-import { buildLiveValueEdits } from "./keepLive/writeLiveValue.ts";
-import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /**
  * The label shared by all fixes that copy a live value into the file. It is their hover link, and starts their titles.

@@ -11,9 +11,9 @@ import {
 import { predictStoredObject } from "../../../shared/ownership/consequences/comparison/storedObject.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { pluralize } from "../../../shared/util/text.ts";
+import { simulateEdits } from "../resolutions/simulateEdits.ts";
+import { fitFieldIntoTitle, fitValueIntoTitle } from "../resolutions/titles.ts";
 import type { FixProposal, FixProvider } from "./fix.ts";
-import { simulateEdits } from "./simulate.ts";
-import { fitFieldIntoTitle, fitValueIntoTitle } from "./titles.ts";
 
 /**
  * Makes the manifest say what the server stores, so that the deployer sees no difference. The stored object stays the

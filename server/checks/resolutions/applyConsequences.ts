@@ -7,9 +7,9 @@ import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { assumeChartValuesAreNew } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
-import { compareByCategory } from "./categories.ts";
-import type { Consequence } from "./consequences.ts";
-import { listConsequences } from "./consequences.ts";
+import { compareByCategory } from "../rules/consequences/categories.ts";
+import type { Consequence } from "../rules/consequences/consequences.ts";
+import { listConsequences } from "../rules/consequences/consequences.ts";
 import { predictResolvedState } from "./simulation.ts";
 
 /**

@@ -5,9 +5,9 @@
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import type { ConsequenceCategory } from "./categories.ts";
-import { compareByCategory } from "./categories.ts";
-import type { Consequence } from "./consequences.ts";
+import type { ConsequenceCategory } from "../rules/consequences/categories.ts";
+import { compareByCategory } from "../rules/consequences/categories.ts";
+import type { Consequence } from "../rules/consequences/consequences.ts";
 
 export interface ObjectConsequences {
   /** Such as "Deployment shop/web". */

@@ -7,8 +7,8 @@ import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { listOverwrittenFields, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { isValidEdit } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
-import { withLiveValue } from "../fixes/keepLive/writeLiveValue.ts";
 import type { Dispute } from "./model.ts";
+import { withLiveValue } from "./writeLiveValue.ts";
 
 /** Limits the fields that are tried one by one, since each trial validates the manifest. */
 const maxPartnerTrials = 20;

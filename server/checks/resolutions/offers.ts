@@ -9,13 +9,13 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
-import { fitFieldIntoTitle, fitTextIntoTitle } from "../fixes/titles.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { dropsOwnEdit, findUnownedWriterName } from "./dispute.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { type DisputeWords, describeApplyEffect, describeOfferEffect } from "./offerEffects.ts";
 import { listProposals } from "./proposals.ts";
 import { orderIntents } from "./recommendation.ts";
+import { fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 
 const maxValueLength = 14;
 const maxNameLength = 32;

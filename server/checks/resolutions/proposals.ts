@@ -30,8 +30,6 @@ import { findContestedField, predict } from "../../../shared/ownership/predictio
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { findInvalidFields } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { toWrittenPath } from "../fixes/keepLive/writeLiveValue.ts";
-import { keepsLiveValue, withoutManifestFields } from "../fixes/leaveField.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
@@ -41,8 +39,10 @@ import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { listCoupledWrites } from "./coupledFields.ts";
+import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { withApplyOptions } from "./steps.ts";
+import { toWrittenPath } from "./writeLiveValue.ts";
 
 /** The proposals for one intent, best first. Memoized. */
 export function listProposals(dispute: Dispute, intent: Intent): readonly Proposal[] {

@@ -11,7 +11,7 @@
  *    overlays and charts.
  * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `unit/queries/resolutions/trial.ts`
  *    for a whole apply.
- * 7. What differs afterwards? `consequences.ts`.
+ * 7. What differs afterwards? `checks/rules/consequences`.
  *
  * The first four are cheap enough for a keystroke, and give the advice. The others run only on request, and turn a
  * proposal into a resolution. `cli/resolve` asks the questions, and prints the combined result.
@@ -30,16 +30,40 @@ export { type Adoption, findAdoption } from "./adoption.ts";
 export type { AdviceContext, AdvisedIntents } from "./advice.ts";
 export { adviseOnDispute, selectAdvisedIntents } from "./advice.ts";
 export { listConsequencesOfApply } from "./applyConsequences.ts";
-export type { Consequence } from "./consequences.ts";
+export { checkSnapshot } from "./checkSnapshot.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
 export { listDisputeHunks } from "./disputeHunks.ts";
+export {
+  type FieldToLeave,
+  findResetPrevention,
+  getInitialReplicas,
+  keepsLiveValue,
+  keepsWritingField,
+  listSameFields,
+  mayKeepWritingField,
+  needsIgnoreRule,
+  withoutManifestFields,
+} from "./leaveField.ts";
 export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { listProposals } from "./proposals.ts";
 export { mayWidenAccess, orderIntents } from "./recommendation.ts";
+export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
 export type { OptionText } from "./steps.ts";
 export { describeOption, planCommands, withApplyOptions, withCommands } from "./steps.ts";
+export { computeTextEdits } from "./textEdits.ts";
+export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
+export {
+  buildLiveValueEdits,
+  type FieldChange,
+  hasLiveValue,
+  holdsMaskedValue,
+  listItemKeys,
+  listWrittenChanges,
+  toWrittenPath,
+  withLiveValue,
+} from "./writeLiveValue.ts";

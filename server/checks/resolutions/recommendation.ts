@@ -17,10 +17,10 @@ import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/histo
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
+import { describeLiftedRestrictions } from "../rules/consequences/liftedRestrictions.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findAdoption } from "./adoption.ts";
 import { onlyAddsTo } from "./dispute.ts";
-import { describeLiftedRestrictions } from "./liftedRestrictions.ts";
 import type { Dispute } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 

@@ -31,11 +31,11 @@ import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/s
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import { toWrittenPath, withLiveValue } from "../fixes/keepLive/writeLiveValue.ts";
-import { breaksObjectCreation, causesNewFailure } from "../fixes/simulate.ts";
 import { onlyAddsTo } from "./dispute.ts";
 import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
+import { breaksObjectCreation, causesNewFailure } from "./simulateEdits.ts";
 import { replaceLiveObject } from "./steps.ts";
+import { toWrittenPath, withLiveValue } from "./writeLiveValue.ts";
 
 export interface Outcome {
   readonly nextApply: NextApply;

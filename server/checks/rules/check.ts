@@ -1,5 +1,6 @@
 /**
  * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
+ * `checks/resolutions/checkSnapshot.ts` adds the advice.
  *
  * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding:
  * the first error, or else the finding of the rule listed first. A later rule may append its `consequence` to that
@@ -27,8 +28,6 @@ import {
   pendingCrdAdvice,
 } from "../../../shared/ownership/refusals/outcome.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import { adviseOnDispute } from "../resolutions/advice.ts";
-import { findDispute, mayBeDisputed } from "../resolutions/dispute.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
@@ -40,14 +39,10 @@ import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 type Draft = Omit<Finding, "message" | "object">;
 
 /** A draft whose costly advice is not computed yet. */
-type UnadvisedDraft = Draft & Pick<RuleFinding, "advise">;
-
-/** Runs all rules on one object and returns their findings. Memoized. */
-export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
-  if (snapshot.document.kind !== "objects") return [];
-  if (getDecisiveSnapshot(snapshot) !== snapshot) return checkSnapshot(getDecisiveSnapshot(snapshot));
-  return listDrafts(snapshot).map(({ advise, ...draft }) => toFinding({ ...draft, ...advise?.() }, snapshot));
-});
+export interface UnadvisedDraft extends Draft, Pick<RuleFinding, "advise"> {
+  /** The finding as its rule reported it. If the field manager is undecided, the snapshot is that of a candidate. */
+  readonly origin: { readonly snapshot: Snapshot; readonly finding: RuleFinding };
+}
 
 /** The findings of `checkSnapshot` without their advice and commands, which a simulated fix does not need. */
 export function listProblems(snapshot: Snapshot): readonly Pick<Finding, "code" | "path" | "severity" | "dataLoss">[] {
@@ -58,7 +53,7 @@ export function listProblems(snapshot: Snapshot): readonly Pick<Finding, "code" 
  * Lists the object's findings without messages and lazy advice, in text order. Memoized, because each simulated fix
  * compares its findings with those of the original snapshot.
  */
-const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((snapshot) => {
+export const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((snapshot) => {
   if (snapshot.document.kind !== "objects") return [];
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listDrafts(getDecisiveSnapshot(snapshot));
   const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
@@ -74,7 +69,7 @@ const specificRules = rules.filter((rule) => rule !== applyFails);
  * Reports `apply-fails` if the apply is predicted to fail and no finding says so, unless the user has suppressed the
  * finding that explains the failure.
  */
-function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly Draft[] {
+function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly UnadvisedDraft[] {
   if (findings.some(reportsFailure)) return [];
   const failures = [...runRules(snapshot, [applyFails]).values()];
   if (failures.length === 0) return [];
@@ -134,14 +129,15 @@ function runRules(
       const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${position.ordinal} ${pathText}`;
       const existingFinding = findingsByField.get(key);
       if (existingFinding?.severity === "error") return;
-      const advisedFinding = withDisputeAdvice(snapshot, code, ruleFinding);
+      const { yieldsToResolutions: _, ...statement } = ruleFinding;
       const qualifiedFinding = softenFindingForUnknownInputs(
         snapshot,
-        { ...advisedFinding, ...position, ...downgradeIfVersionDependent(snapshot, rule, advisedFinding) },
+        { ...statement, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
         rule.severity,
       );
-      const finding = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
-      if (finding === undefined) return;
+      const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
+      if (draft === undefined) return;
+      const finding = { ...draft, origin: { snapshot, finding: ruleFinding } };
       const { consequence } = ruleFinding;
       if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
         findingsByField.set(key, { ...existingFinding, detail: `${existingFinding.detail}, so ${consequence}` });
@@ -150,28 +146,6 @@ function runRules(
     });
   }
   return findingsByField;
-}
-
-/**
- * Makes a finding about another manager's field take its advice from the dispute's resolutions, unless its rule gives
- * advice of its own.
- */
-function withDisputeAdvice(
-  snapshot: Snapshot,
-  code: string,
-  { yieldsToResolutions, ...finding }: RuleFinding,
-): RuleFinding {
-  const subject = { code, ...(finding.verdict === "losesData" && { dataLoss: true as const }) };
-  if (!mayBeDisputed({ ...subject, managers: finding.managers ?? [] })) return finding;
-  const hasOwnAdvice = (finding.advice !== undefined && !yieldsToResolutions) || !mayBeDisputed(subject);
-  return {
-    ...finding,
-    advise() {
-      const dispute = findDispute(snapshot, { code, path: finding.path });
-      const advice = dispute && adviseOnDispute(dispute);
-      return { ...(hasOwnAdvice ? advice && { contested: advice.contested } : advice), ...finding.advise?.() };
-    },
-  };
 }
 
 /**
@@ -195,7 +169,7 @@ function downgradeIfVersionDependent(
   snapshot: Snapshot,
   rule: Rule,
   { severity, detail, advise }: RuleFinding,
-): Partial<UnadvisedDraft> {
+): Partial<Draft & Pick<RuleFinding, "advise">> {
   if ((severity ?? rule.severity) !== "error") return {};
   const crdCaveat = findPendingCrdCaveat(snapshot);
   if (crdCaveat !== undefined) {
@@ -239,7 +213,7 @@ export function createFindingUnlessSuppressed(
  * Composes a finding's message, and withholds its command if simulation shows harm. Every finding passes through here,
  * so no command reaches the user unsimulated.
  */
-function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
+export function toFinding(draft: Draft, snapshot?: Snapshot): Finding {
   const safeDraft = withoutHarmfulCommand(draft, snapshot);
   return { ...safeDraft, message: composeFindingMessage(safeDraft) };
 }

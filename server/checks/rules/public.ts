@@ -7,6 +7,7 @@
  *   that the live object has and the file would not create.
  * - `retirement` plans the patch that hands a former deployer's fields over, for findings, the take-over and `migrate
  *   --retire`. Its `protectedFields.ts` lists what it leaves out.
+ * - `consequences` lists and ranks what differs between an object before and after a write.
  * - `commands` simulates the effect of any command, and judges the deployer's next run after it.
  */
 
@@ -17,8 +18,9 @@ export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
 export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";
 export { hasPlatformOptOut } from "./advice/platforms.ts";
 export { isSecretData, separateSecretInstruction } from "./advice/secrets.ts";
-export { checkSnapshot, createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
+export { createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
 export { findCommandHarm, findMigrationHarm } from "./commands/harm.ts";
+export type { Consequence } from "./consequences/consequences.ts";
 export { applyFails } from "./deployment/applyFails.ts";
 export { buildFails } from "./deployment/buildFails.ts";
 export { deferredApply } from "./deployment/deferredApply.ts";

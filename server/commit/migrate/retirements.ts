@@ -11,7 +11,7 @@ import { getManagerRole } from "../../../shared/ownership/owners/roles.ts";
 import { buildPatchCommand, toPatchCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { describeUnknownApplier } from "../../../shared/ownership/wording/words.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import type { Consequence } from "../../checks/resolutions/public.ts";
+import type { Consequence } from "../../checks/rules/public.ts";
 import {
   allManagers,
   describeRetirement,

@@ -7,7 +7,7 @@ import type { ChooseRoleParams, DocumentPositionParams } from "../../../shared/m
 import { chooseRoleCommand } from "../../../shared/messages.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
-import { fitTextIntoTitle } from "../../checks/fixes/public.ts";
+import { fitTextIntoTitle } from "../../checks/resolutions/public.ts";
 import { maxExportLength } from "../../unit/queries/public.ts";
 import type { FileFinding, FileFix, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";

@@ -8,13 +8,8 @@ import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
-import {
-  type FindingToFix,
-  fixAll,
-  listSimulatedFixes,
-  type SavedFile,
-  simulateEdits,
-} from "../../checks/fixes/public.ts";
+import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile } from "../../checks/fixes/public.ts";
+import { simulateEdits } from "../../checks/resolutions/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";

@@ -4,7 +4,8 @@
  */
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/util/text.ts";
-import { exportFixLink, maxTitleLength, removeServerSetFields } from "../../checks/fixes/public.ts";
+import { exportFixLink, removeServerSetFields } from "../../checks/fixes/public.ts";
+import { maxTitleLength } from "../../checks/resolutions/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 import type { UnownedFieldRemoval } from "../types/unowned.ts";

@@ -15,15 +15,8 @@ import {
 } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import {
-  buildLiveValueEdits,
-  causesNewError,
-  type LiveField,
-  type OmittedField,
-  selectLiveFields,
-  simulateEdits,
-  withLiveValue,
-} from "../../checks/fixes/public.ts";
+import { type LiveField, type OmittedField, selectLiveFields } from "../../checks/fixes/public.ts";
+import { buildLiveValueEdits, causesNewError, simulateEdits, withLiveValue } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type FieldToKeep, type KeptValues, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";

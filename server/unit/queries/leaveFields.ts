@@ -2,7 +2,7 @@
 
 import { explainGeneratedFile, isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { computeTextEdits } from "../../checks/fixes/public.ts";
+import { computeTextEdits } from "../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type FieldToChange, type KeptValues, keepLiveValues } from "../builds/fixes/keep/keepLiveValues.ts";

@@ -3,7 +3,8 @@
 import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
-import { computeTextEdits, listPreferredFixes } from "../../checks/fixes/public.ts";
+import { listPreferredFixes } from "../../checks/fixes/public.ts";
+import { computeTextEdits } from "../../checks/resolutions/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../repository/render/public.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";

@@ -9,14 +9,8 @@ import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
-import type {
-  Adoption,
-  Consequence,
-  Dispute,
-  LaterEdit,
-  NextApply,
-  OptionText,
-} from "../../checks/resolutions/public.ts";
+import type { Adoption, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
+import type { Consequence } from "../../checks/rules/public.ts";
 import type { FileEdits } from "./fileEdits.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */

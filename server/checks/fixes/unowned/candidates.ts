@@ -25,8 +25,8 @@ import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
 import { findServerSetFields } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { describeOverwrittenSecretKeys } from "../../rules/removals/lostSecretKeys.ts";
-import { toWrittenPath } from "../keepLive/writeLiveValue.ts";
 
 export interface UnownedFieldCandidate {
   readonly path: FieldPath;

@@ -36,9 +36,9 @@ import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { selectAdvisedIntents } from "../../resolutions/advice.ts";
 import { dropsOwnEdit, findDisputeOfField } from "../../resolutions/dispute.ts";
+import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../../resolutions/leaveField.ts";
+import { breaksObjectCreation } from "../../resolutions/simulateEdits.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
-import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../leaveField.ts";
-import { breaksObjectCreation } from "../simulate.ts";
 import {
   findLastSentManifest,
   findUnownedFieldCandidates,

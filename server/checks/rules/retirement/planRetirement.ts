@@ -57,10 +57,10 @@ import {
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
-import type { Consequence } from "../../resolutions/consequences.ts";
 import { describeForceDamage } from "../advice/force.ts";
 import { isSecretData } from "../advice/secrets.ts";
 import { simulatePatch } from "../commands/simulateCommand.ts";
+import type { Consequence } from "../consequences/consequences.ts";
 import { buildEntryPatch, buildRemovalPatch, type EntryChange, type ReversiblePatch } from "./patches.ts";
 import { certificateHarm, describeRemovalHarm } from "./protectedFields.ts";
 import { predictStepEffects, type StepEffects } from "./stepEffects.ts";

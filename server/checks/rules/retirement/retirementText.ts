@@ -14,7 +14,7 @@ import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAn
 import { buildPatchCommand, composeCommandLine } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/util/text.ts";
-import type { Consequence } from "../../resolutions/consequences.ts";
+import type { Consequence } from "../consequences/consequences.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 
 /**

@@ -15,7 +15,7 @@ import { findDeprecatedAlias, isCurrentEntry } from "../../../../shared/ownershi
 import { dropRefusedFields, predict, withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
-import { type Consequence, listConsequences } from "../../resolutions/consequences.ts";
+import { type Consequence, listConsequences } from "../consequences/consequences.ts";
 
 export interface StepEffects {
   /** What the patch itself changes. */

@@ -19,7 +19,7 @@ import { deducedType } from "../../../../shared/schema/deduced.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { causesNewError } from "../../../checks/fixes/public.ts";
+import { causesNewError } from "../../../checks/resolutions/public.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../repository/render/public.ts";

@@ -25,7 +25,7 @@ import {
 } from "../../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
-import { fitFieldIntoTitle } from "../../../checks/fixes/public.ts";
+import { fitFieldIntoTitle } from "../../../checks/resolutions/public.ts";
 import { isWithin } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { type ObjectSelector, readIdentity } from "../../../repository/deployers/public.ts";

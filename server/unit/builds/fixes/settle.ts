@@ -14,7 +14,7 @@ import {
   type UnsettledField,
 } from "../../../../shared/ownership/consequences/comparison/settling.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/fixes/public.ts";
+import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../checks/resolutions/public.ts";
 import { findDryRunOption, hasPendingEdit } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";

@@ -9,13 +9,8 @@ import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import {
-  addDrawbackToTitle,
-  fitFieldIntoTitle,
-  leaveFieldId,
-  maxTitleLength,
-  type SavedFile,
-} from "../../../checks/fixes/public.ts";
+import { addDrawbackToTitle, leaveFieldId, type SavedFile } from "../../../checks/fixes/public.ts";
+import { fitFieldIntoTitle, maxTitleLength } from "../../../checks/resolutions/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";

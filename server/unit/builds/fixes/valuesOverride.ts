@@ -14,7 +14,7 @@ import {
 } from "../../../../shared/manifest/setValue.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { fitTextIntoTitle } from "../../../checks/fixes/public.ts";
+import { fitTextIntoTitle } from "../../../checks/resolutions/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import {
   doAllUsesMatchLiveValue,

@@ -8,7 +8,8 @@ import { listIgnoredPaths } from "../../../../shared/ownership/model/ignoredFiel
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import type { Consequence, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type { Consequence } from "../../../checks/rules/public.ts";
 import { doesAnyRuleReportFailure } from "../../../checks/rules/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";

@@ -5,12 +5,12 @@ import { labelIntent } from "../../../../shared/intents.ts";
 import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import {
-  type Consequence,
   type LaterEdit,
   type NextApply,
   type OptionText,
   summarizeConsequences,
 } from "../../../checks/resolutions/public.ts";
+import type { Consequence } from "../../../checks/rules/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, ObjectEffects, Resolution } from "../../types/resolutions.ts";
 

@@ -17,10 +17,11 @@ import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { causesNewFailure, hasError } from "../../../checks/fixes/public.ts";
 import type { ApplyOption, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
+  causesNewFailure,
   describeOption,
+  hasError,
   listConsequencesOfApply,
   planCommands,
   setConflictsAside,

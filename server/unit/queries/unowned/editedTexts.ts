@@ -3,7 +3,7 @@
 import { applyEdits, computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { simulateEdits } from "../../../checks/fixes/public.ts";
+import { simulateEdits } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";

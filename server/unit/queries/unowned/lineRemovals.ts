@@ -11,13 +11,8 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import {
-  findUnownedFields,
-  isExportedFromCluster,
-  keepsWritingField,
-  mayKeepWritingField,
-  type UnownedField,
-} from "../../../checks/fixes/public.ts";
+import { findUnownedFields, isExportedFromCluster, type UnownedField } from "../../../checks/fixes/public.ts";
+import { keepsWritingField, mayKeepWritingField } from "../../../checks/resolutions/public.ts";
 import { findFieldSource } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findUnitProblem } from "../../builds/fileUnits.ts";

@@ -4,7 +4,7 @@
  */
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { removeChoice } from "../../../../shared/protocol/review.ts";
-import { type FieldToLeave, keepsWritingField } from "../../../checks/fixes/public.ts";
+import { type FieldToLeave, keepsWritingField } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { listBuildSnapshots } from "../../builds/fixes/chartSideEffects.ts";
 import { leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";

@@ -8,8 +8,8 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { ownEditReason, toWrittenPath } from "../../../checks/fixes/public.ts";
-import { identifyDispute } from "../../../checks/resolutions/public.ts";
+import { ownEditReason } from "../../../checks/fixes/public.ts";
+import { identifyDispute, toWrittenPath } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";

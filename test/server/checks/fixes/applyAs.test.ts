@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { applied, checkFix, fixIds } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { documentsOf } from "../../../support/snapshots.ts";

@@ -3,7 +3,7 @@
  * server.
  */
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Intent } from "../../../../shared/intents.ts";
 import { commandsOf, fixTitles } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { fixAll } from "../../../../server/checks/fixes/fixAll.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { parseDocument } from "../../../../shared/manifest/parseDocument.ts";
 import { checkFixAll } from "../../../support/check.ts";
 import { expectLinearGrowth } from "../../../support/cpuTime.ts";

@@ -2,13 +2,13 @@
 
 import { describe, expect, test } from "vitest";
 import { fixes, listSimulatedFixes } from "../../../../server/checks/fixes/fixes.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import {
   fitFieldIntoTitle,
   fitTextIntoTitle,
   fitValueIntoTitle,
   maxTitleLength,
-} from "../../../../server/checks/fixes/titles.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+} from "../../../../server/checks/resolutions/titles.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { readFixture } from "../../../support/fixture.ts";

@@ -6,10 +6,14 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { OfferedFix } from "../../../../server/checks/fixes/fix.ts";
-import { buildLiveValueEdits } from "../../../../server/checks/fixes/public.ts";
-import { simulateEdits } from "../../../../server/checks/fixes/simulate.ts";
-import { findDispute, listProposals, type Proposal } from "../../../../server/checks/resolutions/public.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
+import {
+  buildLiveValueEdits,
+  findDispute,
+  listProposals,
+  type Proposal,
+} from "../../../../server/checks/resolutions/public.ts";
+import { simulateEdits } from "../../../../server/checks/resolutions/simulateEdits.ts";
 import type { ObjectWithManagedFields } from "../../../../shared/apply/model.ts";
 import { predictUpdate } from "../../../../shared/apply/predictUpdate.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { buildHover, buildLiveObjectHover } from "../../../../server/checks/hovers/hover.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { describeSnapshotVerdict } from "../../../support/plans.ts";

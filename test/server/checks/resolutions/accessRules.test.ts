@@ -3,10 +3,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { listConsequences } from "../../../../server/checks/resolutions/consequences.ts";
 import { findDisputeOfField } from "../../../../server/checks/resolutions/dispute.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
+import { listConsequences } from "../../../../server/checks/rules/consequences/consequences.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { listConsequences } from "../../../../server/checks/resolutions/consequences.ts";
 import { summarizeConsequences } from "../../../../server/checks/resolutions/consequenceText.ts";
+import { listConsequences } from "../../../../server/checks/rules/consequences/consequences.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 /** The consequences of turning the live text into the manifest's, taken as a whole object. */

@@ -3,11 +3,11 @@
  * Helm.
  */
 import { expect, test } from "vitest";
-import { withoutManifestFields } from "../../../../server/checks/fixes/leaveField.ts";
 import { listConsequencesOfApply } from "../../../../server/checks/resolutions/applyConsequences.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
+import { withoutManifestFields } from "../../../../server/checks/resolutions/leaveField.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";

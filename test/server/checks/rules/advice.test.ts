@@ -3,7 +3,7 @@
  * has some.
  */
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { composeAdviceWithCommand } from "../../../../shared/ownership/model/finding.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

@@ -1,6 +1,6 @@
 /** What is reported where the applier is uncertain, takes fields over, or is not the object's only author. */
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { readFixture } from "../../../support/fixture.ts";
 

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";

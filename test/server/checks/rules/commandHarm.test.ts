@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findCommandHarm } from "../../../../server/checks/rules/commands/harm.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { buildHover } from "../../../../server/checks/hovers/hover.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { LiveObject, OwnershipChange } from "../../../../shared/ownership/model/snapshot.ts";
 import { updateOwnershipHistory } from "../../../../shared/ownership/owners/ownershipChanges.ts";
 import { checkDiagnostics } from "../../../support/check.ts";

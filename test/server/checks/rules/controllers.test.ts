@@ -4,7 +4,7 @@
  */
 
 import { expect, onTestFinished, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { toControllerObject } from "../../../../server/repository/deployers/deployer.ts";
 import { runRelease } from "../../../../server/repository/deployers/flux/releaseRun.ts";
 import { findOtherTrackingUnit } from "../../../../server/repository/deployers/otherUnit.ts";

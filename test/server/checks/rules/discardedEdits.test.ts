@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { shallowHistoryOf } from "../../../support/commitHistory.ts";

@@ -1,6 +1,6 @@
 /** What an export left in a manifest, and live objects that cannot be applied to. */
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { checkDiagnostics, checkFix, fixIds } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const spec = (image: string): string =>

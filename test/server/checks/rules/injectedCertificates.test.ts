@@ -1,8 +1,8 @@
 /** No command loses an injected certificate, and no advice copies one into a file, whatever its manager is called. */
 import { describe, expect, test } from "vitest";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
 import { findCommandHarm } from "../../../../server/checks/rules/commands/harm.ts";
 import { adviseOnConflict } from "../../../../server/commit/explain/conflictAdvice.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";

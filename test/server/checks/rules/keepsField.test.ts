@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";

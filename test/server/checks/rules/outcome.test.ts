@@ -1,7 +1,7 @@
 /** Findings and verdict agree: an error is shown exactly when the apply fails. */
 
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Applier } from "../../../../shared/ownership/model/snapshot.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { readFixture } from "../../../support/fixture.ts";

@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { rulePages, strayPages } from "../../../../scripts/ruleDocs.ts";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { unitRules } from "../../../../server/checks/rules/unitRules.ts";
 import { applied, checkDiagnostics, offersAt } from "../../../support/check.ts";

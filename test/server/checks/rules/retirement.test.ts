@@ -1,6 +1,6 @@
 /** What a retirement announces, what it withholds, and which writes its patch survives. */
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { simulateCommand } from "../../../../server/checks/rules/commands/simulateCommand.ts";
 import { planRetirement, type Retirement } from "../../../../server/checks/rules/retirement/planRetirement.ts";
 import { describeRetirement } from "../../../../server/checks/rules/retirement/retirementText.ts";

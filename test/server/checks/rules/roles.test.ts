@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";

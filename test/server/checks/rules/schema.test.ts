@@ -3,7 +3,7 @@
  * cannot be told apart.
  */
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { checkDiagnostics, checkFix, checkFixAll, fixIds } from "../../../support/check.ts";
 import { expectLinearGrowth } from "../../../support/cpuTime.ts";

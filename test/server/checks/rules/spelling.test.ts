@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { maskSecret } from "../../../../shared/masking/maskSecret.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";

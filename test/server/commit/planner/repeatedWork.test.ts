@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import * as checks from "../../../../server/checks/rules/check.ts";
+import * as checks from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
 import * as unitTree from "../../../../server/commit/selection/unitTree.ts";
 import type { Cluster } from "../../../../server/io/cluster/ports.ts";

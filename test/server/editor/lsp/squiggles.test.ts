@@ -1,7 +1,7 @@
 /** A squiggle has its finding's warnings of harm, and the other notes are related information. */
 
 import { expect, test } from "vitest";
-import { checkSnapshot } from "../../../../server/checks/rules/check.ts";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { composeSquiggle } from "../../../../server/editor/lsp/squiggles.ts";
 import { withSafeAdvice } from "../../../../server/unit/plan/toPlan.ts";
 import type { Offer } from "../../../../shared/intents.ts";

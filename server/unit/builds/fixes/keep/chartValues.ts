@@ -19,7 +19,7 @@ import { removeValueFromYamlText, toKeyPath } from "../../../../../shared/manife
 import { orderKeysLike } from "../../../../../shared/manifest/neighbourStyle.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import type { FieldChange } from "../../../../checks/fixes/public.ts";
+import type { FieldChange } from "../../../../checks/resolutions/public.ts";
 import type { FieldSource, RenderedObject } from "../../../../repository/render/public.ts";
 import { type EditedText, stripPrefixAndSuffix } from "../renderedFix.ts";
 import {

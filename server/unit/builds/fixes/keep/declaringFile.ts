@@ -5,7 +5,7 @@ import { splitDocuments } from "../../../../../shared/manifest/documents.ts";
 import { parseYamlDocumentAt, setValueInYamlText } from "../../../../../shared/manifest/setValue.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import { type FieldChange, withLiveValue } from "../../../../checks/fixes/public.ts";
+import { type FieldChange, withLiveValue } from "../../../../checks/resolutions/public.ts";
 import { isWithin } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../../repository/render/public.ts";

@@ -17,15 +17,15 @@ import { formatShortFieldPath } from "../../../../../shared/ownership/wording/wo
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { formatList } from "../../../../../shared/util/text.ts";
+import type { LiveField } from "../../../../checks/fixes/public.ts";
 import {
   type FieldChange,
   hasLiveValue,
   holdsMaskedValue,
-  type LiveField,
   listItemKeys,
   listWrittenChanges,
   withLiveValue,
-} from "../../../../checks/fixes/public.ts";
+} from "../../../../checks/resolutions/public.ts";
 import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/public.ts";

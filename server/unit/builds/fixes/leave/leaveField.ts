@@ -25,7 +25,7 @@ import {
   needsIgnoreRule,
   toWrittenPath,
   withoutManifestFields,
-} from "../../../../checks/fixes/public.ts";
+} from "../../../../checks/resolutions/public.ts";
 import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";

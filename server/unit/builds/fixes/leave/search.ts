@@ -14,7 +14,7 @@ import { predictObjectAfterApply } from "../../../../../shared/ownership/predict
 import { withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
-import { keepsLiveValue } from "../../../../checks/fixes/public.ts";
+import { keepsLiveValue } from "../../../../checks/resolutions/public.ts";
 import { isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";

@@ -3,16 +3,16 @@
  * it lists the hunks.
  */
 
-import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
-import { isCollection } from "../../../shared/fieldpath/value.ts";
-import { type Hunk, listHunks } from "../../../shared/hunks/hunks.ts";
-import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
-import { formatHunkPlace, formatLineNumbers, formatLines } from "../../../shared/ownership/wording/hunkText.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
+import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
+import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
+import { formatHunkPlace, formatLineNumbers, formatLines } from "../../../../shared/ownership/wording/hunkText.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
 export function describeDifference({ path, before, after }: DifferingField): string {

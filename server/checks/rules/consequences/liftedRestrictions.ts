@@ -3,12 +3,12 @@
  * means "all".
  */
 
-import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { hasChildren, isCollection, isList, isMap, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { pairItems } from "../../../shared/hunks/pairItems.ts";
-import { findAccessTopic, isSelectorKey } from "../../../shared/ownership/model/accessRules.ts";
-import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { hasChildren, isCollection, isList, isMap, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { pairItems } from "../../../../shared/hunks/pairItems.ts";
+import { findAccessTopic, isSelectorKey } from "../../../../shared/ownership/model/accessRules.ts";
+import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 
 /** What a rule covers if it lacks the key. */
 const scopesByKey: ReadonlyMap<string, string> = new Map(

@@ -5,30 +5,25 @@
  * Invariant: no value of a Secret is written.
  */
 
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import {
-  type FieldPath,
-  fieldPath,
-  isAtOrBelow,
-  serializePathElement,
-} from "../../../../shared/fieldpath/pathElement.ts";
-import { asMap, isList, type Value } from "../../../../shared/fieldpath/value.ts";
-import { findKeyPathAtOffset, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
-import { nestValues } from "../../../../shared/manifest/missingParents.ts";
-import type { TextEdit } from "../../../../shared/manifest/model.ts";
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
+import { type FieldPath, fieldPath, isAtOrBelow, serializePathElement } from "../../../shared/fieldpath/pathElement.ts";
+import { asMap, isList, type Value } from "../../../shared/fieldpath/value.ts";
+import { findKeyPathAtOffset, toKeyPath } from "../../../shared/manifest/keyPaths.ts";
+import { nestValues } from "../../../shared/manifest/missingParents.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
 import {
   parseYamlDocumentAt,
   setValueInYamlText,
   valueAtKeyPath,
   withoutKeyPath,
   withValueAtKeyPath,
-} from "../../../../shared/manifest/setValue.ts";
-import { buildValueWriteEdits, type FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
-import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import type { SchemaType } from "../../../../shared/schema/model.ts";
-import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { computeTextEdits } from "../textEdits.ts";
+} from "../../../shared/manifest/setValue.ts";
+import { buildValueWriteEdits, type FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { containsMaskToken } from "../../../shared/masking/tokens.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
+import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
+import { computeTextEdits } from "./textEdits.ts";
 
 /**
  * A change to one field of the manifest. `live` is the new value, which need not come from the live object. If it is

@@ -6,7 +6,7 @@ import {
   computeTextEdits,
   type FieldChange,
   toWrittenPath,
-} from "../../../../server/checks/fixes/public.ts";
+} from "../../../../server/checks/resolutions/public.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";

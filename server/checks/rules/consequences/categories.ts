@@ -3,22 +3,22 @@
  * severity.
  */
 
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { judgeDeletion } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import { isRetentionKey } from "../../../shared/ownership/consequences/data/retention.ts";
-import { isStorageKey } from "../../../shared/ownership/consequences/data/storageRequests.ts";
-import { findAccessTopic } from "../../../shared/ownership/model/accessRules.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { judgeDeletion } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { isRetentionKey } from "../../../../shared/ownership/consequences/data/retention.ts";
+import { isStorageKey } from "../../../../shared/ownership/consequences/data/storageRequests.ts";
+import { findAccessTopic } from "../../../../shared/ownership/model/accessRules.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   isBookkeepingField,
   isDeletionProtection,
   isDeployerMetadata,
-} from "../../../shared/ownership/owners/deployers.ts";
-import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
-import { isSecretData } from "../rules/advice/secrets.ts";
+} from "../../../../shared/ownership/owners/deployers.ts";
+import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import { isSecretData } from "../advice/secrets.ts";
 
 /**
  * The categories of a changed field, most severe first. `permissions` includes service accounts and cloud identities.

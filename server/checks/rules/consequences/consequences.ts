@@ -6,18 +6,18 @@
  * category is listed too.
  */
 
-import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
-import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { parseJson, sortKeysRecursively } from "../../../shared/fieldpath/json.ts";
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { parseJson, sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import {
   equalPaths,
   field,
   fieldPath,
   isAtOrBelow,
   serializePathElement,
-} from "../../../shared/fieldpath/pathElement.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
+} from "../../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
 import {
   asMap,
   hasChildren,
@@ -28,21 +28,24 @@ import {
   stringAt,
   valueAt,
   withEntry,
-} from "../../../shared/fieldpath/value.ts";
-import type { Range } from "../../../shared/manifest/model.ts";
-import { deletesClaims } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
-import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import { podTemplatePath, rollsOutTemplateChanges } from "../../../shared/ownership/prediction/fields/changedFields.ts";
-import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
-import type { SchemaType } from "../../../shared/schema/model.ts";
-import type { MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
-import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { formatCount } from "../../../shared/util/text.ts";
-import { readReplicas } from "../rules/advice/dataLoss.ts";
+} from "../../../../shared/fieldpath/value.ts";
+import type { Range } from "../../../../shared/manifest/model.ts";
+import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
+import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  podTemplatePath,
+  rollsOutTemplateChanges,
+} from "../../../../shared/ownership/prediction/fields/changedFields.ts";
+import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import type { SchemaType } from "../../../../shared/schema/model.ts";
+import type { MapFieldOrListItem } from "../../../../shared/typed/atPath.ts";
+import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { formatCount } from "../../../../shared/util/text.ts";
+import { readReplicas } from "../advice/dataLoss.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
 import { describeDifference, nameField } from "./differenceText.ts";
