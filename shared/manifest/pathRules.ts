@@ -352,6 +352,8 @@ class PathRulesReader {
   }
 
   private readRoles(settingPath: FieldPath, value: Value): PathRule["roles"] {
+    // The block that `audit -o roles` prints may hold only comments.
+    if (value === null) return {};
     if (!isMap(value))
       return this.reportWarning(settingPath, "roles must be a map of managers' names, such as {jenkins: deployer}");
     const entries: [string, ConfigurableRole][] = [];

@@ -23,7 +23,7 @@ export function formatRolesBlock(managers: readonly ManagerSummary[], names: Man
     "# The roles in comments were detected: uncomment one only to correct it.",
     "paths:",
     '- path: "**"',
-    settings.length === 0 ? "  roles: {}" : "  roles:",
+    "  roles:",
     ...settings.map((manager) => `    ${formatRoleLine(manager)}`),
     ...managers.filter((manager) => !isSetting(manager)).map((manager) => `    # ${formatRoleLine(manager)}`),
   ];

@@ -206,10 +206,12 @@ test("the roles block sets only unknown and configured managers, and the audit t
   expect((await server.audit("-o roles", { projectConfig })).stdout).toContain('\n    "team-portal": hand ');
 });
 
-test("a roles block without unknown managers is valid", async () => {
+test("a roles block without unknown managers is valid, also with a line uncommented", async () => {
   const server = await serveConfigMaps(createItem("a", [createEntry("helm", 1)]));
-  expect(parsePathRules((await server.audit("-o roles")).stdout)).toMatchObject({
-    rules: [{ path: "**" }],
+  const { stdout } = await server.audit("-o roles");
+  expect(parsePathRules(stdout)).toMatchObject({ rules: [{ path: "**" }], problems: [] });
+  expect(parsePathRules(stdout.replace('# "helm"', '"helm"'))).toMatchObject({
+    rules: [{ roles: { helm: "deployer" } }],
     problems: [],
   });
 });
