@@ -11,12 +11,16 @@ import type { RolledBackObject } from "../../../../shared/ownership/model/comman
 import type { DataEvidence } from "../../../../shared/ownership/model/data.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
+import { classifyCertificateFields } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { describeDataLostByDeletion, readReplicas } from "../advice/dataLoss.ts";
+import { certificateHarm } from "../retirement/protectedFields.ts";
 
-/** Describes the data or replicas that a rollback loses, phrased to follow "it would"; undefined if it loses none. */
+/** Describes what a rollback loses, phrased to follow "it would"; undefined if it loses nothing. */
 export function findRollbackHarm(objects: readonly RolledBackObject[], evidence: DataEvidence): string | undefined {
   const losses = objects.map((object) => describeLostData(object, evidence));
-  return [...losses, ...objects.map(describeReplicaCut)].find((harm) => harm !== undefined);
+  return [...losses, ...objects.map(describeReplicaCut), ...objects.map(describeLostCertificate)].find(
+    (harm) => harm !== undefined,
+  );
 }
 
 function describeLostData({ live, target }: RolledBackObject, evidence: DataEvidence): string | undefined {
@@ -40,6 +44,18 @@ function describeReplicaCut({ live, target, next }: RolledBackObject): string | 
   return isCutAnyway
     ? undefined
     : `cut the replicas of ${formatKindAndName(live)} from ${liveCount} to ${restoredCount}`;
+}
+
+/** A certificate is lost if the rollback deletes its object or restores a dummy, and the upgrade would have left it. */
+function describeLostCertificate({ live, target, next }: RolledBackObject): string | undefined {
+  if (target === "unread" || next === undefined) return undefined;
+  const nextFields = classifyCertificateFields(next);
+  const isRemoved = (name: string): boolean =>
+    target === "absent" ? !isKeptByResourcePolicy(live) : classifyCertificateFields(target).get(name) === "dummy";
+  const isLost = [...classifyCertificateFields(live)].some(
+    ([name, content]) => content === "certificate" && !nextFields.has(name) && isRemoved(name),
+  );
+  return isLost ? `${certificateHarm} of ${formatKindAndName(live)}` : undefined;
 }
 
 function areReplicasSetByHelm(live: Value): boolean {

@@ -10,7 +10,7 @@ import type { UnitRule } from "../rule.ts";
  *
  * What to do: wait if the operation is still running. Otherwise roll back, which ends the pending state. A rollback
  * deletes the objects that the pending revision added and restores the old replica counts, so its command is withheld
- * if that is known to lose data or cut replicas.
+ * if that is known to lose data or an injected certificate, or to cut replicas.
  */
 export const releaseBlocked: UnitRule = { code: "release-blocked", severity: "error" };
 

@@ -9,7 +9,7 @@
 import type { ManagerIdentity } from "../../../apply/model.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
-import { asMap, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { asMap, listAt, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { readMaskedByteLength } from "../../../masking/tokens.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
@@ -19,10 +19,11 @@ import { hasManagerTrait } from "../../owners/managers.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 
 const webhookKinds: readonly string[] = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"];
-const webhookBundlePath = fieldPath("clientConfig", "caBundle");
-const bundlePathsByKind: ReadonlyMap<string, FieldPath> = new Map([
-  ["CustomResourceDefinition", fieldPath("spec", "conversion", "webhook", "clientConfig", "caBundle")],
-  ["APIService", fieldPath("spec", "caBundle")],
+const webhookBundleNames: readonly string[] = ["clientConfig", "caBundle"];
+const webhookBundlePath = fieldPath(...webhookBundleNames);
+const bundleNamesByKind: ReadonlyMap<string, readonly string[]> = new Map([
+  ["CustomResourceDefinition", ["spec", "conversion", "webhook", ...webhookBundleNames]],
+  ["APIService", ["spec", "caBundle"]],
 ]);
 
 const dataKinds: readonly string[] = ["Secret", "ConfigMap"];
@@ -36,8 +37,8 @@ export const maxDummyCertificateLength = 40;
 
 function isCaBundle(kind: string, path: FieldPath): boolean {
   if (webhookKinds.includes(kind)) return equalPaths(path.slice(2), webhookBundlePath);
-  const bundlePath = bundlePathsByKind.get(kind);
-  return bundlePath !== undefined && equalPaths(path, bundlePath);
+  const bundleNames = bundleNamesByKind.get(kind);
+  return bundleNames !== undefined && equalPaths(path, fieldPath(...bundleNames));
 }
 
 /** Whether a field holds a certificate. Without `value`, as in an audit, only the field's name tells. */
@@ -98,8 +99,37 @@ function listCandidatePaths({ object, kind }: Snapshot, liveObject: Value): read
     const webhooks = listValueChildren(valueAt(liveObject, "webhooks"), typeAtPath(kind.type, listPath));
     return webhooks.map(({ element }) => [...listPath, element, ...webhookBundlePath]);
   }
-  const bundlePath = bundlePathsByKind.get(object.kind);
-  return bundlePath === undefined ? [] : [bundlePath];
+  const bundleNames = bundleNamesByKind.get(object.kind);
+  return bundleNames === undefined ? [] : [fieldPath(...bundleNames)];
+}
+
+/**
+ * The certificate fields of an object that has no snapshot, and whether each holds more than a dummy. A field has the
+ * same name in every version of the object.
+ */
+export function classifyCertificateFields(object: Value): ReadonlyMap<string, "certificate" | "dummy"> {
+  return new Map(
+    listCertificateValues(object).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, measureText(value) > maxDummyCertificateLength ? "certificate" : "dummy"]],
+    ),
+  );
+}
+
+function listCertificateValues(object: Value): readonly (readonly [name: string, value: Value | undefined])[] {
+  const kind = stringAt(object, "kind") ?? "";
+  if (dataKinds.includes(kind))
+    return dataFieldNames.flatMap((name) =>
+      [...asMap(valueAt(mergeStringDataIntoData(object), name))].filter(([key, value]) =>
+        isCertificateField(kind, fieldPath(name, key), value),
+      ),
+    );
+  if (webhookKinds.includes(kind))
+    return listAt(object, "webhooks").map((webhook) => [
+      stringAt(webhook, "name") ?? "",
+      valueAt(webhook, ...webhookBundleNames),
+    ]);
+  const bundleNames = bundleNamesByKind.get(kind);
+  return bundleNames === undefined ? [] : [["caBundle", valueAt(object, ...bundleNames)]];
 }
 
 /** The length of a string, or of the Secret's value that it masks. Zero for anything else. */

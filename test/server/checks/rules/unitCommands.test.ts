@@ -42,7 +42,20 @@ test("a missing CRD may be applied, and one that was not read may not", () => {
 const workload = (replicas?: number): Value =>
   fromPlainJson({ kind: "Deployment", metadata: { name: "web" }, spec: replicas ? { replicas } : {} });
 
+const webhooks = (caBundle?: string): Value =>
+  fromPlainJson({
+    kind: "ValidatingWebhookConfiguration",
+    metadata: { name: "policy" },
+    webhooks: [{ name: "policy.example.org", clientConfig: caBundle === undefined ? {} : { caBundle } }],
+  });
+const injected = webhooks("LS0t".repeat(50));
+const lostCertificate = "lose an injected certificate of ValidatingWebhookConfiguration policy";
+
 test.each<[string, RolledBackObject, string | undefined]>([
+  ["restores a dummy certificate", { live: injected, target: webhooks("Cg=="), next: webhooks() }, lostCertificate],
+  ["deletes an injected certificate", { live: injected, target: "absent", next: webhooks() }, lostCertificate],
+  ["leaves a certificate to its injector", { live: injected, target: webhooks(), next: webhooks() }, undefined],
+  ["restores the upgrade's dummy", { live: injected, target: webhooks("Cg=="), next: webhooks("Cg==") }, undefined],
   [
     "cuts replicas",
     { live: workload(5), target: workload(2), next: workload() },
