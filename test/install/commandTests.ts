@@ -145,10 +145,12 @@ export function testResolveDialogue(openShell: ShellOpener): void {
     const { shell, session, takeTheirs } = await startResolve();
     for (const wrongAnswer of ["9", "what?"]) {
       session.type(wrongAnswer + keys.enter);
-      await session.waitFor(choicePrompt);
+      await session.waitFor(/That is not one of the choices\.\nChoose 1-.*: $/);
     }
     session.type(`x${keys.backspace}${takeTheirs}${keys.enter}`);
     await session.waitFor(writePrompt);
+    session.type(`yse${keys.enter}`);
+    await session.waitFor(/Type y or n\.\n.*\[y\/N\]: $/);
     expect(readFile(shell, "web.yaml")).toBe(deployment);
     session.type(`y${keys.enter}`);
     expectOutcome(await session.finish(), 0, /web\.yaml/);

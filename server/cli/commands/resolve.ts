@@ -23,7 +23,13 @@ import { buildResultJson, combineResult, printCombinedResult } from "../resolve/
 import { askForChoices, askForConfirmation, askToReadReleases } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
 import { listDecisiveReleaseNames } from "../resolve/unreadReleases.ts";
-import { changedMessage, hasFilesToWrite, printNextSteps, writeIfUnchanged } from "../resolve/writeResult.ts";
+import {
+  changedMessage,
+  composeWriteQuestion,
+  hasFilesToWrite,
+  printNextSteps,
+  writeIfUnchanged,
+} from "../resolve/writeResult.ts";
 import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.ts";
 
 interface ResolveOptions extends CheckOptions {
@@ -133,7 +139,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const asksToWrite = ask !== undefined && !options.writesFiles && hasFilesToWrite(result.preview);
   if (asksToWrite) environment.stdout(resultText);
   const writes = asksToWrite
-    ? await askForConfirmation("Write these changes?", ask)
+    ? await askForConfirmation(composeWriteQuestion(result.preview), ask)
     : options.writesFiles && hasFilesToWrite(result.preview);
   if (writes === undefined) return quit();
   // Files are written before the rest is printed, since a closed pipe ends the process.

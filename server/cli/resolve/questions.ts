@@ -82,8 +82,8 @@ async function askUntilValid(
   const numbers = resolutions.length === 1 ? "1" : `1-${resolutions.length}`;
   const allHint = canCoverManager ? ` (add a for all fields of ${sanitizeLine(nameManagers(field))})` : "";
   const question = `Choose ${numbers}${allHint}, s to skip, ${canGoBack ? "b to go back, " : ""}q to quit${recommendedIndex < 0 ? "" : ` [${recommendedIndex + 1}]`}: `;
-  for (;;) {
-    const answer = (await ask(question))?.trim().toLowerCase();
+  for (let correction = ""; ; ) {
+    const answer = (await ask(correction + question))?.trim().toLowerCase();
     if (answer === undefined || answer === "q") return "quit";
     if (answer === "s") return { intent: undefined, coversManager: false };
     if (answer === "b" && canGoBack) return "back";
@@ -91,13 +91,18 @@ async function askUntilValid(
     const number = Number(coversManager ? answer.slice(0, -1) : answer);
     const resolution = resolutions[answer === "" ? recommendedIndex : number - 1];
     if (resolution !== undefined) return { intent: resolution.intent, coversManager };
+    correction = answer === "" ? "No choice is recommended, so type one.\n" : "That is not one of the choices.\n";
   }
 }
 
-/** Undefined if the user quits, as by the end of the input. */
+/** Enter means no. A typo is asked again, since a no discards all answers. Undefined at the end of the input. */
 export async function askForConfirmation(question: string, ask: Ask): Promise<boolean | undefined> {
-  const answer = await ask(`${question} [y/N]: `);
-  return answer === undefined ? undefined : /^y(?:es)?$/i.test(answer.trim());
+  for (let correction = ""; ; correction = "Type y or n.\n") {
+    const answer = (await ask(`${correction}${question} [y/N]: `))?.trim().toLowerCase();
+    if (answer === undefined) return undefined;
+    if (["y", "yes"].includes(answer)) return true;
+    if (["", "n", "no"].includes(answer)) return false;
+  }
 }
 
 /** Reading a release means reading a Secret, so it needs consent. Undefined if the user quits. */

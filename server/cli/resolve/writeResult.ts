@@ -3,7 +3,7 @@
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
-import { writeCommandFiles } from "../../commit/migrate/public.ts";
+import { patchFolder, writeCommandFiles } from "../../commit/migrate/public.ts";
 import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../unit/queries/public.ts";
 import type { Preview } from "../../unit/types/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";
@@ -24,6 +24,13 @@ export interface WrittenResult {
 
 export function hasFilesToWrite({ files, commands }: Preview): boolean {
   return files.length > 0 || commands.some(needsPatchFile);
+}
+
+/** The question before writing. It names the patch files, which the diff does not show. */
+export function composeWriteQuestion({ files, commands }: Preview): string {
+  if (!commands.some(needsPatchFile)) return "Write these changes?";
+  const patches = `the patches of the commands to ${patchFolder}/`;
+  return `Write ${files.length > 0 ? "these changes, and " : ""}${patches}? The cluster is not changed.`;
 }
 
 function needsPatchFile({ effect }: AdvisedCommand): boolean {

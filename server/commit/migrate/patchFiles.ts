@@ -16,7 +16,7 @@ export interface PatchFile extends Pick<PatchCommand, "object" | "lineWithoutPat
   readonly text: string;
 }
 
-const patchFolder = "ownership-patches";
+export const patchFolder = "ownership-patches";
 
 /** With `.json`, `kubectl apply -R`, Flux and Argo CD would take a patch for a manifest. */
 const patchExtension = ".json-patch";

@@ -76,6 +76,22 @@ describe("on a terminal", () => {
     expect(read()).toBe(text.replace("  replicas: 2\n", "").replace("app:1", "app:2"));
   });
 
+  test("a wrong answer is explained, and a typo at the last question does not discard the answers", async () => {
+    const { run, read } = setUp(manifest, live);
+    const answer = answering("7", "", "", "2", "yse", "y");
+    const firstLines: string[] = [];
+    await run("resolve", (question) => {
+      firstLines.push(question.split("\n")[0] ?? "");
+      return answer(question);
+    });
+    expect(firstLines.filter((line) => line.endsWith("."))).toEqual([
+      "That is not one of the choices.",
+      "No choice is recommended, so type one.",
+      "Type y or n.",
+    ]);
+    expect(read()).toContain("app:2");
+  });
+
   test.each([[["q"]], [[""]], [["", "2", ""]]])("the answers %j write nothing", async (answers) => {
     const { run, read, text } = setUp(manifest, live);
     await run("resolve", answering(...answers));
@@ -314,4 +330,7 @@ test("a take-over starts with the step that keeps the former deployer from delet
   expect((await cli(line, { cwd: root })).stdout).toMatch(/"terraform state rm".*\n +\d\. To take over from Terraform/);
   const { steps } = JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout);
   expect(steps).toMatchObject([{ kind: "command", prerequisites: [expect.stringContaining("terraform state rm")] }]);
+  const questions: string[] = [];
+  await cli(line, { cwd: root, ask: async (question) => void questions.push(question) });
+  expect(questions).toEqual([expect.stringContaining("Write the patches of the commands to ownership-patches/?")]);
 });
