@@ -29,6 +29,8 @@ export interface Writer {
   readonly cell: string;
   /** What it writes when it runs again. */
   readonly repeats: "never" | "same-value" | "new-value";
+  /** `whole-object`: it applies a copy of all that it has read. `scale`: it writes through that subresource. */
+  readonly sends?: "whole-object" | "scale";
 }
 
 /**
@@ -45,7 +47,22 @@ export interface History {
   /** The names of the places that the values or the overlay set, in place of the template or the base. */
   readonly parameters: readonly string[];
   readonly traits: readonly Trait[];
+  /** What a history of `--hunks` was drawn to contain. */
+  readonly scenarios?: readonly ScenarioName[];
 }
+
+export const scenarioNames = [
+  "different-lines",
+  "same-line",
+  "nested-list",
+  "coupled-fields",
+  "replaced-field",
+  "removed-by-hand",
+  "shared-removal",
+  "scale-to-zero",
+  "copied-object",
+] as const;
+export type ScenarioName = (typeof scenarioNames)[number];
 
 /**
  * `older-commit`: the contested values were different in an earlier commit. `first-apply`: only the former deployer has
@@ -124,6 +141,17 @@ export interface ResolveReport {
   readonly open: number;
 }
 
+/** What the suite reads of a finding in `check -o json`. */
+export interface Finding {
+  readonly code: string;
+  readonly severity: "error" | "warning" | "information" | "hint";
+  readonly object?: ObjectName;
+  readonly path?: string;
+  readonly fields?: readonly string[];
+  readonly changedBy?: Author;
+  readonly resolutions?: readonly Resolution[];
+}
+
 export interface Choice {
   readonly field: Field;
   readonly resolution: Resolution;
@@ -149,6 +177,9 @@ export type FailureKind =
   | "later-edit-lost"
   | "later-edit-mispredicted"
   | "no-resolution"
+  | "unreported-overwrite"
+  | "unreported-lost-edit"
+  | "unreported-refusal"
   | "wrong-recommendation"
   | "wrong-author"
   | "secret-shown"

@@ -2,8 +2,16 @@
 import { isDeepStrictEqual } from "node:util";
 import { isJson, type Json } from "../controllers/manifest.ts";
 
+/** The line of a text that starts with `line`. If the text lacks it, it belongs below the one that starts with `after`. */
+interface LineSegment {
+  readonly line: string;
+  readonly after?: string;
+}
+
 /** A key of a map, or the list item that has these keys or is this scalar. */
-export type Segment = string | { readonly item: Json | string };
+type ChildSegment = string | { readonly item: Json | string };
+
+export type Segment = ChildSegment | LineSegment;
 export type Path = readonly Segment[];
 
 /** Whether `actual` has all that `expected` has. The server adds defaults to what it is sent. */
@@ -15,7 +23,27 @@ export function includesValue(actual: unknown, expected: unknown): boolean {
   return isDeepStrictEqual(actual, expected);
 }
 
+function isLine(segment: Segment | undefined): segment is LineSegment {
+  return typeof segment === "object" && "line" in segment;
+}
+
+/** Returns all lines that fit, so that a setting which a merge has doubled equals neither side's. */
+function readLine(text: string, { line }: LineSegment): string | undefined {
+  const found = text.split("\n").filter((other) => other.startsWith(line));
+  return found.length === 0 ? undefined : found.join("\n");
+}
+
+function replaceLine(text: string, { line, after = line }: LineSegment, value: unknown): string {
+  const lines = text.split("\n");
+  const findLine = (start: string): number => lines.findIndex((other) => other.startsWith(start));
+  const replacement = value === undefined ? [] : [String(value)];
+  if (findLine(line) < 0) lines.splice(findLine(after) + 1, 0, ...replacement);
+  else lines.splice(findLine(line), 1, ...replacement);
+  return lines.join("\n");
+}
+
 function readChild(parent: unknown, segment: Segment): unknown {
+  if (isLine(segment)) return typeof parent === "string" ? readLine(parent, segment) : undefined;
   if (typeof segment === "string") return isJson(parent) ? parent[segment] : undefined;
   return Array.isArray(parent) ? parent.find((item) => includesValue(item, segment.item)) : undefined;
 }
@@ -24,7 +52,7 @@ export function readAt(root: unknown, path: Path): unknown {
   return path.reduce(readChild, root);
 }
 
-function writeChild(parent: unknown, segment: Segment, value: unknown): void {
+function writeChild(parent: unknown, segment: ChildSegment, value: unknown): void {
   if (typeof segment === "string") {
     if (value === undefined) delete (parent as Json)[segment];
     else (parent as Json)[segment] = value;
@@ -40,6 +68,11 @@ function writeChild(parent: unknown, segment: Segment, value: unknown): void {
 /** Sets a value in place and creates its missing parents. `undefined` removes it. */
 export function writeAt(root: unknown, [segment, ...rest]: Path, value: unknown): void {
   if (segment === undefined) throw new Error("the root cannot be written");
+  if (isLine(segment)) throw new Error("a line is written through the parent of its text");
+  if (isLine(rest[0])) {
+    writeChild(root, segment, replaceLine(String(readChild(root, segment)), rest[0], value));
+    return;
+  }
   if (rest.length === 0) {
     writeChild(root, segment, structuredClone(value));
     return;
@@ -67,6 +100,7 @@ export function printPath(path: Path): string {
 
 function printSegment(segment: Segment): string {
   if (typeof segment === "string") return `.${segment}`;
+  if (isLine(segment)) return `[line=${JSON.stringify(segment.line)}]`;
   if (!isJson(segment.item)) return `[=${JSON.stringify(segment.item)}]`;
   const keys = Object.entries(segment.item).map(([key, value]) => `${key}=${JSON.stringify(value)}`);
   return `[${keys.join(",")}]`;

@@ -1,6 +1,8 @@
 /** Prints the failures and the figures of a run. */
 import { printShare } from "../controllers/report.ts";
 import { describeHistory } from "./generate/history.ts";
+import type { Observation } from "./judge/findings.ts";
+import { type ScenarioName, scenarioNames } from "./model.ts";
 import type { JudgedField, PlayedHistory } from "./play/history.ts";
 import type { Remark } from "./play/trial.ts";
 
@@ -47,8 +49,51 @@ function describeRecommended(fields: readonly JudgedField[]): string {
   );
 }
 
-export function describeFigures(played: readonly PlayedHistory[]): string {
+function describeFailures(played: readonly PlayedHistory[]): readonly string[] {
   const failures = played.flatMap(({ history, failures: own }) => own.map(({ kind }) => ({ kind, history })));
+  return [
+    `Failures: ${failures.length}`,
+    ...describeGroups(
+      failures,
+      ({ kind }) => kind,
+      (group) => `${group.length} in ${new Set(group.map(({ history }) => history)).size} histories`,
+    ),
+  ];
+}
+
+const claimTitles: Readonly<Record<Observation["claim"], string>> = {
+  overwrite: "Overwritten changes of other writers that have a finding",
+  "lost-edit": "Edits that do not arrive and have a finding",
+  refusal: "Refused applies that have an error",
+  "kept-edit": "Edits that the recommendations keep",
+};
+
+/** The figures of `--hunks`. */
+export function describeClaims(played: readonly PlayedHistory[]): string {
+  const observations = played.flatMap((one) => one.observations ?? []);
+  const countWith = (name: ScenarioName): number =>
+    played.filter(({ history }) => history.scenarios?.includes(name)).length;
+  const describeClaim = ([claim, title]: readonly [string, string]): readonly string[] => {
+    const own = observations.filter((observation) => observation.claim === claim);
+    return [
+      `${title}: ${printShare(own.filter(({ holds }) => holds).length, own.length)}`,
+      ...describeGroups(
+        own,
+        ({ group }) => group,
+        ({ length }) => String(length),
+      ),
+    ];
+  };
+  return [
+    `Histories: ${played.length}`,
+    ...scenarioNames.map((name) => `  ${name}: ${countWith(name)}`),
+    ...Object.entries(claimTitles).flatMap(describeClaim),
+    ...describeFailures(played),
+  ].join("\n");
+}
+
+export function describeFigures(played: readonly PlayedHistory[]): string {
+  const failures = played.flatMap((one) => one.failures);
   const fields = played.flatMap((one) => one.fields);
   const decided = fields.filter(({ intents = [] }) => intents.length > 0);
   const withAnswerOffered = decided.filter(({ intents, offered }) =>
@@ -56,8 +101,6 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
   );
   const countRemarks = (wanted: Remark): number =>
     played.flatMap(({ remarks }) => remarks).filter((remark) => remark === wanted).length;
-  const countHistories = (group: Readonly<typeof failures>): number =>
-    new Set(group.map(({ history }) => history)).size;
   return [
     `Histories: ${played.length}, of which ${played.filter((one) => one.fields.length > 0).length} have ${fields.length} contested fields`,
     `Unannounced differences: ${failures.filter(({ kind }) => kind.startsWith("unannounced")).length}`,
@@ -77,11 +120,6 @@ export function describeFigures(played: readonly PlayedHistory[]): string {
     `Applies without a promise of success, because something was not checked: ${countRemarks("not-checked")}`,
     `Combinations that were said to fail, and did: ${countRemarks("refused-combination")}`,
     `Although the writer never wrote again: ${countRemarks("hedged-for-idle-writer")} times "contestedIfRewritten", ${countRemarks("contest-did-not-happen")} times "contested"`,
-    `Failures: ${failures.length}`,
-    ...describeGroups(
-      failures,
-      ({ kind }) => kind,
-      (group) => `${group.length} in ${countHistories(group)} histories`,
-    ),
+    ...describeFailures(played),
   ].join("\n");
 }

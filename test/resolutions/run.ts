@@ -10,13 +10,15 @@ import { createSemaphore } from "../../server/io/async/semaphore.ts";
 import type { Programs } from "../controllers/model.ts";
 import { programsVariable, rerunOnLoopback } from "../controllers/processes.ts";
 import { readCase, shrink, toSignature, writeCase } from "./cases.ts";
+import { cells } from "./generate/catalog.ts";
 import { drawHistory, withRandomNames } from "./generate/history.ts";
+import { drawHunkHistory } from "./generate/hunkHistory.ts";
 import { listSubjects } from "./generate/manifests.ts";
-import { subjects } from "./generate/subjects.ts";
 import { controllerTools, type History, libraryTools, type ToolName } from "./model.ts";
+import { playFindings } from "./play/findings.ts";
 import { type PlayedHistory, playHistory } from "./play/history.ts";
 import { findPrograms, withStage } from "./play/stage.ts";
-import { describeCase, describeFigures, listUnadvisedFields } from "./report.ts";
+import { describeCase, describeClaims, describeFigures, listUnadvisedFields } from "./report.ts";
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -28,6 +30,7 @@ const { values: options, positionals } = parseArgs({
     shrink: { type: "string" },
     out: { type: "string", default: join(tmpdir(), "field-ownership-resolutions") },
     "random-names": { type: "boolean", default: false },
+    hunks: { type: "boolean", default: false },
     replay: { type: "boolean", default: false },
   },
 });
@@ -52,22 +55,27 @@ function listHistories(): readonly History[] {
   const chosenTools = options.tool.map(parseTool);
   const first = parseCount("seed", options.seed);
   const seeds = Array.from({ length: parseCount("histories", options.histories) }, (_, index) => first + index);
-  const unknownSubject = options.subject.find((name) => !subjects.some((subject) => subject.name === name));
+  const unknownSubject = options.subject.find((name) => !cells.some(({ place }) => place.subject.name === name));
   if (unknownSubject !== undefined) throw new Error(`there is no subject "${unknownSubject}"`);
   const isWanted = (history: History): boolean =>
     options.subject.length === 0 || listSubjects(history).some(({ name }) => options.subject.includes(name));
-  const drawn = seeds.map((seed) => drawHistory(seed, chosenTools[seed % chosenTools.length])).filter(isWanted);
+  const draw = options.hunks ? drawHunkHistory : drawHistory;
+  const drawn = seeds.map((seed) => draw(seed, chosenTools[seed % chosenTools.length])).filter(isWanted);
   return options["random-names"] ? drawn.map(withRandomNames) : drawn;
 }
 
 const histories = listHistories();
 const tools = [...new Set(histories.map(({ tool }) => tool))];
-const shrinkLimit = options.shrink === undefined ? Number.POSITIVE_INFINITY : parseCount("shrink", options.shrink);
+const defaultShrinkLimit = options.hunks ? 0 : Number.POSITIVE_INFINITY;
+const shrinkLimit = options.shrink === undefined ? defaultShrinkLimit : parseCount("shrink", options.shrink);
 if (tools.includes("flux") && tools.includes("kustomize-controller"))
   throw new Error("kustomize-controller would also deploy the histories of flux: play them in separate runs");
 
 function toFolder({ history }: PlayedHistory, suffix = ""): string {
-  return join(options.out, `${history.tool}-${history.seed}${suffix}`);
+  return join(
+    options.out,
+    `${history.tool}-${history.seed}${history.scenarios === undefined ? "" : "-hunks"}${suffix}`,
+  );
 }
 
 /** Shrinks the first case of each kind of failure before any second one. */
@@ -103,7 +111,8 @@ function playAll(programs: Programs): Promise<number> {
   );
   return withStage(tools, programs, async (stage) => {
     const start = performance.now();
-    const play = (history: History): Promise<PlayedHistory> => slots.run(() => playHistory(stage, history));
+    const play = (history: History): Promise<PlayedHistory> =>
+      slots.run(() => (history.scenarios === undefined ? playHistory : playFindings)(stage, history));
     const all = await Promise.all(
       histories.map(async (history) => {
         const played = await play(history);
@@ -120,7 +129,7 @@ function playAll(programs: Programs): Promise<number> {
     console.log(`Played in ${Math.round((performance.now() - start) / 1000)} s`);
     const failing = all.filter(({ failures }) => failures.length > 0);
     if (!options.replay) await shrinkCases(failing, play);
-    console.log(describeFigures(all));
+    console.log(all.some(({ observations }) => observations) ? describeClaims(all) : describeFigures(all));
     if (failing.length > 0) console.log(`The failing cases are in ${options.out}`);
     console.log(`${all.length - failing.length} passed, ${failing.length} failed`);
     return failing.length > 0 ? 1 : 0;

@@ -10,7 +10,8 @@ import {
   type Trait,
   type Writer,
 } from "../model.ts";
-import { type Cell, cells, findCell, type Subject, subjects } from "./subjects.ts";
+import { cells, findCell } from "./catalog.ts";
+import { type Cell, type Subject, subjects } from "./subjects.ts";
 
 /** The first layout of each tool is its simplest. */
 const layoutsByTool: Readonly<Record<ToolName, readonly Layout[]>> = {
@@ -60,7 +61,7 @@ const formerDeployers: readonly (readonly [
   ["Terraform", "Apply", []],
 ];
 
-function hasChance(random: Random, percent: number): boolean {
+export function hasChance(random: Random, percent: number): boolean {
   return random.below(100) < percent;
 }
 
@@ -70,12 +71,26 @@ function pickWeighted<T>(random: Random, items: readonly T[], weigh: (item: T) =
 
 /** Without `chosenTool`, the seed also chooses one of the tools that need no controller. */
 export function drawHistory(seed: number, chosenTool?: ToolName): History {
-  const random = randomFrom(crc32(`history ${seed}`));
+  return drawHistoryWith(randomFrom(crc32(`history ${seed}`)), seed, chosenTool, (random, tool) => {
+    const writers = drawWriters(random, tool);
+    return { writers, edits: drawEdits(random, writers) };
+  });
+}
+
+export type Changes = Pick<History, "writers" | "edits" | "scenarios">;
+
+/** Draws the tool, the layout and the traits around the changes of both sides. */
+export function drawHistoryWith(
+  random: Random,
+  seed: number,
+  chosenTool: ToolName | undefined,
+  drawChanges: (random: Random, tool: ToolName) => Changes,
+): History {
   const drawnTool = pickWeighted(random, libraryTools, (name) => (name === "kubectl-server" ? 3 : 2));
   const tool = chosenTool ?? drawnTool;
   const layout = random.pick(layoutsByTool[tool]);
-  const writers = drawWriters(random, tool);
-  const edits = drawEdits(random, writers);
+  const changes = drawChanges(random, tool);
+  const { writers, edits } = changes;
   const places = new Set([...writers.map(({ cell }) => cell), ...edits].map((name) => findCell(name).place.name));
   const parameterChance = { plain: 0, overlay: 50, chart: 65, "packed-chart": 90 }[layout];
   const traitChances: Readonly<Record<Trait, number>> = {
@@ -90,15 +105,14 @@ export function drawHistory(seed: number, chosenTool?: ToolName): History {
     seed,
     tool,
     layout,
-    writers,
-    edits,
+    ...changes,
     editsCommitted: edits.length === 0 ? "no" : random.pick(["no", "no", "before-writers", "after-writers"]),
     parameters: [...places].filter(() => hasChance(random, parameterChance)),
     traits: (Object.keys(traitChances) as Trait[]).filter((trait) => hasChance(random, traitChances[trait])),
   };
 }
 
-function drawWriters(random: Random, tool: ToolName): readonly Writer[] {
+export function drawWriters(random: Random, tool: ToolName): readonly Writer[] {
   const count = random.pick([1, 1, 1, 2, 2, 3]);
   const drawSubject = (): Subject => pickWeighted(random, subjects, ({ weight }) => weight);
   const writers: Writer[] = [];
@@ -134,7 +148,7 @@ function weighCell({ place, controllers: keepers = [] }: Cell, behavior: Behavio
   return place.isAtomic && behavior !== "edits-by-hand" ? 4 : 1;
 }
 
-function drawWriter(random: Random, tool: ToolName, behavior: Behavior, cell: Cell): Writer {
+export function drawWriter(random: Random, tool: ToolName, behavior: Behavior, cell: Cell): Writer {
   const isWellKnown = hasChance(random, 70);
   const common = { behavior, isWellKnown, cell: cell.name, repeats: "never" } as const;
   const drawName = (names: readonly string[]): string => random.pick(isWellKnown ? names : unknownManagers);
@@ -168,7 +182,7 @@ function drawWriter(random: Random, tool: ToolName, behavior: Behavior, cell: Ce
 }
 
 /** The user edits nothing, a writer's own cell, another cell of its place, or any cell of its object. */
-function drawEdits(random: Random, writers: readonly Writer[]): readonly string[] {
+export function drawEdits(random: Random, writers: readonly Writer[]): readonly string[] {
   const edits = Array.from({ length: random.pick([0, 0, 1, 1, 1, 2]) }, () => {
     const { cell: name, behavior } = random.pick(writers);
     const target = findCell(name);
@@ -189,7 +203,8 @@ function drawEdits(random: Random, writers: readonly Writer[]): readonly string[
 
 /** The same history, in which no writer's name says anything. */
 export function withRandomNames(history: History): History {
-  const writers = history.writers.map((writer, index): Writer => {
+  const writers = history.writers.map((writer): Writer => {
+    const index = history.writers.findIndex((other) => other.manager === writer.manager);
     const manager = `x${crc32(`name ${history.seed} ${index}`).toString(36)}x`;
     return { ...writer, manager, isWellKnown: false, ...(writer.isWellKnown && { imitates: writer.manager }) };
   });
@@ -226,8 +241,8 @@ export function describeHistory({
   const parts = [
     [tool, layout, ...traits].join(", "),
     ...writers.map(
-      ({ manager, operation, behavior, cell, repeats }) =>
-        `${manager} (${operation}) ${behavior} ${cell}, repeats ${repeats}`,
+      ({ manager, operation, behavior, cell, repeats, sends }) =>
+        `${manager} (${sends === undefined ? operation : `${operation}, ${sends}`}) ${behavior} ${cell}, repeats ${repeats}`,
     ),
     ...(edits.length > 0 ? [`the user edits ${edits.join(", ")}, committed: ${editsCommitted}`] : []),
     ...(parameters.length > 0 && layout !== "plain" ? [`parameters ${parameters.join(", ")}`] : []),

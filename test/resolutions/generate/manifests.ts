@@ -2,7 +2,8 @@
 import { isJson, type Manifest } from "../../controllers/manifest.ts";
 import type { History, ObjectName } from "../model.ts";
 import { includesValue, readAt, writeAt } from "../paths.ts";
-import { type Cell, findCell, type Subject, versions } from "./subjects.ts";
+import { findCell } from "./catalog.ts";
+import { type Cell, type Subject, versions } from "./subjects.ts";
 
 export function listTouchedCells({ writers, edits }: History): readonly Cell[] {
   return [...new Set([...writers.map(({ cell }) => cell), ...edits])].map(findCell);

@@ -107,7 +107,7 @@ function printChart(
     writeAt(object, place.path, `__${toValueKey(place)}__`);
   }
   const toTemplate = (text: string): string =>
-    text.replace(/^( *)(\w+): __(\w+)__$/gm, (_, indent: string, key: string, name: string) =>
+    text.replace(/^( *)([\w.]+): __(\w+)__$/gm, (_, indent: string, key: string, name: string) =>
       listTemplateLines(key, name, defaults[name], indent.length)
         .map((line) => indent + line)
         .join("\n"),
@@ -127,6 +127,7 @@ function printChart(
 function listTemplateLines(key: string, name: string, defaultValue: unknown, depth: number): readonly string[] {
   if (typeof defaultValue === "object")
     return [`{{- with .Values.${name} }}`, `${key}:`, `  {{- toYaml . | nindent ${depth + 2} }}`, "{{- end }}"];
+  if (String(defaultValue).endsWith("\n")) return [`${key}: |`, `  {{- .Values.${name} | nindent ${depth + 2} }}`];
   const line = `${key}: {{ .Values.${name}${typeof defaultValue === "string" ? " | quote" : ""} }}`;
   return key === "replicas" ? ["{{- if not .Values.autoscaling.enabled }}", line, "{{- end }}"] : [line];
 }

@@ -6,7 +6,7 @@ import type { Path } from "../paths.ts";
 /** Each party writes a value of its own, so that a live value tells who wrote it. */
 export const versions = { mine: 1, theirs: 2, theirsAgain: 3, later: 4, older: 5 } as const;
 
-interface CellDefinition {
+export interface CellDefinition {
   /**
    * The manifest has a `value` and an `item`: the one is changed, the other removed. It lacks an `addition` and a
    * `default`.
@@ -52,23 +52,23 @@ export interface Cell extends CellDefinition {
 
 type ToValue = CellDefinition["toValue"];
 
-function value(below: Path, toValue: ToValue, ...controllers: readonly string[]): CellDefinition {
+export function value(below: Path, toValue: ToValue, ...controllers: readonly string[]): CellDefinition {
   return { kind: "value", below, toValue, controllers };
 }
 
-function item(segment: Path[number]): CellDefinition {
+export function item(segment: Path[number]): CellDefinition {
   return { kind: "item", below: [segment], toValue: () => undefined };
 }
 
-function addition(below: Path, toValue: ToValue): CellDefinition {
+export function addition(below: Path, toValue: ToValue): CellDefinition {
   return { kind: "addition", below, toValue };
 }
 
-function addedScalar(text: string, list: Path = []): CellDefinition {
+export function addedScalar(text: string, list: Path = []): CellDefinition {
   return addition([...list, { item: text }], () => text);
 }
 
-function addedItem(keys: Json, toRest: (version: number) => Json = () => ({})): CellDefinition {
+export function addedItem(keys: Json, toRest: (version: number) => Json = () => ({})): CellDefinition {
   return addition([{ item: keys }], (version) => ({ ...keys, ...toRest(version) }));
 }
 
@@ -76,8 +76,8 @@ function defaulted(below: Path, defaultValue: unknown): CellDefinition {
   return { kind: "default", below, toValue: () => defaultValue };
 }
 
-const named = (name: string): Path[number] => ({ item: { name } });
-const numbered =
+export const named = (name: string): Path[number] => ({ item: { name } });
+export const numbered =
   (prefix: string): ToValue =>
   (version) =>
     `${prefix}${version}`;
@@ -89,12 +89,12 @@ const encode = (text: string): string => Buffer.from(text).toString("base64");
  */
 export const secretMarker = "planted-value-0";
 
-function createNamespaced(id: string, apiVersion: string, kind: string, name: string, rest: Json): Manifest {
+export function createNamespaced(id: string, apiVersion: string, kind: string, name: string, rest: Json): Manifest {
   const manifest = createManifest(apiVersion, kind, name, rest);
   return { ...manifest, metadata: { name, namespace: id, labels: { team: "shop", tier: "front" } } };
 }
 
-const labels: PlaceDefinition = {
+export const labels: PlaceDefinition = {
   path: ["metadata", "labels"],
   cells: {
     team: value(["team"], numbered("team-")),
@@ -184,7 +184,7 @@ function listPodPlaces(name: string, template: Path = ["spec", "template"]): Sub
   };
 }
 
-const replicas: PlaceDefinition = {
+export const replicas: PlaceDefinition = {
   path: ["spec", "replicas"],
   cells: { count: value([], (version) => 3 + version, "kube-controller-manager", "keda-operator") },
 };
@@ -583,25 +583,3 @@ export const subjects: readonly Subject[] = [
     },
   },
 ];
-
-export const cells: readonly Cell[] = subjects.flatMap((subject) =>
-  Object.entries(subject.places).flatMap(([placeName, { path, isAtomic = false, cells: definitions }]) => {
-    const place: Place = { name: `${subject.name}.${placeName}`, subject, path, isAtomic };
-    return Object.entries(definitions).map(([name, definition]): Cell => {
-      const cellPath = [...path, ...definition.below];
-      return {
-        ...definition,
-        name: `${place.name}.${name}`,
-        place,
-        path: cellPath,
-        ownedPath: isAtomic ? path : cellPath,
-      };
-    });
-  }),
-);
-
-export function findCell(name: string): Cell {
-  const cell = cells.find((candidate) => candidate.name === name);
-  if (cell === undefined) throw new Error(`there is no cell "${name}"`);
-  return cell;
-}

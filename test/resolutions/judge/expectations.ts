@@ -1,15 +1,16 @@
 /** What the generator knows of a contested field: who changed it, and which resolution should therefore come first. */
 import { isDeepStrictEqual } from "node:util";
+import { findCell } from "../generate/catalog.ts";
 import { isSameObject, nameObjectOf } from "../generate/manifests.ts";
-import { type Cell, findCell, versions } from "../generate/subjects.ts";
+import { type Cell, versions } from "../generate/subjects.ts";
 import type { Author, Failure, Field, History, Intent, Writer } from "../model.ts";
 import { overlaps, printPath } from "../paths.ts";
 
-export function listFieldPaths({ path, fields = [] }: Field): readonly string[] {
+export function listFieldPaths({ path, fields = [] }: Pick<Field, "path" | "fields">): readonly string[] {
   return fields.length > 0 ? fields : [path];
 }
 
-export function isInField(cell: Cell, field: Field, id: string): boolean {
+export function isInField(cell: Cell, field: Pick<Field, "object" | "path" | "fields">, id: string): boolean {
   return (
     isSameObject(nameObjectOf(cell, id), field.object) &&
     listFieldPaths(field).some((path) => overlaps(path, printPath(cell.ownedPath)))

@@ -1,5 +1,6 @@
 /** Judges what the applies after a set of choices did on the real server. */
 import type { Manifest } from "../../controllers/manifest.ts";
+import { findCell } from "../generate/catalog.ts";
 import {
   findObject,
   hasVersion,
@@ -9,7 +10,7 @@ import {
   readLiveCell,
   toObjectName,
 } from "../generate/manifests.ts";
-import { type Cell, findCell, versions } from "../generate/subjects.ts";
+import { type Cell, versions } from "../generate/subjects.ts";
 import type { Choice, Consequence, Failure, Field, History, ObjectName, Writer } from "../model.ts";
 import { overlaps, printPath } from "../paths.ts";
 import { toContent } from "../play/objects.ts";
@@ -80,7 +81,7 @@ export function judgeDifferences(
   });
 }
 
-function describeCell(cell: Cell, objects: Objects, id: string): string {
+export function describeCell(cell: Cell, objects: Objects, id: string): string {
   return `${nameObjectOf(cell, id).kind} ${printPath(cell.path)} is ${JSON.stringify(readLiveCell(objects, cell, id)) ?? "absent"}`;
 }
 

@@ -1,8 +1,10 @@
 /** Plays a history, asks the product, and tries each resolution that it offers. */
 import type { Manifest } from "../../controllers/manifest.ts";
+import { findCell } from "../generate/catalog.ts";
 import type { Contents } from "../generate/sources.ts";
-import { findCell, secretMarker } from "../generate/subjects.ts";
+import { secretMarker } from "../generate/subjects.ts";
 import { deriveExpectation, type Expectation, isEditor, isInField, judgeAdvice } from "../judge/expectations.ts";
+import type { Observation } from "../judge/findings.ts";
 import type { Choice, Failure, FailureKind, Field, History, Intent, ResolveReport } from "../model.ts";
 import { printPath } from "../paths.ts";
 import { clearSite, createSite, type Present, playPast, restore } from "./past.ts";
@@ -29,6 +31,8 @@ export interface PlayedHistory {
   readonly remarks: readonly Remark[];
   readonly resolutionCount: number;
   readonly fields: readonly JudgedField[];
+  /** What a history of `--hunks` gave the oracle to judge. */
+  readonly observations?: readonly Observation[];
   /** What the product was given and what it said. */
   readonly evidence?: Evidence;
 }
@@ -37,7 +41,11 @@ interface Evidence {
   readonly files: Contents;
   readonly objects: readonly Manifest[];
   readonly checkArguments: readonly string[];
-  readonly report: ResolveReport | undefined;
+  readonly report: object | undefined;
+}
+
+export function toEvidence({ site, files, objects }: Present, report: object | undefined): Evidence {
+  return { files, objects, checkArguments: site.deployer.listCheckArguments(site), report };
 }
 
 /** An intent for each field of the report, by position. Unless `isCombined`, only one field has one. */
@@ -77,7 +85,7 @@ function listSelections(fields: readonly Field[]): readonly Selection[] {
 }
 
 /** A fault of the product that ends a history. */
-class ProductFailure extends Error {
+export class ProductFailure extends Error {
   readonly kind: FailureKind;
   constructor(kind: FailureKind, message: string) {
     super(message);
@@ -85,7 +93,13 @@ class ProductFailure extends Error {
   }
 }
 
-async function askForResolutions(site: Site, flags: readonly string[] = []): Promise<ResolveReport> {
+export function toFailure(error: unknown): Failure {
+  return error instanceof ProductFailure
+    ? { kind: error.kind, text: error.message }
+    : { kind: "not-played", text: String((error as Error).stack) };
+}
+
+export async function askForResolutions(site: Site, flags: readonly string[] = []): Promise<ResolveReport> {
   const { code, stdout, stderr } = await runProduct(site, "resolve", flags);
   if (code > 1 || !stdout.startsWith("{"))
     throw new ProductFailure("resolve-fails", `exit code ${code} with [${flags.join(" ")}]: ${stderr}`);
@@ -127,7 +141,7 @@ async function playSelection(site: Site, report: ResolveReport, selection: Selec
   });
 }
 
-function nameChoice({ field, resolution }: Choice): string {
+export function nameChoice({ field, resolution }: Choice): string {
   return `${resolution.intent}${resolution.recommended ? " (recommended)" : ""} of ${field.code} at ${field.object.kind} ${field.path}`;
 }
 
@@ -201,27 +215,13 @@ export async function playHistory(stage: Stage, history: History): Promise<Playe
       remarks.push(...result.remarks);
     }
   } catch (error) {
-    const isOfProduct = error instanceof ProductFailure;
     const offered = (firstReport?.fields ?? []).flatMap((field) =>
       field.resolutions.map((resolution) => ({ field, resolution })),
     );
-    record(
-      [
-        {
-          kind: isOfProduct ? error.kind : "not-played",
-          text: isOfProduct ? error.message : String((error as Error).stack),
-        },
-      ],
-      offered,
-    );
+    record([toFailure(error)], offered);
   }
   for (const site of sites) await clearSite(site);
-  const evidence = first && {
-    files: first.files,
-    objects: first.objects,
-    checkArguments: first.site.deployer.listCheckArguments(first.site),
-    report: firstReport,
-  };
+  const evidence = first && toEvidence(first, firstReport);
   return {
     history,
     failures: [...new Map(failures.map((failure) => [JSON.stringify(failure), failure])).values()],

@@ -1,11 +1,12 @@
 /** Makes the requests of the other writers. */
 import { patchAs } from "../../controllers/generate/applicationSteps.ts";
 import { type Json, type Manifest, merge } from "../../controllers/manifest.ts";
+import { findCell } from "../generate/catalog.ts";
 import { createManifests, createStub, isSameObject, nameObjectOf, toObjectName } from "../generate/manifests.ts";
-import { findCell, versions } from "../generate/subjects.ts";
+import { versions } from "../generate/subjects.ts";
 import type { Writer } from "../model.ts";
 import { hasParentItems, type Path, readAt, writeAt } from "../paths.ts";
-import { applyObject, readLiveObjects, readObject, updateObject } from "./objects.ts";
+import { applyObject, readLiveObjects, readObject, toContent, updateObject } from "./objects.ts";
 import type { Site } from "./site.ts";
 
 /** The labels and annotations that a former deployer adds to what it deploys. */
@@ -44,7 +45,11 @@ export async function deployFormerly({ stage: { cluster }, history, id }: Site, 
  * Writes one version of the writer's cell, as a program would that has just read the object. Returns whether that
  * changed anything.
  */
-export async function write({ stage: { cluster }, id }: Site, writer: Writer, version: number): Promise<boolean> {
+export async function write(
+  { stage: { cluster }, history, id }: Site,
+  writer: Writer,
+  version: number,
+): Promise<boolean> {
   const cell = findCell(writer.cell);
   const live = await readObject(cluster, cell.place.subject.create(id));
   if (live === undefined || !hasParentItems(live, cell.path)) return false;
@@ -56,16 +61,22 @@ export async function write({ stage: { cluster }, id }: Site, writer: Writer, ve
     if (writer.behavior !== "shares") writeAt(changed, toStoredPath(cell.path), value);
     return changed;
   };
-  if (
+  const isAutoscaler =
     cell.path.at(-1) === "replicas" &&
     writer.behavior === "keeps-writing" &&
-    (writer.isWellKnown || writer.imitates !== undefined)
-  )
+    (writer.isWellKnown || writer.imitates !== undefined);
+  if (writer.sends === "whole-object") await applyObject(cluster, writer.manager, toContent(change(live)) as Manifest);
+  else if (writer.sends === "scale" || isAutoscaler)
     await patchAs(cluster, writer.manager, `${await cluster.pathOf(live)}/scale`, { spec: { replicas: value } });
   else if (writer.operation === "Update") await updateObject(cluster, writer.manager, live, change);
   else {
     const configuration = createStub(live);
-    writeAt(configuration, toStoredPath(cell.ownedPath), readAt(change(live), toStoredPath(cell.ownedPath)));
+    // An apply gives up what it omits, so it repeats the cells that its manager wrote before.
+    const upToThis = history.writers.slice(0, history.writers.indexOf(writer) + 1);
+    for (const { cell: name } of upToThis.filter(({ manager }) => manager === writer.manager)) {
+      const path = toStoredPath(findCell(name).ownedPath);
+      writeAt(configuration, path, readAt(change(live), path));
+    }
     await applyObject(cluster, writer.manager, configuration);
   }
   return (await readObject(cluster, live))?.metadata.resourceVersion !== live.metadata.resourceVersion;
