@@ -3,17 +3,19 @@
  */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
-import type { Json } from "../controllers/manifest.ts";
-import { cells } from "./generate/catalog.ts";
-import { drawHistory } from "./generate/history.ts";
-import { listSubjects } from "./generate/manifests.ts";
-import { subjects } from "./generate/subjects.ts";
+import { describe, expect, test } from "vitest";
+import type { Json, Manifest } from "../controllers/manifest.ts";
+import { cells, findCell } from "./generate/catalog.ts";
+import { describeHistory, drawHistory } from "./generate/history.ts";
+import { drawHunkHistory } from "./generate/hunkHistory.ts";
+import { createManifests, hasVersion, listSubjects, nameObjectOf } from "./generate/manifests.ts";
+import { subjects, versions } from "./generate/subjects.ts";
 import { listNewAccess, parseGrants } from "./judge/access.ts";
 import { judgeConsequences } from "./judge/differences.ts";
+import { type Apply, judgeFindings, judgeRecommendations } from "./judge/findings.ts";
 import { listConflictPaths } from "./judge/outcome.ts";
-import type { Consequence } from "./model.ts";
-import { hasParentItems, readAt } from "./paths.ts";
+import { type Consequence, type Field, type Finding, type History, type Resolution, scenarioNames } from "./model.ts";
+import { hasParentItems, readAt, writeAt } from "./paths.ts";
 import { applyEdits } from "./play/steps.ts";
 
 function judge(before: Json, after: Json, ...announced: readonly Partial<Consequence>[]): readonly string[] {
@@ -122,6 +124,100 @@ test("a thousand histories have every object with every tool, and every behavior
     ).size,
   ).toBe(14);
   expect(new Set(histories.map(({ tool, layout }) => `${tool} ${layout}`)).size).toBe(10);
+});
+
+test("a line of a text is changed, added and removed, and a doubled one equals neither value", () => {
+  const object = { text: "a = 1\nb = 2\n" };
+  writeAt(object, ["text", { line: "a =" }], "a = 3");
+  writeAt(object, ["text", { line: "c =", after: "a =" }], "c = 4");
+  writeAt(object, ["text", { line: "b =" }], undefined);
+  expect(object.text).toBe("a = 3\nc = 4\n");
+  expect(readAt({ text: "a = 1\na = 2" }, ["text", { line: "a =" }])).toBe("a = 1\na = 2");
+});
+
+test("the histories of --hunks have every scenario with every tool, and each of their edits is in the files", () => {
+  const histories = Array.from({ length: 1000 }, (_, seed) => drawHunkHistory(seed));
+  const pairs = histories.flatMap(({ tool, scenarios = [] }) => scenarios.map((name) => `${tool} ${name}`));
+  expect(new Set(pairs).size).toBe(5 * scenarioNames.length);
+  const lackingAnEdit = histories.filter((history) => {
+    const manifests = createManifests(history, "s1", "edited");
+    return history.edits.some((name) => !hasVersion(manifests, findCell(name), versions.mine, "s1"));
+  });
+  expect(lackingAnEdit.map(describeHistory)).toEqual([]);
+});
+
+describe.each([
+  { theirs: "files.ini.port", mine: "files.ini.pool", path: ".data.app.ini" },
+  { theirs: "ingress.rules.beta", mine: "ingress.rules.docs", path: ".spec.rules" },
+])("with edits of $theirs and $mine", ({ theirs, mine, path }) => {
+  const writer = { manager: "k9s", isWellKnown: true, operation: "Update", repeats: "never" } as const;
+  const history: History = {
+    ...drawHunkHistory(1),
+    writers: [{ ...writer, behavior: "edits-by-hand", cell: theirs }],
+    edits: [mine],
+  };
+  const object = nameObjectOf(findCell(mine), "s1");
+  const createObjects = (...names: readonly string[]): readonly Manifest[] => {
+    const manifest = findCell(mine).place.subject.create("s1");
+    for (const cell of names.map(findCell))
+      writeAt(manifest, cell.path, cell.toValue(cell.name === mine ? versions.mine : versions.theirs));
+    return [manifest];
+  };
+  const toApply = (...kept: readonly string[]): Apply => ({
+    id: "s1",
+    before: createObjects(theirs),
+    after: createObjects(...kept),
+    refusal: undefined,
+    isApplied: true,
+  });
+  const listFailures = (apply: Apply, ...findings: readonly Partial<Finding>[]): readonly string[] => {
+    const complete = findings.map(
+      (part): Finding => ({ code: "takes-over", severity: "warning", object, path, ...part }),
+    );
+    return judgeFindings(history, "s1", complete, apply).failures.map(({ kind }) => kind);
+  };
+
+  test("an overwritten change needs a finding that says so, at its field", () => {
+    expect(listFailures(toApply(mine, theirs))).toEqual([]);
+    expect(listFailures(toApply(mine), {})).toEqual([]);
+    expect(listFailures(toApply(mine))).toEqual(["unreported-overwrite"]);
+    const others = [{ code: "keeps-field" }, { path: ".metadata" }, { path: "" }, { object: { ...object, name: "b" } }];
+    expect(listFailures(toApply(mine), ...others)).toEqual(["unreported-overwrite"]);
+  });
+
+  test("an edit that does not arrive needs a finding, and a refusal an error", () => {
+    expect(listFailures(toApply(theirs), {})).toEqual(["unreported-lost-edit"]);
+    expect(listFailures(toApply(theirs), { code: "keeps-field" })).toEqual([]);
+    const refused = { ...toApply(theirs), refusal: "invalid", isApplied: false };
+    expect(listFailures(refused, { code: "apply-conflict", severity: "error" })).toEqual(["unreported-refusal"]);
+    expect(listFailures(refused, { code: "invalid-field", severity: "error" })).toEqual([]);
+  });
+
+  test("a recommended merge must keep both sides", () => {
+    const resolution: Resolution = {
+      intent: "merge",
+      recommended: true,
+      steps: [],
+      consequences: [],
+      nextApply: "holds",
+      laterEdit: "arrives",
+      otherConflicts: 0,
+    };
+    const field: Field = {
+      id: path,
+      object,
+      path,
+      code: "takes-over",
+      changedBy: "both-apart",
+      resolutions: [resolution],
+    };
+    const trial = { id: "s1", history, fields: [field], choices: [{ field, resolution }], consequences: [] };
+    const judgeMerge = (...kept: readonly string[]): readonly string[] =>
+      judgeRecommendations(trial, toApply(...kept), toApply(mine)).failures.map(({ kind }) => kind);
+    expect(judgeMerge(mine, theirs)).toEqual([]);
+    expect(judgeMerge(theirs)).toEqual(["loses-my-edit"]);
+    expect(judgeMerge(mine)).toEqual(["loses-their-edit"]);
+  });
 });
 
 test("the oracle imports no code of the product", () => {
