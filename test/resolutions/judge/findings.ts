@@ -122,6 +122,8 @@ export function judgeRecommendations(trial: Trial, recommended: Apply, plain: Ap
   const { id, history, choices } = trial;
   const observations: Observation[] = [];
   const failures: Failure[] = [];
+  if (plain.isApplied && !recommended.isApplied)
+    failures.push({ kind: "apply-fails", text: `only after the recommendations: ${recommended.refusal}` });
   for (const cell of history.edits.map(findCell)) {
     const choice = choices.find(({ field }) => isInField(cell, field, id));
     if (choice === undefined && recommended.isApplied && !hasMyEdit(plain, cell)) continue;
