@@ -84,7 +84,7 @@ function toErrorRows(error: ExplainedError): readonly ErrorRow[] {
  * Describes what is wrong with an error's field, for the detail line of its quick pick row. Returns nothing for an
  * error with neither a manager nor a field, because that row's label already shows the whole summary.
  */
-function describeCause({ path, manager, summary }: ExplainedError): readonly string[] {
+function describeCause({ path, manager, predicate }: ExplainedError): readonly string[] {
   if (manager !== undefined) return [`Owned by ${manager}`];
-  return path === undefined ? [] : [`It${summary.slice(summary.indexOf(path) + path.length)}`];
+  return path === undefined ? [] : [`It ${predicate}`];
 }

@@ -16,6 +16,8 @@ export interface ExplainedError {
   readonly advice: string;
   readonly path?: string;
   readonly manager?: string;
+  /** The summary without its subject: "is immutable". */
+  readonly predicate: string;
   readonly sources: readonly ApplyErrorSourceLocation[];
 }
 

@@ -206,6 +206,6 @@ test("ends when its pipe is closed, and explains a missing permission", async ()
     [3, null],
   ]);
   expect(refused.output.stderr).toBe(
-    "error: cannot watch ConfigMap default/piped: you may not watch objects of kind ConfigMap\n",
+    "error: cannot watch ConfigMap default/piped: you may not watch objects of this kind\n",
   );
 });

@@ -404,6 +404,7 @@ spec:
       const readPodName = (name: string): Promise<string> =>
         kubectl(`get service/${name} -o jsonpath={.spec.selector.pod}`);
       await failOver("web-1");
+      expect((await run("resolve --choose selector=leave -o json")).stdout).toMatch(/"addsLookup": ?true/);
       expect(await run("resolve --choose selector=leave --write")).toMatchObject({ code: 0 });
       await upgrade();
       expect(await readPodName("web-writer")).toBe("web-1");

@@ -4,6 +4,7 @@ import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import type { Cluster } from "../../server/io/cluster/ports.ts";
 import { stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../shared/manifest/kubectlValues.ts";
+import { describeUnknownKind } from "../../shared/ownership/wording/words.ts";
 import { cli } from "./cli.ts";
 import { createFakeCluster } from "./cluster.ts";
 
@@ -112,7 +113,7 @@ export function clusterWith({ objects = [], missingNamespaces = [], missingKinds
       const answer = await cluster.get(target, key, signal);
       if (answer.state !== "absent") return answer;
       if (missingKinds.includes(key.kind))
-        return { state: "noSuchKind", source: answer.source, message: `no kind ${key.kind} in ${key.apiVersion}` };
+        return { state: "noSuchKind", source: answer.source, message: describeUnknownKind(key) };
       const object = values.find(
         (value) =>
           stringAt(value, "kind") === key.kind &&

@@ -27,10 +27,10 @@ export function compareByDrawback(a: Pick<Fix, "drawback">, b: Pick<Fix, "drawba
 }
 
 export function addDrawbackToTitle(
-  { title, shortTitle = title }: Pick<OfferedFix, "title" | "shortTitle">,
+  { title, bareTitle = title, shortTitle = bareTitle }: Pick<OfferedFix, "title" | "bareTitle" | "shortTitle">,
   drawback: FixDrawback | undefined,
 ): string {
-  return drawback === undefined ? title : addRemarkToTitle([title, shortTitle], remarksByDrawback[drawback]);
+  return drawback === undefined ? title : addRemarkToTitle([bareTitle, shortTitle], remarksByDrawback[drawback]);
 }
 
 /**

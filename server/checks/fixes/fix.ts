@@ -48,7 +48,9 @@ export interface Fix {
   readonly id: string;
   /** At most 60 characters (see titles.ts). It states whether the fix edits the file or copies a command. */
   readonly title: string;
-  /** The title without its remarks. */
+  /** The title without its remark in parentheses, which a drawback replaces. Unset if it has none. */
+  readonly bareTitle?: string;
+  /** The title without its remarks and details. */
   readonly shortTitle?: string;
   /** The link text in the field's hover; absent if the fix belongs only in menus. */
   readonly link?: string;
@@ -68,7 +70,7 @@ export interface Fix {
 /**
  * A fix as a provider states it: it edits the document, removes fields from it, or has a command for the user to copy.
  */
-export type FixProposal = Pick<Fix, "title" | "shortTitle" | "link" | "drawback"> &
+export type FixProposal = Pick<Fix, "title" | "bareTitle" | "shortTitle" | "link" | "drawback"> &
   Partial<Pick<Fix, "preferred" | "edits">> &
   FixMechanics &
   (NoCommand | ModelledCommand);

@@ -109,7 +109,7 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
   const drawback = findDrawback(target, offer, after);
   if (drawback === undefined) return { offer, endsFinding };
   const title = addDrawbackToTitle(offer, drawback);
-  const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.title }, drawback);
+  const shortTitle = addDrawbackToTitle({ title: offer.shortTitle ?? offer.bareTitle ?? offer.title }, drawback);
   return {
     offer: {
       ...offer,

@@ -32,6 +32,7 @@ export const addLiveFieldsToFile: FixProvider = {
     );
     return {
       title: composeAddFieldsTitle(missingFields, path),
+      bareTitle: missingFields.length > 1 ? `${useLiveValueName}s` : useLiveValueName,
       link: useLiveValueName,
       writes,
       ...(pinsValue && { drawback: "pinsValue" }),

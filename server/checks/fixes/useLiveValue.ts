@@ -46,7 +46,11 @@ export const useLiveValue: FixProvider = {
     const edits = buildLiveValueEdits(snapshot, { path, live });
     if (edits === undefined || edits.length === 0) return [];
     const title = composeLiveValueTitle(path, live, sent, isEquivalent);
-    return { title, shortTitle: useLiveValueName, link: useLiveValueName, preferred, edits };
+    const bareTitle =
+      isMap(live) || isList(live)
+        ? fitFieldIntoTitle(path, (name) => `${useLiveValueName} of ${name}`)
+        : composeLiveValueTitle(path, live, sent);
+    return { title, bareTitle, shortTitle: useLiveValueName, link: useLiveValueName, preferred, edits };
   },
 };
 

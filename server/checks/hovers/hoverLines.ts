@@ -7,13 +7,14 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isMultiLineText } from "../../../shared/hunks/lines.ts";
 import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.ts";
 import { compareLiveValueWithDefault } from "../../../shared/ownership/model/defaults.ts";
 import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../shared/ownership/model/ignoredFields.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringData.ts";
-import { describeMergeStrategy, findAtomicAncestor, findFieldOwners } from "../../../shared/ownership/owners/owners.ts";
+import { findAtomicAncestor, findFieldOwners, isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { listContestedChanges } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -186,7 +187,8 @@ function describeRemovalEffect(snapshot: Snapshot, path: FieldPath, liveValue: V
     !keepsLiveValueIfOmitted(snapshot, contestedField.conflict)
   )
     return [];
-  return [`Remove it from the file and it stays ${escapeMarkdown(formatShortValue(liveValue, 40))}`];
+  const value = isMultiLineText(liveValue) ? "as it is in the cluster" : formatShortValue(liveValue, 40);
+  return [`Remove it from the file and it stays ${escapeMarkdown(value)}`];
 }
 
 /** Describes the apply's effect on the field; empty if it is unchanged. */
@@ -242,10 +244,7 @@ function isResetField({ kind }: Snapshot, path: FieldPath): boolean {
 
 /** Whether a field is owned as a unit: a scalar, or an atomic list or map. */
 function isAtomicValue(type: SchemaType, path: FieldPath, value: Value): boolean {
-  return (
-    !(isList(value) || isMap(value)) ||
-    describeMergeStrategy(typeAtPath(type, path), value)?.startsWith("atomic") === true
-  );
+  return !(isList(value) || isMap(value)) || isAtomicCollection(typeAtPath(type, path), value);
 }
 
 /** Explains why there is no live object to compare with, and what the user can do about it. */

@@ -5,7 +5,12 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
-import { describeMergeStrategy, findFieldOwners, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import {
+  describeMergeStrategy,
+  findFieldOwners,
+  isAtomicCollection,
+  isEntryOfApplier,
+} from "../../../shared/ownership/owners/owners.ts";
 import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
@@ -196,7 +201,8 @@ function listWholeListOwners(
     const listPath = path.slice(0, length);
     const value = valueAtPath(live.object, listPath, type);
     if (!isList(value) || value.length === 0) continue;
-    if (describeMergeStrategy(typeAtPath(type, listPath), value)?.startsWith("atomic") !== false) return [];
+    const listType = typeAtPath(type, listPath);
+    if (describeMergeStrategy(listType, value) === undefined || isAtomicCollection(listType, value)) return [];
     const { owners, descendantOwners } = findFieldOwners(live, listPath, type);
     const listOnlyOwners = owners.filter((entry) => !descendantOwners.some((owner) => owner.entry === entry));
     if (listOnlyOwners.length > 0) return listOnlyOwners.map((entry) => formatCode(entry.manager));

@@ -22,12 +22,11 @@ const remarksByPauseReason = {
 } as const;
 
 /** Describes the applier, such as "server-side as team-cd", "by Helm, with force". */
-export function describeApplier({
-  manager,
-  with: method,
-  force,
-}: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>): string {
-  if (method === "helm3") return "by Helm 3";
+export function describeApplier(
+  { manager, with: method, force }: Pick<DecidedApplier, "manager" | "with"> & Partial<Pick<DecidedApplier, "force">>,
+  toolPrefix = "by ",
+): string {
+  if (method === "helm3") return `${toolPrefix}Helm 3`;
   if (manager === kubectlClientSideManager) return "client-side by kubectl";
   const identity = {
     manager,
@@ -40,6 +39,6 @@ export function describeApplier({
   // Flux and Argo CD always override conflicts, and their own "force" option means recreating the object.
   const forceNote = force === true && !forcesConflicts(manager, "server-side") ? ", with force" : "";
   return isDeploymentTool
-    ? `by ${getManagerDisplayName(identity, { aliases: {} })}${forceNote}`
+    ? `${toolPrefix}${getManagerDisplayName(identity, { aliases: {} })}${forceNote}`
     : `${method} as ${manager}${forceNote}`;
 }

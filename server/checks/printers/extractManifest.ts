@@ -16,7 +16,7 @@ import { isList, isMap, mapChildren, stringAt, type Value } from "../../../share
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { renameStringDataToData } from "../../../shared/ownership/model/stringData.ts";
-import { describeMergeStrategy } from "../../../shared/ownership/owners/owners.ts";
+import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
@@ -94,7 +94,7 @@ function selectFields(
   fields: FieldSet,
   includesListItemKeys: boolean,
 ): Value {
-  if (!(isMap(value) || isList(value)) || describeMergeStrategy(type, value)?.startsWith("atomic")) return value;
+  if (!(isMap(value) || isList(value)) || isAtomicCollection(type, value)) return value;
   const selectedEntries = listValueChildren(value, type).flatMap((child): (readonly [string, Value])[] => {
     const { element } = child;
     const childFields = childAt(fields, element);

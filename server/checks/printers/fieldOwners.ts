@@ -6,7 +6,7 @@ import { has } from "../../../shared/fieldpath/set.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { renameStringDataToData } from "../../../shared/ownership/model/stringData.ts";
-import { describeMergeStrategy } from "../../../shared/ownership/owners/owners.ts";
+import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 
@@ -47,9 +47,7 @@ export function* listFieldOwners(
   const storedEntries = toStoredEntries(stringAt(object, "kind"), managedFields);
 
   function* visit(path: FieldPath, value: Value, valueType: SchemaType | undefined): Generator<OwnedField> {
-    const children = describeMergeStrategy(valueType, value)?.startsWith("atomic")
-      ? []
-      : listValueChildren(value, valueType);
+    const children = isAtomicCollection(valueType, value) ? [] : listValueChildren(value, valueType);
     if (children.length === 0)
       yield {
         path,

@@ -16,7 +16,7 @@ import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import { type FieldDefault, findServerDefault } from "../../../shared/ownership/model/defaults.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
-import { describeMergeStrategy, findFieldOwners } from "../../../shared/ownership/owners/owners.ts";
+import { findFieldOwners, isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
@@ -68,7 +68,7 @@ export function printLiveObjectWithOwners(
     node: YamlNode | undefined,
     { value, type, path, siblings }: PrintedValueContext,
   ): string | undefined {
-    const childValues = describeMergeStrategy(type, value)?.startsWith("atomic") ? [] : listValueChildren(value, type);
+    const childValues = isAtomicCollection(type, value) ? [] : listValueChildren(value, type);
     if (childValues.length === 0 || node === undefined || !("entries" in node))
       return describeOwners(path, value, siblings);
     const children = childValues.map((part, index) => {

@@ -12,17 +12,11 @@ import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
-import { isAppliersSecondaryEntry, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
-import { attributeCollectionChanges } from "../../../shared/ownership/prediction/history/mergeBase.ts";
-import {
-  compareCollections,
-  describeItemsOrKeys,
-  explainEquivalentValues,
-} from "../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortValue } from "../../../shared/ownership/wording/words.ts";
-import { capitalize, formatList } from "../../../shared/util/text.ts";
-import { isFromChart } from "../rules/advice/charts.ts";
+import { explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
+import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import { capitalize } from "../../../shared/util/text.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
@@ -32,8 +26,10 @@ import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { findAdoption } from "./adoption.ts";
-import { dropsOwnEdit, findUnownedWriterName, isRuntimePlaceholder } from "./dispute.ts";
+import { dropsOwnEdit, isRuntimePlaceholder } from "./dispute.ts";
+import { getDisputeWords } from "./disputeWords.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
+import { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
 import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
@@ -195,78 +191,50 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | Advic
     return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
   const damage = describeForceDamage(snapshot, field);
   if (damage !== undefined) return warn(`Don't force it: that would ${damage}`);
-  if (authorship.changedBy === "me" && habit !== "rewrites")
-    return `To keep your change, apply once with ${optionText}`;
-  if (habit === "rewrites")
-    return `An apply with ${optionText} overwrites it only until ${nameOwners(dispute)} writes it again`;
-  let purpose = "To overwrite it";
-  if (authorship.hasOwnEdit) purpose = "To keep your change";
-  else if (habit === "hand") purpose = "To undo that edit";
-  return `${purpose}, apply once with ${optionText}${describeOverwrittenItems(dispute)}`;
+  const { owners, itemEffects } = getDisputeWords(dispute);
+  if (habit === "rewrites") return `An apply with ${optionText} overwrites it only until ${owners} writes it again`;
+  const { purpose } = getIntentWords(dispute, proposal).long;
+  return `To ${purpose}, ${describeSingleApply(speech, proposal)}${authorship.changedBy === "me" ? "" : itemEffects}`;
 }
 
-/**
- * Says which items force would remove from or add to a list or map. Empty for a scalar, whose two values are already in
- * the finding's detail.
- */
-function describeOverwrittenItems({ snapshot, field, authorship }: Dispute): string {
-  const changes = attributeCollectionChanges(snapshot, field);
-  if (changes === undefined) return "";
-  const effects: string[] = [];
-  if (changes.lacks.length > 0) effects.push(`removes ${describeItemsOrKeys(changes, changes.lacks)}`);
-  if (changes.addedNames.length > 0 && !authorship.hasOwnEdit)
-    effects.push(
-      `puts ${authorship.changedBy === "them" ? "back" : "in"} ${describeItemsOrKeys(changes, changes.addedNames)}`,
-    );
-  return effects.length === 0 ? "" : `, which ${formatList(effects)}`;
+function describeSingleApply(speech: Speech, proposal: Proposal): string {
+  return describeOptionStep({ text: nameOptions(speech, proposal), isPermanent: false });
 }
 
 function remarkOnDroppedEdit({ dispute, isRecommended }: Speech, intent: Intent): string {
-  return dropsOwnEdit(dispute, intent, isRecommended) ? " (drops your edit)" : "";
+  return dropsOwnEdit(dispute, intent, isRecommended) ? ` (${droppedEditWords.remark})` : "";
 }
 
-function describeTakingTheirs(speech: Speech, { intent, leaving }: Proposal): string {
+function describeTakingTheirs(speech: Speech, proposal: Proposal): string {
   const { dispute, writing, removal, isRecommended } = speech;
-  const { snapshot, kind, field, authorship, habit } = dispute;
+  const { snapshot, field, habit } = dispute;
   const equivalence = explainEquivalentValues(snapshot, field)?.advice;
   if (equivalence !== undefined) return equivalence;
-  const remark = remarkOnDroppedEdit(speech, intent);
-  if (leaving !== undefined) return `To leave the field unset, ${removal ?? "remove the line"}${remark}`;
-  if (habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit)
-    return `To keep it, ${writing ?? "use the live value"}${remark}`;
+  const remark = remarkOnDroppedEdit(speech, proposal.intent);
+  const { purpose, instruction } = getIntentWords(dispute, proposal).long;
+  if (proposal.leaving !== undefined) return `To ${purpose}, ${removal ?? instruction}${remark}`;
   // The advice for an ignore rule already uses the words "to keep the live value". If that advice is shown too, word
   // the advice to copy the value differently.
   const hasIgnoreRule =
     !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
-  const purpose = hasIgnoreRule ? "To take this value once" : "To keep the live value";
-  const instruction =
-    writing ?? (isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file");
-  return `${purpose}, ${instruction}${remark}`;
+  return `To ${hasIgnoreRule ? "take this value once" : purpose}, ${writing ?? instruction}${remark}`;
 }
 
 function describeMerge(speech: Speech, proposal: Proposal): string {
   const { dispute, writing } = speech;
-  const { field, authorship } = dispute;
-  const changes = compareCollections(authorship.merged, field.sent);
-  const additions =
-    changes?.lacks.length && changes.addedNames.length + changes.changeDescriptions.length === 0 ? changes : undefined;
-  const edit =
-    additions === undefined
-      ? "merge the live changes into the file"
-      : `add ${describeItemsOrKeys(additions, additions.lacks)}`;
-  const forceStep = needsForce(proposal) ? `, then apply once with ${nameOptions(speech, proposal)}` : "";
-  const purpose = authorship.changedBy === "both-apart" ? "To keep both changes" : "To merge both";
-  return `${purpose}, ${writing === undefined ? edit : `${writing} with the live changes`}${forceStep}`;
+  const { purpose, instruction } = getIntentWords(dispute, proposal).long;
+  const forceStep = needsForce(proposal) ? `, then ${describeSingleApply(speech, proposal)}` : "";
+  return `To ${purpose}, ${writing === undefined ? instruction : `${writing} with the live changes`}${forceStep}`;
 }
 
 function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   const { dispute, isRecommended, removal, leaving } = speech;
   const { snapshot, kind, field } = dispute;
-  const { path, live, sent } = field;
-  const purpose = `leave it to ${nameOwners(dispute)}`;
+  const { path, live } = field;
+  const { purpose, instruction: plainInstruction = "" } = getIntentWords(dispute, proposal).long;
   const remark = remarkOnDroppedEdit(speech, proposal.intent);
-  if (leaving !== undefined) return { advice: `To ${purpose}, ${leaving}${remark}` };
-  if (proposal.leaving === "lookup") return { advice: `To ${purpose}, read it with lookup in the template${remark}` };
+  if (leaving !== undefined || proposal.leaving === "lookup")
+    return { advice: `To ${purpose}, ${leaving ?? plainInstruction}${remark}` };
   if (proposal.leaving === "ignore-rule") {
     return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };
   }
@@ -274,7 +242,7 @@ function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
     return { advice: "Remove status from the file: controllers write it", removalResult: ": controllers write it" };
   if (isTightenedAfterInstall(snapshot, field))
     return { advice: `To ${purpose}, have the chart render it on install only` };
-  const instruction = removal ?? (hasChildren(sent) ? "remove it from the file" : "remove the line");
+  const instruction = removal ?? plainInstruction;
   const command = proposal.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0];
   // Flux corrects a HelmRelease's drift against the last Helm release, and editing the chart alone does not create a
   // new release. So the advice also asks for a drift ignore rule.
@@ -306,7 +274,7 @@ function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { live
  */
 function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly string[] {
   const { snapshot, kind, field, habit } = dispute;
-  const ownerNames = nameOwners(dispute);
+  const ownerNames = getDisputeWords(dispute).owners;
   const forceObstacle = findForceObstacle(dispute);
   if (forceObstacle === "invalid") return ["The server rejects the file's value even with force"];
   if (forceObstacle === "excluded")
@@ -383,10 +351,4 @@ function describeDoingNothing({ authorship }: Dispute): string {
   return authorship.changedBy === "me"
     ? "The change is yours, so the apply needs nothing more"
     : "Check that each of these changes is yours";
-}
-
-function nameOwners({ snapshot, field }: Dispute): string {
-  if (field.managers.length === 0) return findUnownedWriterName(snapshot, field) ?? "the other writer";
-  const others = field.managers.filter((owner) => !isEntryOfApplier(snapshot, owner));
-  return formatOwnerNames(snapshot, others.length > 0 ? others : field.managers);
 }

@@ -14,7 +14,8 @@
  * 7. What differs afterwards? `checks/rules/consequences`.
  *
  * The first four are cheap enough for a keystroke, and give the advice. The others run only on request, and turn a
- * proposal into a resolution. `cli/resolve` asks the questions, and prints the combined result.
+ * proposal into a resolution. `cli/resolve` asks the questions, and prints the combined result. `intentWords.ts` has
+ * the words for each intent.
  *
  * In the editor, a finding carries its proposals as offers (`offers.ts`). `editor/lsp/contestedFields.ts` tries them
  * when typing pauses, and the squiggle, lens, hover and quick fixes are all printed from those that pass. `fixesAt`
@@ -34,6 +35,7 @@ export { checkSnapshot } from "./checkSnapshot.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
 export { listDisputeHunks } from "./disputeHunks.ts";
+export { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
 export {
   type FieldToLeave,
   findResetPrevention,

@@ -3,10 +3,10 @@
 import { toServerSideApplier } from "../../../shared/ownership/consequences/migration.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { getServerSideOptionName } from "../../../shared/ownership/prediction/clientSideApply.ts";
+import { getServerSideOptionName, serverSideFlag } from "../../../shared/ownership/prediction/clientSideApply.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
-import { getForceOption } from "../rules/advice/tool.ts";
+import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
@@ -76,25 +76,22 @@ export interface OptionText {
  * is server-side.
  */
 export function describeOption(snapshot: Snapshot, option: ApplyOption, options: readonly ApplyOption[]): OptionText {
-  const toOptionText = (text: string): OptionText => ({
-    text,
-    arguments: text.startsWith("--") ? text.split(" ") : [],
-    isPermanent: option.kind !== "force",
-  });
   switch (option.kind) {
-    case "force":
-      return toOptionText(
-        getForceOption(
-          withApplyOptions(
-            snapshot,
-            options.filter(({ kind }) => kind === "server-side"),
-          ),
-        ) ?? "force",
+    case "force": {
+      const forced = withApplyOptions(
+        snapshot,
+        options.filter(({ kind }) => kind === "server-side"),
       );
-    case "server-side":
-      return toOptionText(getServerSideOptionName(snapshot));
-    case "field-manager":
-      return { ...toOptionText(`--field-manager=${option.manager}`), arguments: [`--field-manager=${option.manager}`] };
+      return { text: getForceOption(forced) ?? "force", arguments: getForceFlags(forced), isPermanent: false };
+    }
+    case "server-side": {
+      const text = getServerSideOptionName(snapshot);
+      return { text, arguments: text === serverSideFlag ? [serverSideFlag] : [], isPermanent: true };
+    }
+    case "field-manager": {
+      const flag = `--field-manager=${option.manager}`;
+      return { text: flag, arguments: [flag], isPermanent: true };
+    }
   }
 }
 

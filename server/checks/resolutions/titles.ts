@@ -6,7 +6,13 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import {
+  formatItemName,
+  formatShortFieldPath,
+  formatShortPathElement,
+  formatShortValue,
+  shortenFieldPath,
+} from "../../../shared/ownership/wording/words.ts";
 import { truncate } from "../../../shared/util/text.ts";
 
 export const maxTitleLength = 60;
@@ -39,7 +45,9 @@ export function fitFieldIntoTitle(
 
 /** Formats a field's name for a title. A leading list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
 function formatFieldName(path: FieldPath): string {
-  return formatShortFieldPath(path).replace(/^\[(.*?)\]/, "$1");
+  const [first, ...rest] = shortenFieldPath(path);
+  if (first === undefined || first.kind === "field") return formatShortFieldPath(path);
+  return formatItemName(first) + rest.map(formatShortPathElement).join("");
 }
 
 /** Builds a title with the longest prefix of the text that fits. */
@@ -62,17 +70,11 @@ export function fitValueIntoTitle(
   return fitTextIntoTitle(text, composeTitle);
 }
 
-/**
- * Appends `remark` in parentheses, replacing any remark that the title has. Uses the first of `titles` that leaves room
- * for it, or else shortens the last.
- */
+/** Appends `remark` in parentheses. Uses the first of `titles` that leaves room for it, or else shortens the last. */
 export function addRemarkToTitle(titles: readonly string[], remark: string): string {
   const composeTitle = (text: string): string => `${text} (${remark})`;
-  const texts = titles.map((title) =>
-    title.endsWith(")") && title.includes(" (") ? title.slice(0, title.lastIndexOf(" (")) : title,
-  );
   return fitTextIntoTitle(
-    texts.find((text) => composeTitle(text).length <= maxTitleLength) ?? texts.at(-1) ?? "",
+    titles.find((title) => composeTitle(title).length <= maxTitleLength) ?? titles.at(-1) ?? "",
     composeTitle,
   );
 }

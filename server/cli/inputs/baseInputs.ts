@@ -18,6 +18,7 @@ import {
 import type { BaseOfChange } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
+import { describeUnreadable } from "./inputs.ts";
 import { findMergeTarget } from "./mergeCommit.ts";
 import { expandArguments, splitAtCommas } from "./pathArguments.ts";
 import { readCheckInputs } from "./subject.ts";
@@ -89,16 +90,13 @@ export async function openBase(
   // Read errors in the base are not reported: such an input is either new in the change, or was unreadable before.
   const subject = await readCheckInputs(baseOptions, { ...environment, cwd: toBasePath(cwd) });
   const isNewChart = baseOptions.chart?.folder !== chart?.folder && !pathExistsSync(baseOptions.chart?.folder ?? "");
-  // A read error for a path that the user typed is reported even if the base revision has the same error. Recognize
-  // such errors by the absolute path, because the base's error messages use absolute paths.
-  const isAboutArgument = (problem: string): boolean =>
-    baseOptions.inputs.some((name) => problem.includes(` ${name}: `));
+  // A read error for a path that the user typed is reported even if the base revision has the same error. The base
+  // names its files by their absolute paths.
   const formerProblems = new Set(
-    subject.problems.flatMap((problem) => {
-      const [, file = ""] = /^cannot read (.*): /s.exec(problem) ?? [];
+    subject.unreadable?.flatMap(({ name: file, reason }) => {
       const headFile = toWorkingTreePath(revision, file);
-      if (headFile === file || baseOptions.inputs.length === 0 || isAboutArgument(problem)) return [];
-      return [headFile, path.relative(cwd, headFile)].map((name) => problem.replace(file, () => name));
+      if (headFile === file || baseOptions.inputs.length === 0 || baseOptions.inputs.includes(file)) return [];
+      return [headFile, path.relative(cwd, headFile)].map((name) => describeUnreadable(name, reason));
     }),
   );
   // A pattern also names the files that it matches only in the base.

@@ -28,8 +28,8 @@ export async function resolveReleaseFromFlags(
   environment: CliEnvironment,
 ): Promise<CheckInputs> {
   const { cwd } = environment;
-  const { inputs, problems } = await readInputs(flags.values, environment);
-  if (problems.length > 0) return { inputs: [], problems };
+  const { inputs, ...failures } = await readInputs(flags.values, environment);
+  if (failures.problems.length > 0) return { inputs: [], ...failures };
   const chart = resolveChart(flags, inputs, cwd);
   if (chart.remote === undefined && flags.version !== undefined)
     return {
@@ -70,7 +70,7 @@ export async function resolveReleaseFromFlags(
   const unit = createReleaseUnit(release, roots);
   return {
     inputs,
-    problems,
+    problems: [],
     unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit,
     isReleaseGuessed: name === undefined,
   };

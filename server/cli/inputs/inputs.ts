@@ -30,6 +30,17 @@ export interface InputReadResult {
   readonly inputs: readonly InputFileText[];
   /** One message for each input that could not be read. */
   readonly problems: readonly string[];
+  /** The files and folders that those messages are about. */
+  readonly unreadable?: readonly UnreadableInput[];
+}
+
+export interface UnreadableInput {
+  readonly name: string;
+  readonly reason: string;
+}
+
+export function reportUnreadable(unreadable: readonly UnreadableInput[]): Omit<InputReadResult, "inputs"> {
+  return { problems: unreadable.map(({ name, reason }) => describeUnreadable(name, reason)), unreadable };
 }
 
 /** The size limit of one input: larger than any manifest and most cluster dumps, yet small enough to hold in memory. */
@@ -55,7 +66,7 @@ type InputLocation = Omit<InputFileText, "text">;
  * would have had to wait or failed.
  */
 type ListedFile = InputLocation & { readonly text?: string | undefined };
-type ListedInput = ListedFile | { readonly problem: string };
+type ListedInput = ListedFile | UnreadableInput;
 
 /** Reads every name: a file, a folder, a pattern, or `-` for stdin. A file named twice is read once. */
 export async function readInputs(
@@ -66,7 +77,7 @@ export async function readInputs(
   const seenPaths = new Set<string | undefined>();
   for (const name of await expandArguments(pathArguments, readOptions.cwd)) {
     for (const listedFile of await listInputFiles(name, readOptions)) {
-      if (!("problem" in listedFile)) {
+      if (!("reason" in listedFile)) {
         if (seenPaths.has(listedFile.path)) continue;
         seenPaths.add(listedFile.path);
       }
@@ -75,18 +86,18 @@ export async function readInputs(
   }
 
   const inputs: InputFileText[] = [];
-  const problems: string[] = [];
-  const unreadFiles = listedFiles.filter((listed): listed is ListedFile => !("problem" in listed || hasText(listed)));
+  const unreadable: UnreadableInput[] = [];
+  const unreadFiles = listedFiles.filter((listed): listed is ListedFile => !("reason" in listed || hasText(listed)));
   const resultsByFile = new Map<ListedInput, ListedInput>();
   const read = async (listed: InputLocation) => ({ listed, result: await readInput(listed, readOptions) });
   for await (const { listed, result } of mapConcurrently(unreadFiles, maxConcurrentReads, read))
     resultsByFile.set(listed, result);
   for (const listed of listedFiles) {
     const result = resultsByFile.get(listed) ?? listed;
-    if ("problem" in result) problems.push(result.problem);
+    if ("reason" in result) unreadable.push(result);
     else if (hasText(result)) inputs.push(result);
   }
-  return { inputs, problems };
+  return { inputs, ...reportUnreadable(unreadable) };
 }
 
 function hasText(file: ListedFile): file is InputFileText {
@@ -125,20 +136,20 @@ export async function readCrdFiles(
 async function readInput(
   inputLocation: InputLocation,
   { stdin }: InputReadOptions,
-): Promise<InputFileText | { readonly problem: string }> {
+): Promise<InputFileText | UnreadableInput> {
   const { name, path: file, isNamed = false } = inputLocation;
   try {
     const bytes = file === undefined ? await stdin() : await readFile(file, isNamed);
     const text = decodeText(bytes, { fatal: true });
     // Empty stdin usually means that the upstream command failed, so it must not pass the check.
     if (file === undefined && text.trim() === "")
-      return { problem: describeUnreadable(name, "it is empty; did the previous command fail?") };
+      return { name, reason: "it is empty; did the previous command fail?" };
     // UTF-16 without a BOM decodes as UTF-8 full of NUL characters, which is not YAML.
     return text.includes("\0") && !isLockedByGitCrypt(text)
-      ? { problem: describeUnreadable(name, notUtf8Message) }
+      ? { name, reason: notUtf8Message }
       : { ...inputLocation, text };
   } catch (error) {
-    return { problem: describeUnreadable(name, describeReadError(error)) };
+    return { name, reason: describeReadError(error) };
   }
 }
 
@@ -191,9 +202,9 @@ async function listInputFiles(
     }
     if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));
     const hint = recursive ? "" : "; add -R to include subfolders";
-    return [{ problem: describeUnreadable(name, `no ${manifestExtensions.join(", ")} file in this folder${hint}`) }];
+    return [{ name, reason: `no ${manifestExtensions.join(", ")} file in this folder${hint}` }];
   } catch (error) {
-    return [{ problem: describeUnreadable(name, describeReadError(error)) }];
+    return [{ name, reason: describeReadError(error) }];
   }
 }
 

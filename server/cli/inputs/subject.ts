@@ -8,7 +8,7 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
-import { describeUnreadable, type InputReadOptions, readInputs } from "./inputs.ts";
+import { type InputReadOptions, readInputs, reportUnreadable } from "./inputs.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export async function readCheckInputs(options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
@@ -35,23 +35,16 @@ async function readKustomization(name: string, readOptions: InputReadOptions): P
   if ("problem" in fileListing)
     return (await hasKustomization(folder))
       ? { inputs: [], problems: [], unit, needsRenderToValidate: true }
-      : { inputs: [], problems: [describeUnreadable(name, fileListing.problem)] };
+      : { inputs: [], ...reportUnreadable([{ name, reason: fileListing.problem }]) };
   const relativePaths = fileListing.files.map((file) => path.relative(readOptions.cwd, file));
   return { ...(await readInputs(relativePaths, readOptions)), unit };
 }
 
 async function readHelmfile(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {
-  const { inputs: allInputs, problems } = await readInputs([name], readOptions);
+  const { inputs: allInputs, ...failures } = await readInputs([name], readOptions);
   const inputs = allInputs.filter(({ text, path = "" }) => helmfileDiscovery.mayDeclareApplies(text, path));
-  if (inputs.length + problems.length > 0)
-    return { inputs, problems, ...(name === "-" && { anchor: path.join(readOptions.cwd, "helmfile.yaml") }) };
-  return {
-    inputs,
-    problems: [
-      describeUnreadable(
-        allInputs[0]?.name ?? name,
-        'it lists no releases; pipe in the output of "helmfile build --embed-values"',
-      ),
-    ],
-  };
+  if (inputs.length + failures.problems.length > 0)
+    return { inputs, ...failures, ...(name === "-" && { anchor: path.join(readOptions.cwd, "helmfile.yaml") }) };
+  const reason = 'it lists no releases; pipe in the output of "helmfile build --embed-values"';
+  return { inputs, ...reportUnreadable([{ name: allInputs[0]?.name ?? name, reason }]) };
 }

@@ -3,7 +3,11 @@
  */
 
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
-import { describeLikelyApplier, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import {
+  describeLikelyApplier,
+  describeUnknownKind,
+  formatObjectKey,
+} from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { describeApplier } from "../../checks/printers/public.ts";
 import { unknownKind } from "../../checks/rules/public.ts";
@@ -126,7 +130,7 @@ function noteMissingLiveObject(
   // kind in other API versions.
   if (
     live.state === "noSuchKind" &&
-    live.message.endsWith(object.apiVersion) &&
+    live.message === describeUnknownKind(object) &&
     findings.some(({ code }) => code === unknownKind.code)
   )
     return [];

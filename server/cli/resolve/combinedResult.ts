@@ -59,6 +59,7 @@ export function combineResult(run: PlanRun): CombinedResult {
   const preview: Preview = {
     files: problem === undefined ? files.map(([first]) => first) : [],
     editTexts: [...new Set(collect(({ editTexts }) => editTexts))],
+    lookupFiles: collect(({ lookupFiles }) => lookupFiles),
     publicTexts: collect(({ publicTexts }) => publicTexts),
     commands: [...new Map(collect(({ commands }) => commands).map((command) => [command.line, command])).values()],
     options: [...new Map(collect(({ options }) => options).map((option) => [option.text, option])).values()],

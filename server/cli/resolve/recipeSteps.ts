@@ -3,9 +3,8 @@
 import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
-import { mayBeDisputed } from "../../checks/resolutions/public.ts";
+import { describeOptionStep, mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
-import { describeOptionStep } from "../../unit/queries/public.ts";
 import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { scopeFlags } from "../flags/ciFlags.ts";

@@ -12,9 +12,9 @@ import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, TextEdit } from "../../../shared/manifest/model.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
 import { capitalize } from "../../../shared/util/text.ts";
-import { holdsMaskedValue } from "../../checks/resolutions/public.ts";
+import { describeOptionStep, holdsMaskedValue } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import { composeResolutionTitle, describeOptionStep } from "../../unit/queries/public.ts";
+import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { FileEdits, Preview, Resolution } from "../../unit/types/public.ts";
 import { toOneBased } from "../reports/annotations.ts";
 
@@ -32,7 +32,7 @@ export interface JsonResolution
 }
 
 export type JsonStep = { readonly description: string } & (
-  | { readonly kind: "edit"; readonly file: string; readonly edits: readonly JsonEdit[] }
+  | { readonly kind: "edit"; readonly file: string; readonly edits: readonly JsonEdit[]; readonly addsLookup?: true }
   | { readonly kind: "command"; readonly command: string; readonly prerequisites?: readonly string[] }
   | { readonly kind: "option"; readonly arguments: readonly string[]; readonly isPermanent?: true }
 );
@@ -70,7 +70,7 @@ export function toJsonResolution(resolution: Resolution, getFileName: FileNamer)
 }
 
 export function toJsonPreview(
-  { files, editTexts, commands, options, effects }: Preview,
+  { files, editTexts, lookupFiles, commands, options, effects }: Preview,
   getFileName: FileNamer,
 ): JsonPreview {
   const description = capitalize(editTexts.join(", and "));
@@ -82,6 +82,7 @@ export function toJsonPreview(
           description,
           file: getFileName(file.path),
           edits: listSmallestEdits(file),
+          ...(lookupFiles.includes(file.path) && { addsLookup: true }),
         }),
       ),
       ...commands.map(

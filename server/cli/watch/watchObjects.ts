@@ -113,8 +113,7 @@ function createListener(
     history: {
       onRestart: events.markRestart,
       onInterrupted({ isPermanent, reason }) {
-        if (isPermanent)
-          return onFailure(`cannot watch ${name}: ${reason.replace(/\bthem$/, `objects of kind ${key.kind}`)}`);
+        if (isPermanent) return onFailure(`cannot watch ${name}: ${reason}`);
         if (state !== "broken") printLine(stderr, `warning: the watch of ${name} broke (${reason}); reconnecting`);
         state = "broken";
       },

@@ -1,9 +1,11 @@
 /**
  * Scores how likely an edit is to cause a deletion or a failure. 0 means unrelated, and closer evidence scores higher.
  */
+
 import path from "node:path";
 import { listScalarTexts, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import type { ProjectRule } from "../../../shared/ownership/model/finding.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { isProjectKind } from "../../repository/deployers/public.ts";
 import type { PlanFinding } from "../../unit/types/public.ts";
@@ -71,7 +73,7 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
 
 /** Weighs an edit by whether it is below the failing field, or has names and values that the failure quotes. */
 export function createFailureWeigher(
-  { object, path: field, detail, advice = "", causeKeys }: PlanFinding,
+  { object, path: field, detail, causeKeys, projectRule }: PlanFinding,
   canReach: (edit: Edit) => boolean,
 ): (edit: Edit) => number {
   const words = new Set(detail.toLowerCase().match(/[\w@-]+(?:[.:][\w@-]+)*/g));
@@ -89,14 +91,8 @@ export function createFailureWeigher(
       isQuoted(getDocumentName(edit))
     )
       return 2;
-    // If an AppProject refuses the sync, the finding's advice names the field that decides, such as `destinations`.
-    if (isProjectEdit(edit) && `${detail} `.includes(`AppProject ${getDocumentName(edit)} `)) {
-      const namespace = edit.keys.at(-1) === "namespace" ? edit.before : valueAt(edit.before, "namespace");
-      const wasForOtherNamespace =
-        typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && !isQuoted(namespace);
-      if (edit.keys[1] === "syncWindows") return isWord("window") ? 0.5 : 0;
-      return advice.includes(` ${edit.keys[1]} `) && !wasForOtherNamespace ? 0.5 : 0;
-    }
+    if (isProjectEdit(edit) && projectRule !== undefined && getDocumentName(edit) === projectRule.project)
+      return isEditOfRule(edit, projectRule) ? 0.5 : 0;
     if (!canReach(edit)) return 0;
     if (causeKeys !== undefined) return weighForValue(edit, causeKeys);
     if (isOwnDocument && fieldKeys.length > 1 && fieldKeys.every((key, index) => key === edit.keys[index])) return 4;
@@ -107,6 +103,14 @@ export function createFailureWeigher(
       ? 1
       : 0;
   };
+}
+
+/** Whether an edit of an AppProject is in the field that refuses the sync, and not about another namespace. */
+function isEditOfRule({ keys, before }: Edit, rule: ProjectRule): boolean {
+  const namespace = keys.at(-1) === "namespace" ? before : valueAt(before, "namespace");
+  const wasForOtherNamespace =
+    typeof namespace === "string" && /^[a-z0-9-]+$/.test(namespace) && namespace !== rule.namespace;
+  return rule.field !== undefined && keys[1] === rule.field && !wasForOtherNamespace;
 }
 
 /** Weighs an edit of a release's values by whether it is at, below or above the value at `valueKeys`. */

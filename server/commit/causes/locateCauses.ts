@@ -1,6 +1,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
+import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { hasIgnoreComment, predecessorCollision, removesObject } from "../../checks/rules/public.ts";
@@ -168,7 +169,8 @@ export function createCauseLocator(
 
 /** Whether to look for the edit that causes a finding. A conflict or a collision stays at the contested value. */
 function hasCause({ code, severity, dataLoss, verdict, managers }: PlanFinding): boolean {
-  const isHarm = severity === "error" || dataLoss === true || code === removesObject.code || /fail/i.test(verdict);
+  const isHarm =
+    severity === "error" || dataLoss === true || code === removesObject.code || verdictsOfFailures.includes(verdict);
   return (
     isHarm &&
     managers.length === 0 &&

@@ -9,8 +9,8 @@ import {
   listSwitchedOffStorage,
   type StorageValue,
 } from "../../../shared/ownership/consequences/data/chartStorage.ts";
-import { type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
-import { capitalize, formatList } from "../../../shared/util/text.ts";
+import { composeAdvice, type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { findDeployer, getToolProfile, resolvePrunedObjects } from "../../repository/deployers/public.ts";
@@ -76,10 +76,13 @@ export function withUnknownData<F extends PlanFinding>(finding: F, releases: rea
   const [first = releases[0], ...others] = storing;
   if (first === undefined || finding.verdict === "keeps") return finding;
   const { message, nextStep } = first.problem;
-  const advice = [finding.advice, nextStep && `To see what is deleted: ${lowerFirst(nextStep)}`].filter(Boolean);
+  const advice = {
+    ...composeAdvice(finding, nextStep && `To see what is deleted: ${lowerFirst(nextStep)}`),
+    command: finding.command,
+  };
   if (storing.length === 0) {
     const detail = `${finding.detail}. Its data is unknown, since ${message}`;
-    return rewordFinding(finding, { detail, advice: advice.join(". "), command: finding.command });
+    return rewordFinding(finding, { detail, ...advice });
   }
   const more = others.length === 0 ? "" : ` (as do those of ${formatList(others.map(({ name }) => name))})`;
   return rewordFinding(finding, {
@@ -87,8 +90,7 @@ export function withUnknownData<F extends PlanFinding>(finding: F, releases: rea
     dataLoss: true,
     lostObjects: storing.map(({ owner }) => owner),
     detail: `${finding.detail}. ${capitalize(describeStorage(first))}${more}, and ${message}`,
-    advice: advice.join(". "),
-    command: finding.command,
+    ...advice,
   });
 }
 
@@ -188,8 +190,4 @@ function listDroppedStorage(former: ReleaseWithValues, release: ReleaseWithValue
     ...formerStorage.filter(isOfDroppedDependency),
     ...listSwitchedOffStorage(former.values, release.values, (storage) => !hasMoved(storage)),
   ];
-}
-
-function lowerFirst(text: string): string {
-  return text.charAt(0).toLowerCase() + text.slice(1);
 }

@@ -63,8 +63,10 @@ function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): 
   // for the file's deployer, so skip it if it names options that the failed command lacks.
   const findingAdvice = matches.length === 1 ? matches[0]?.advice : undefined;
   const isFindingUsable = findingAdvice !== undefined && acceptsOptionsIn(findingAdvice, command);
+  const predicate = "manager" in cause ? describeOwner(cause) : cause.reason;
   return {
-    summary: toSanitizedLine(`${subject} ${"manager" in cause ? describeOwner(cause) : cause.reason}`.trim()),
+    summary: toSanitizedLine(`${subject} ${predicate}`.trim()),
+    predicate: toSanitizedLine(predicate),
     advice: toSanitizedLine(isFindingUsable ? findingAdvice : adviseFromText(error)),
     ...(path !== undefined && { path: toSanitizedLine(path) }),
     ...("manager" in cause && { manager: toSanitizedLine(getManagerDisplayName(cause, { aliases: {} })) }),

@@ -3,7 +3,6 @@
  * failing.
  */
 import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
-import { deletedJobCondition } from "../../checks/rules/public.ts";
 import type { PlannedObject, PredictedUnit } from "../../unit/types/public.ts";
 
 const unknownJob = {
@@ -21,11 +20,7 @@ export function settleFinishedJobs(plan: PredictedUnit): PredictedUnit {
 
 function failsOnlyIfJobExists({ isFailureWaived, findings }: PlannedObject): boolean {
   const failures = findings.filter(({ verdict }) => verdict === "fails");
-  return (
-    isFailureWaived === true &&
-    failures.length > 0 &&
-    failures.every(({ detail }) => detail.startsWith(deletedJobCondition))
-  );
+  return isFailureWaived === true && failures.length > 0 && failures.every(({ needsJobToExist }) => needsJobToExist);
 }
 
 function toUnknownJob({ isFailureWaived: _, ...planned }: PlannedObject): PlannedObject {

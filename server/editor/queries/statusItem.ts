@@ -6,6 +6,7 @@ import {
   findMostCommonString,
   formatCount,
   formatList,
+  lowerFirst,
   pluralize,
   toSanitizedLine,
 } from "../../../shared/util/text.ts";
@@ -66,9 +67,7 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const objects = plans.flatMap((plan) => plan.objects);
   const loss = findDataLoss(plans);
   const verdict =
-    loss === undefined
-      ? appendVerdict(describeSummary(summary), plans)
-      : describeDataLoss(loss).replace(/^./, (first) => first.toLowerCase());
+    loss === undefined ? appendVerdict(describeSummary(summary), plans) : lowerFirst(describeDataLoss(loss));
   // An Application that stays OutOfSync gets no tick.
   const icon =
     outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];

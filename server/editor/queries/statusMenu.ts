@@ -135,7 +135,7 @@ function listStatusMenuErrors(plans: readonly Plan[]): Pick<StatusMenu, "errors"
 
 /** Returns the text that follows "Applied by". */
 function describeAppliedBy(applier: Parameters<typeof describeApplier>[0]): string {
-  return describeApplier(applier).replace(/^by /, "");
+  return describeApplier(applier, "");
 }
 
 function buildAppliedByRow(

@@ -101,7 +101,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],
     ...(action === "notChecked" && {
-      notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome.uncertain) : unparsedReason,
+      notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome) : unparsedReason,
     }),
     ...(undeployed && { notChecked: { cause: "undeployed", reason: undeployed.reason, nextStep: undeployed.advice } }),
     ...(release && { release: { ...release, ...(possibleReset !== undefined && { mayReset: possibleReset }) } }),
@@ -253,9 +253,9 @@ function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"])
   return verdict === "changes" ? "update" : "unchanged";
 }
 
-function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string[]): NotCheckedReason {
+function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: FinalApplyOutcome): NotCheckedReason {
   const { live, applier, kind, object, policy, renderFacts } = snapshot;
-  const reason = uncertainReasons[0] ?? "the result cannot be predicted";
+  const reason = uncertain[0] ?? "the result cannot be predicted";
   const cause = getGapCauseOfRead(live);
   if (!applier.decided && applier.isForOtherCluster)
     return {
@@ -294,7 +294,7 @@ function explainNotChecked(snapshot: Snapshot, uncertainReasons: readonly string
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };
   if (kind.schemaSource === "deduced")
     return { cause: "no-schema", reason, nextStep: "Provide its CustomResourceDefinition" };
-  const inputStep = renderFacts?.unknownInputs?.find(({ name }) => reason.endsWith(name))?.nextStep;
+  const inputStep = renderFacts?.unknownInputs?.find(({ name }) => name === unknownInput)?.nextStep;
   if (inputStep !== undefined) return { cause: "unknown-input", reason, nextStep: inputStep };
   // Suggest the deployer's own dry run. A dry run by this tool would not help, since it would send the same rendering
   // with the same unknown fields.

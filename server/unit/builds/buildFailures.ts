@@ -44,11 +44,17 @@ export function listBuildFailures(
       ...(condition === undefined
         ? { verdict: "fails", detail }
         : { verdict: "failsIf", detail: `${condition}: ${detail}`, severity: "warning" }),
+      identity: JSON.stringify([condition, withoutPositions(detail)]),
       advice: problem.nextStep ?? "Correct this and check again",
       file,
       range: range.end > range.start ? range : widenToLine(rendering.files.get(file) ?? "", range.start),
     };
   });
+}
+
+/** Removes the positions that tools and parsers quote in their errors: "web.yaml:5:17", "line 5" and "column 17". */
+export function withoutPositions(toolError: string): string {
+  return toolError.replace(/(?<=\.(?:ya?ml|json|tpl|txt|gotmpl)):\d{1,7}(?::\d{1,7})?|\b(?:line|column) \d{1,7}/g, "");
 }
 
 function findFailureCondition(

@@ -4,7 +4,7 @@
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { rewordFinding, verdictsOfChanges } from "../../../shared/ownership/model/finding.ts";
 import { oldErrorNote } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { deployerOption, unusedFile } from "../../checks/rules/public.ts";
@@ -28,19 +28,9 @@ export function mayBePreexisting({ code, severity, dataLoss, verdict }: PlanFind
   );
 }
 
-/** The positions that tools quote in their errors: "web.yaml:5:17", "line 5" and "column 17". */
-const positionPattern = /(?<=\.(?:ya?ml|json|tpl|txt|gotmpl)):\d{1,7}(?::\d{1,7})?|\b(?:line|column) \d{1,7}/g;
-
 /** Identifies a finding by what it says, which stays the same when its line moves. */
-function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): string {
-  return JSON.stringify([
-    code,
-    object?.kind,
-    object?.namespace,
-    object?.name,
-    printPath(path),
-    detail.replace(positionPattern, ""),
-  ]);
+function identifyAcrossRevisions({ code, object, path, detail, identity = detail }: PlanFinding): string {
+  return JSON.stringify([code, object?.kind, object?.namespace, object?.name, printPath(path), identity]);
 }
 
 /**
@@ -50,7 +40,7 @@ function identifyAcrossRevisions({ code, object, path, detail }: PlanFinding): s
 export function markPreexisting(plan: Plan, basePlan: Plan): Plan {
   const formerKeys = new Set(listFindings([basePlan]).map(identifyAcrossRevisions));
   function mark<F extends PlanFinding>(finding: F, isApplied: boolean): F {
-    const happensNow = isApplied && /change|data/i.test(finding.verdict);
+    const happensNow = isApplied && finding.verdict !== "reverted" && verdictsOfChanges.includes(finding.verdict);
     return mayBePreexisting(finding) && !happensNow && formerKeys.has(identifyAcrossRevisions(finding))
       ? { ...finding, isPreexisting: true }
       : finding;

@@ -2,6 +2,7 @@
 
 import type { ManifestDocument, Range } from "../../../shared/manifest/model.ts";
 import { buildFails } from "../../checks/rules/public.ts";
+import { withoutPositions } from "../builds/buildFailures.ts";
 import { createUnitFinding } from "../builds/unitFindings.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { LocatedSyntaxError } from "../types/plan.ts";
@@ -34,6 +35,7 @@ export function createSyntaxFinding(
   const statement = {
     verdict: "fails",
     detail: `line ${line + 1} does not parse (${message})`,
+    identity: withoutPositions(message),
     advice: "Correct its syntax",
   } as const;
   return createUnitFinding({ rule: buildFails, file, range, ...statement }, { levels: {}, ignores: [] });

@@ -140,7 +140,13 @@ function toUnitRewrites(
     const target = targets[index];
     if (target === undefined) return [];
     if ("reason" in result) return { file: noFile, outcome: describeRefused(target, result.reason) };
-    return { file: result.file, outcome: describeKept(target, result.sideEffects) };
+    return {
+      file: result.file,
+      outcome: describeKept(
+        target,
+        result.sideEffects.map(({ name }) => name),
+      ),
+    };
   });
   return [...groupBy(outcomes, ({ file }) => file)].map(([file, fileOutcomes]) => {
     const text = textsBefore.get(file) ?? "";

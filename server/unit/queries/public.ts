@@ -23,7 +23,6 @@ export {
   composeResolutionTitle,
   describeAuthor,
   describeCaveats,
-  describeOptionStep,
   listRemarks,
   summarizeEffects,
 } from "./resolutions/resolutionText.ts";

@@ -65,6 +65,8 @@ export interface Preview {
   readonly files: readonly FileEdits[];
   /** What the edits do, such as "remove replicas". */
   readonly editTexts: readonly string[];
+  /** The files in which the edits add a `lookup`, so that a template reads a value from the cluster. */
+  readonly lookupFiles: readonly string[];
   /** The scalars that the edits write or replace, which a diff may show. None is a Secret's. */
   readonly publicTexts: readonly string[];
   readonly commands: readonly AdvisedCommand[];

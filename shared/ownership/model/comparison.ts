@@ -16,6 +16,8 @@ export interface ComparisonPolicy {
   readonly manager: string;
   /** What a lasting difference means, as a clause: "Application shop will stay OutOfSync". */
   readonly consequence: string;
+  /** The same for a difference that is not certain. Set if the comparison decides whether to apply. */
+  readonly possibleConsequence?: string;
   /** The fields that are removed from both sides, in this order. */
   readonly ignoredFields: readonly FieldSelector[];
   /** A changed value does not count if one of these field managers owns it. */

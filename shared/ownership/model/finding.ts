@@ -52,6 +52,17 @@ export const verdictsOfChanges: readonly FindingVerdict[] = [
   "reverted",
 ];
 
+/** The verdicts which say that an apply fails, or may fail. */
+export const verdictsOfFailures: readonly FindingVerdict[] = [
+  "fails",
+  "failsServerSide",
+  "failsEvenForced",
+  "failsIf",
+  "mayFail",
+  "possiblyFails",
+  "failsLater",
+];
+
 export interface ObjectName {
   readonly kind: string;
   readonly namespace: string | undefined;
@@ -63,6 +74,11 @@ export interface FindingStatement {
   readonly verdict: FindingVerdict;
   /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
   readonly detail: string;
+  /**
+   * Stands in for `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,
+   * which changes when lines move.
+   */
+  readonly identity?: string | undefined;
   /**
    * What the user should do, in terms of their deploy tool: one sentence without a final period. Every error and
    * warning has advice.
@@ -109,6 +125,10 @@ export interface FindingStatement {
   readonly contested?: FieldResolutions | undefined;
   /** The managers whose role is unknown or only guessed, if that may be why no resolution is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
+  /** Set if the apply fails only while a Job still exists that may be gone by now. */
+  readonly needsJobToExist?: true;
+  /** The rule of an Argo CD AppProject that refuses the sync. */
+  readonly projectRule?: ProjectRule;
   /** The name of the overlay or Helm release whose apply the finding is about. */
   readonly unitName?: string;
   /** The tool's own word for the apply. */
@@ -117,6 +137,14 @@ export interface FindingStatement {
   readonly isDeferred?: true;
   /** Extra sentences about the source file, appended to the message: "This file also serves staging". */
   readonly notes?: readonly string[];
+}
+
+export interface ProjectRule {
+  readonly project: string;
+  /** The key in the project's spec, such as `destinations`. Undefined if the project does not exist. */
+  readonly field?: string | undefined;
+  /** The namespace of the refused destination. */
+  readonly namespace?: string | undefined;
 }
 
 export interface AdvisedCommand {

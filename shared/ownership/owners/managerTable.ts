@@ -54,7 +54,7 @@ export const traitsByManagerKind = {
  */
 export type ForceConflictsOption =
   | { readonly tool: "kubectl" }
-  | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string };
+  | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string; readonly flags?: readonly string[] };
 
 /**
  * A special behaviour of a field manager. `only-adds-keys`: the manager changes no existing key without `--overwrite`.
@@ -130,6 +130,7 @@ const terraform = {
   displayName: "Terraform",
   forceConflictsOption: { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" },
 } as const;
+const helmForceFlags = ["--server-side=true", "--force-conflicts"];
 const quotedName = '"*"';
 
 function describeKubectlCommand(command: string, more: Partial<Row> = {}): Pick<Row, "name"> & Partial<Row> {
@@ -217,7 +218,7 @@ const deployers: readonly ManagerProfile[] = [
     {
       kind: "release",
       displayName: "Helm",
-      forceConflictsOption: { tool: "helm", text: "--server-side=true --force-conflicts" },
+      forceConflictsOption: { tool: "helm", text: helmForceFlags.join(" "), flags: helmForceFlags },
     },
     helmManager,
   ),

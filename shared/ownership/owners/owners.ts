@@ -78,6 +78,11 @@ export function describeMergeStrategy(type: SchemaType | undefined, value: Value
   return isMap(value) && isAtomic(type, "map") ? "atomic map" : undefined;
 }
 
+/** Whether the value is a list or map that its schema declares atomic. */
+export function isAtomicCollection(type: SchemaType | undefined, value: Value | undefined): boolean {
+  return type !== undefined && (isList(value) || isMap(value)) && isAtomic(type, isList(value) ? "list" : "map");
+}
+
 function isAtomic(type: SchemaType, shape: "map" | "list"): boolean {
   return resolveSchemaType(type)?.[shape]?.relationship === "atomic";
 }

@@ -335,7 +335,9 @@ export function getClientSideToolName(applier: Applier, nameSettings: Pick<Manag
     : "kubectl apply";
 }
 
+export const serverSideFlag = "--server-side";
+
 /** The option, or the replacement tool, that switches this client to server-side apply. */
 export function getServerSideOptionName({ applier, policy }: Pick<Snapshot, "applier" | "policy">): string {
-  return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : "--server-side");
+  return policy?.advice?.serverSideOption ?? (applier.decided && applier.with === "helm3" ? "Helm 4" : serverSideFlag);
 }

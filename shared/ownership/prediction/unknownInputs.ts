@@ -18,7 +18,10 @@ import { formatShortFieldPath } from "../wording/words.ts";
 import { listCertainChanges, type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 
-type Outcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
+export interface OutcomeGivenInputs extends Pick<Prediction, "verdict" | "serverMessage" | "uncertain"> {
+  /** The name of the unknown input that leaves the verdict undecided. */
+  readonly unknownInput?: string | undefined;
+}
 
 /** The name of the unknown input that a field, or its absence, depends on. */
 export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): string | undefined {
@@ -143,23 +146,27 @@ function dependsWhollyOnUnknownInput({ renderFacts }: Snapshot): boolean {
  */
 export function softenOutcomeForUnknownInputs(
   snapshot: Snapshot,
-  outcome: Outcome,
+  outcome: OutcomeGivenInputs,
   findRefusedPaths: () => readonly FieldPath[],
-): Outcome {
+): OutcomeGivenInputs {
   if (snapshot.renderFacts === undefined) return outcome;
   const { unknownInputs = [], rejections } = snapshot.renderFacts;
   if (rejections !== undefined) return { verdict: "refused", serverMessage: undefined, uncertain: [] };
-  const createUndecidedOutcome = (reason: string): Outcome => ({
+  const createUndecidedOutcome = (
+    subject: string,
+    unknownInput: string | undefined,
+    otherReasons = outcome.uncertain,
+  ): OutcomeGivenInputs => ({
     verdict: "undecided",
     serverMessage: undefined,
-    uncertain: [reason, ...outcome.uncertain],
+    uncertain: [`${subject} depends on ${unknownInput}`, ...otherReasons],
+    unknownInput,
   });
   const inputDecidingExistence = unknownInputs.find(({ decidesExistence }) => decidesExistence);
   const volatileInput = unknownInputs.find(({ isVolatile }) => isVolatile);
-  function qualifyUnchanged(): Outcome {
-    if (inputDecidingExistence)
-      return createUndecidedOutcome(`whether it is kept depends on ${inputDecidingExistence.name}`);
-    if (volatileInput) return createUndecidedOutcome(`whether it changes depends on ${volatileInput.name}`);
+  function qualifyUnchanged(): OutcomeGivenInputs {
+    if (inputDecidingExistence) return createUndecidedOutcome("whether it is kept", inputDecidingExistence.name);
+    if (volatileInput) return createUndecidedOutcome("whether it changes", volatileInput.name);
     return { ...outcome, verdict: "unchanged" };
   }
   if (outcome.verdict === "unchanged") return qualifyUnchanged();
@@ -169,9 +176,7 @@ export function softenOutcomeForUnknownInputs(
     return { verdict: "changes", serverMessage: undefined, uncertain: [] };
   if (outcome.verdict === "undecided") {
     const input = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs[0] : undefined;
-    return input
-      ? { ...outcome, uncertain: [`whether it changes depends on ${input.name}`, ...outcome.uncertain.slice(1)] }
-      : outcome;
+    return input ? createUndecidedOutcome("whether it changes", input.name, outcome.uncertain.slice(1)) : outcome;
   }
   const paths =
     outcome.verdict === "changes"
@@ -181,9 +186,7 @@ export function softenOutcomeForUnknownInputs(
   const [firstPath] = paths;
   if (firstPath === undefined) {
     const wholeObjectInput = unknownInputs.find(({ fields }) => fields.includes(""));
-    return wholeObjectInput === undefined
-      ? outcome
-      : createUndecidedOutcome(`the object depends on ${wholeObjectInput.name}`);
+    return wholeObjectInput === undefined ? outcome : createUndecidedOutcome("the object", wholeObjectInput.name);
   }
   if (inputNames.includes(undefined))
     return inputNames.some((input) => input !== undefined) ? { ...outcome, serverMessage: undefined } : outcome;
@@ -191,7 +194,7 @@ export function softenOutcomeForUnknownInputs(
     differsOnlyByFluxVersionSuffix(snapshot, path) || differsOnlyByKubePatch(snapshot, path);
   if (outcome.verdict === "changes" && paths.every(differsOnlyByVersion)) return qualifyUnchanged();
   if (outcome.verdict === "changes" && paths.some((path) => hasOtherFluxVersion(snapshot, path))) return outcome;
-  return createUndecidedOutcome(`${formatShortFieldPath(firstPath)} depends on ${inputNames[0]}`);
+  return createUndecidedOutcome(formatShortFieldPath(firstPath), inputNames[0]);
 }
 
 /**

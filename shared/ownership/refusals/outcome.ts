@@ -23,7 +23,7 @@ import {
   getSchemaErrorCertainty,
   isServerSideOrUnknownApplier,
 } from "../prediction/schemaProblems.ts";
-import { softenOutcomeForUnknownInputs } from "../prediction/unknownInputs.ts";
+import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/unknownInputs.ts";
 import { findQuotaRefusals } from "./admission/objectQuotas.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./excludedFields.ts";
@@ -38,7 +38,7 @@ import {
 } from "./validation/stateRefusals.ts";
 
 /** The verdict shared by hovers, the status bar, diagnostics and the CLI, so that they agree. */
-export type FinalApplyOutcome = Pick<Prediction, "verdict" | "serverMessage" | "uncertain">;
+export type FinalApplyOutcome = OutcomeGivenInputs;
 
 export const getFinalApplyOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) => {
   const outcome = getOutcomeOfDecisiveWrite(snapshot);

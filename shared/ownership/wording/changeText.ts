@@ -163,8 +163,8 @@ const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
 /** The names of the map keys, or of the list items at any depth, that the file omits, adds or changes. */
 export interface CollectionChanges {
   readonly noun: "item" | "key";
-  /** The noun for each name that belongs to an item of a nested list, such as "path". */
-  readonly nestedNouns?: ReadonlyMap<string, string>;
+  /** The item of a nested list that each of these names belongs to, if any. */
+  readonly nestedItems?: ReadonlyMap<string, ChangeInItem>;
   readonly lacks: readonly string[];
   readonly addedNames: readonly string[];
   readonly changeDescriptions: readonly string[];
@@ -207,7 +207,7 @@ export function compareCollections(live: Value | undefined, sent: Value | undefi
 
 function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
   const items = alignItems([], sent, live, { knowsBase: false });
-  const nestedNouns = new Map<string, string>();
+  const nestedItems = new Map<string, ChangeInItem>();
   const lacks: string[] = [];
   const addedNames: string[] = [];
   const changeDescriptions: string[] = [];
@@ -220,15 +220,15 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
     else {
       if (isMap(liveItem) && isMap(sentItem) && listMissingKeys(liveItem, sentItem).length > 0)
         reducedItems.push({ name: getItemDisplayName(liveItem), live: liveItem, sent: sentItem });
-      for (const { change, noun, name } of listChangesInItem(liveItem, sentItem)) {
-        ({ lacks, addedNames, changeDescriptions })[change].push(name);
-        nestedNouns.set(name, noun);
+      for (const item of listChangesInItem(liveItem, sentItem)) {
+        ({ lacks, addedNames, changeDescriptions })[item.change].push(item.name);
+        nestedItems.set(item.name, item);
       }
     }
   }
   return {
     noun: "item",
-    nestedNouns,
+    nestedItems,
     lacks: [...new Set(lacks)],
     addedNames: [...new Set(addedNames)],
     changeDescriptions,
@@ -237,7 +237,8 @@ function compareListItems(live: ValueList, sent: ValueList): CollectionChanges {
   };
 }
 
-interface ChangeInItem extends NestedItemName {
+interface ChangeInItem extends Omit<NestedItemName, "ownName"> {
+  readonly ownName?: string;
   readonly change: "lacks" | "addedNames" | "changeDescriptions";
 }
 
@@ -277,10 +278,10 @@ function listChangesInItem(live: Value, sent: Value): readonly ChangeInItem[] {
  * shop.example.com`.
  */
 export function describeItemsOrKeys(
-  { noun, nestedNouns }: Pick<CollectionChanges, "noun" | "nestedNouns">,
+  { noun, nestedItems }: Pick<CollectionChanges, "noun" | "nestedItems">,
   names: readonly string[],
 ): string {
-  const phrases = [...groupBy(names, (name) => nestedNouns?.get(name) ?? noun)].map(
+  const phrases = [...groupBy(names, (name) => nestedItems?.get(name)?.noun ?? noun)].map(
     ([groupNoun, group]) =>
       `the ${pluralize(group.length, groupNoun, `${groupNoun}s`)} ${formatList(group.map(quoteName))}`,
   );

@@ -48,6 +48,8 @@ export interface NestedItemName {
   readonly noun: string;
   /** Such as `"/webhooks" of shop.example.com`. */
   readonly name: string;
+  /** The name without its place, such as `/webhooks`. */
+  readonly ownName: string;
 }
 
 /** Names the innermost item of a hunk that lies within `outerItem`. Undefined if the hunk is in no nested list. */
@@ -65,7 +67,11 @@ export function nameNestedItem(outerItem: Value, { path, items }: Hunk): NestedI
   const place = noun !== undefined || listKey === undefined ? owner : `${owner}.${listKey}`;
   const name = getItemDisplayName(item);
   // A rule without a name of its own goes by its first peer or port.
-  return { noun: noun ?? "item", name: name === place ? quoteName(name) : `${quoteName(name)} of ${place}` };
+  return {
+    noun: noun ?? "item",
+    name: name === place ? quoteName(name) : `${quoteName(name)} of ${place}`,
+    ownName: name,
+  };
 }
 
 function findLastKey(path: FieldPath): string | undefined {

@@ -154,20 +154,28 @@ export const ignoredStatusStatement: FindingStatement = {
  * `containers[web].image`.
  */
 export function formatShortFieldPath(path: FieldPath): string {
+  return shortenFieldPath(path).map(formatShortPathElement).join("").replace(/^\./, "");
+}
+
+/** The steps that a field's short name has. */
+export function shortenFieldPath(path: FieldPath): FieldPath {
   const lastItemIndex = path.findLastIndex(({ kind }) => kind !== "field");
   const start =
     lastItemIndex < 1
       ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1
       : lastItemIndex - 1;
-  const steps = path.slice(Math.min(start, path.length - 1));
-  return steps.map(formatShortPathElement).join("").replace(/^\./, "");
+  return path.slice(Math.min(start, path.length - 1));
 }
 
-function formatShortPathElement(step: PathElement): string {
-  if (step.kind === "field" || step.kind === "index") return printPathElement(step);
+export function formatShortPathElement(step: PathElement): string {
+  return step.kind === "field" ? printPathElement(step) : `[${formatItemName(step)}]`;
+}
+
+export function formatItemName(step: Exclude<PathElement, { readonly kind: "field" }>): string {
+  if (step.kind === "index") return String(step.index);
   const values = step.kind === "value" ? [step.value] : step.keys.map(({ value }) => value);
   const name = values.map((value) => (typeof value === "string" ? value : formatShortValue(value))).join("/");
-  return `[${truncate(name, maxItemNameLength)}]`;
+  return truncate(name, maxItemNameLength);
 }
 
 /** Item names can be truncated because the diagnostic's range identifies the item. */
@@ -210,3 +218,13 @@ export function describeWriteMethod({
  * The note that is added to an error if the base revision has it too, so that the change under review did not cause it.
  */
 export const oldErrorNote = "The base has this error too";
+
+export function describeUnknownKind({
+  apiVersion,
+  kind,
+}: {
+  readonly apiVersion: string;
+  readonly kind: string;
+}): string {
+  return `the server knows no kind ${kind} in ${apiVersion}`;
+}

@@ -17,7 +17,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { renameStringDataToData } from "../../../../shared/ownership/model/stringData.ts";
 import { mayApplyManifests, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
 import {
-  describeMergeStrategy,
+  isAtomicCollection,
   isEntryOfApplier,
   readLastAppliedObject,
 } from "../../../../shared/ownership/owners/owners.ts";
@@ -150,7 +150,7 @@ function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNod
 }
 
 export function isAtomic({ value, type }: TypedNode): boolean {
-  return describeMergeStrategy(type, value)?.startsWith("atomic") === true;
+  return isAtomicCollection(type, value);
 }
 
 function isLeaf(node: TypedNode): boolean {

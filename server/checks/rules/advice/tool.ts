@@ -15,10 +15,18 @@ import {
   toAdvisedCommand,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 
+const forceFlag = "--force-conflicts";
+
 /** The flag or option that overrides conflicts, on one line; undefined where none is known. */
 export function getForceOption({ applier }: Snapshot): string | undefined {
   const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
-  return forceMethod?.tool === "kubectl" ? "--force-conflicts" : forceMethod?.text.replace(/\s+/g, " ");
+  return forceMethod?.tool === "kubectl" ? forceFlag : forceMethod?.text.replace(/\s+/g, " ");
+}
+
+/** The command-line arguments that override conflicts. Empty for a tool that takes the option elsewhere. */
+export function getForceFlags({ applier }: Snapshot): readonly string[] {
+  const forceMethod = applier.decided ? getForceConflictsOption(applier.manager) : undefined;
+  return forceMethod?.tool === "kubectl" ? [forceFlag] : (forceMethod?.flags ?? []);
 }
 
 /** The arguments of one kubectl call. */

@@ -84,6 +84,7 @@ function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFin
     severity: isProven ? "warning" : "information",
     verdict: "keeps",
     detail: `change ${formatShortFieldPath(path)}${values}: ${findIgnoredField(snapshot, path)?.because}${scope}`,
+    identity: values + scope,
     advice: list === undefined ? removalAdvice : describeNarrowerRule(snapshot, list),
     managers,
   };

@@ -70,7 +70,7 @@ export const staysOutOfSync: Rule = {
       isCompared && ["live", "absent"].includes(snapshot.live.state) ? findSettlingRisk(snapshot) : undefined;
     if (risk === undefined) return;
     if (risk.isByAdmission) {
-      const detail = `${consequence.replace(" will ", " may ")}: ${risk.reason}`;
+      const detail = `${snapshot.policy?.comparison?.possibleConsequence ?? consequence}: ${risk.reason}`;
       return report({
         path: risk.path,
         verdict: "unsettled",

@@ -67,7 +67,13 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
   if (recreation === undefined) {
     const failure = { detail: reason, ...adviseOnImmutableChange(snapshot, change) };
     if (mayBeDeletedJob(snapshot))
-      return { ...failure, verdict: "fails", detail: `${deletedJobCondition}, ${reason}`, severity: "warning" };
+      return {
+        ...failure,
+        verdict: "fails",
+        detail: `unless the Job is gone by now, ${reason}`,
+        severity: "warning",
+        needsJobToExist: true,
+      };
     return hasUnmodelledDeployerOptions(snapshot)
       ? { ...failure, verdict: "mayFail", severity: "warning" }
       : { ...failure, verdict: "fails" };
@@ -89,9 +95,6 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
     advice: "If your version fails instead, delete the object first",
   };
 }
-
-/** The prefix of a failure's `detail` if the Job may no longer exist in the real cluster. See `mayBeDeletedJob`. */
-export const deletedJobCondition = "unless the Job is gone by now";
 
 /**
  * Whether a Job that exists only in the simulated base revision may be gone from the real cluster. That is common if it

@@ -6,6 +6,7 @@
  */
 
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { describeUnknownKind } from "../../../../shared/ownership/wording/words.ts";
 import { getApiGroup, isNameOfKind } from "../../../../shared/schema/kindNames.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
@@ -246,10 +247,10 @@ function describeMissingKind(discoveryResult: DiscoveryResult, apiVersion: strin
     .map(([version]) => version);
   const otherVersions = groupVersions.map(([version]) => version).filter((version) => version !== apiVersion);
   if (versionsWithKind.length > 0)
-    return `the server knows no kind ${kind} in ${apiVersion}, only in ${formatFirstVersions(versionsWithKind)}`;
+    return `${describeUnknownKind({ apiVersion, kind })}, only in ${formatFirstVersions(versionsWithKind)}`;
   const servedVersionsHint =
     otherVersions.length > 0 ? ` (of this group it serves ${formatFirstVersions(otherVersions)})` : "";
-  return `the server knows no kind ${kind} in ${apiVersion}${servedVersionsHint}`;
+  return `${describeUnknownKind({ apiVersion, kind })}${servedVersionsHint}`;
 }
 
 function formatFirstVersions(versions: readonly string[]): string {

@@ -155,9 +155,9 @@ function isWatchRefused(response: ApiAnswer): boolean {
 
 function describeWatchEnd(response: ApiAnswer): string {
   if (response.state === "ok") return "the server closed the watch at once";
-  if (response.state === "denied") return "you may not watch them";
+  if (response.state === "denied") return "you may not watch objects of this kind";
   if (response.state === "signedOut") return "you are not signed in";
-  if (response.state === "notFound") return "the server offers no watch for them";
+  if (response.state === "notFound") return "the server offers no watch for this kind";
   return response.status === undefined
     ? "the connection was lost"
     : `the server answered the watch with HTTP ${response.status}`;

@@ -43,6 +43,7 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
     method: chooseMethod(request),
     manager: argoManager,
     consequence: `${describeController(controller)} will stay OutOfSync`,
+    possibleConsequence: `${describeController(controller)} may stay OutOfSync`,
     ignoredFields: [...ruleSets.flatMap(({ selectors }) => selectors), ...listFieldsIgnoredByOptions(request)],
     ignoredManagers: ruleSets.flatMap(({ managers }) => managers),
     typedFields,

@@ -4,7 +4,9 @@
  * Invariant: a refusal is an error only if no unread setting, such as a repository Secret or a global project, could
  * allow the sync.
  */
+
 import { isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { ProjectRule } from "../../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { projectRefuses } from "../../../checks/rules/public.ts";
 import type { DeployerConfig } from "../deployer.ts";
@@ -29,7 +31,7 @@ export interface ProjectRefusal {
 }
 
 /** Says what a project does not allow, and names the field that would allow it. */
-type ProjectCheck = (project: Value) => { readonly subject: string; readonly field: string } | undefined;
+type ProjectCheck = (project: Value) => ({ readonly subject: string } & Omit<ProjectRule, "project">) | undefined;
 
 export function getProjectName(application: Value | undefined): string {
   return stringAt(application, "spec", "project") || "default";
@@ -45,13 +47,14 @@ export function findApplicationRefusal(config: DeployerConfig, { isFromChart }: 
   // Report a missing project only if argocd-cm was found in the Application's namespace. Otherwise the projects may be
   // in another namespace.
   if (project === null && settings !== undefined && !(controller?.writtenProjects ?? commit?.projectSpec)) {
-    const reason = `AppProject ${getProjectName(application)} does not exist`;
+    const rule = { project: getProjectName(application) };
+    const reason = `AppProject ${rule.project} does not exist`;
     const condition = isFromChart ? "unless the same chart creates it" : undefined;
     const isGenerated = hasOwner(liveController) && getProjectName(liveController) !== getProjectName(application);
     const race = isGenerated
       ? "Its ApplicationSet leaves the Application in its old project, where it goes on syncing"
       : undefined;
-    return { ...createRefusal(reason, "Create it, or correct spec.project", condition, !isFromChart), race };
+    return { ...createRefusal(rule, reason, "Create it, or correct spec.project", condition, !isFromChart), race };
   }
   const namespace = stringAt(application, "spec", "destination", "namespace") ?? "";
   return (
@@ -125,10 +128,17 @@ export function findWindowRefusal(config: DeployerConfig): (ProjectRefusal & { r
   );
   if (invalid === undefined || others.includes(undefined)) return undefined;
   const isNew = findInvalidWindow(valueAt(config.project, "spec"), config) === undefined;
-  const reason = `Argo CD cannot parse ${invalid.setting} of a sync window in AppProject ${getProjectName(config.controller?.value)}`;
+  const rule = { project: getProjectName(config.controller?.value), field: "syncWindows" };
+  const reason = `Argo CD cannot parse ${invalid.setting} of a sync window in AppProject ${rule.project}`;
   const blocksSync = !isNew || config.commit?.projectSpec !== undefined;
   return {
-    ...createRefusal(reason, invalid.advice, blocksSync ? undefined : "with the repository's AppProject", blocksSync),
+    ...createRefusal(
+      rule,
+      reason,
+      invalid.advice,
+      blocksSync ? undefined : "with the repository's AppProject",
+      blocksSync,
+    ),
     isNew,
   };
 }
@@ -149,15 +159,17 @@ function checkProject(config: DeployerConfig, check: ProjectCheck, exception?: s
   const storedSpec = commit?.projectSpec;
   const [problem, ...otherProblems] = listProjects(config).map((project) => project && check(project));
   if (!problem || otherProblems.some((other) => !other)) return undefined;
-  const reason = `AppProject ${getProjectName(controller?.value)} does not allow ${problem.subject}`;
+  const rule = { project: getProjectName(controller?.value), field: problem.field, namespace: problem.namespace };
+  const reason = `AppProject ${rule.project} does not allow ${problem.subject}`;
   const advice = `Change ${problem.field} of the AppProject, or use another project`;
   if (storedSpec === undefined && !(liveProject && check(liveProject)))
-    return createRefusal(reason, advice, "with the repository's AppProject", false);
+    return createRefusal(rule, reason, advice, "with the repository's AppProject", false);
   const condition = exception ?? (settings === undefined ? "unless a global project allows it" : undefined);
-  return createRefusal(reason, advice, condition, true);
+  return createRefusal(rule, reason, advice, condition, true);
 }
 
 function createRefusal(
+  projectRule: ProjectRule,
   reason: string,
   advice: string,
   condition: string | undefined,
@@ -167,7 +179,7 @@ function createRefusal(
     condition === undefined
       ? ({ verdict: "fails", detail: reason } as const)
       : ({ verdict: "failsIf", detail: `${condition}: ${reason}`, severity: "warning" } as const);
-  return { reason, blocksSync, finding: { rule: projectRefuses, ...statement, advice } };
+  return { reason, blocksSync, finding: { rule: projectRefuses, ...statement, advice, projectRule } };
 }
 
 /**
@@ -179,6 +191,7 @@ function checkNamespace(project: Value, application: Value, namespace: string): 
   const refusal = {
     subject: namespace === "" ? "this destination" : `namespace ${namespace} in this cluster`,
     field: "destinations",
+    namespace,
   };
   let isAllowed = false;
   for (const entry of listAt(project, "spec", "destinations")) {

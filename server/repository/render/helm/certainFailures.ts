@@ -4,7 +4,7 @@ import { kubePatchInputName } from "../../../../shared/ownership/model/renderFac
 import { locateKey } from "../locatedValues.ts";
 import type { RenderProblem } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
-import { findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
+import { explainHelmFailure, findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
 import { findValueReferences, listOpenBlocks, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import type { UnknownChartInput } from "./unknownInputs.ts";
@@ -33,7 +33,7 @@ export function judgeHelmFailure(
   const error = readError(failure);
   const relaxedError = readError(relaxedFailure);
   if (problem.code !== "failed" || error !== relaxedError || versionDependentPattern.test(error)) return problem;
-  const quotedError = problem.message.replace(/^helm says: /, "");
+  const quotedError = explainHelmFailure(failure.stderr, inputs).quote ?? problem.message;
   if (error.includes("chart requires kubeVersion"))
     return inputs.capabilities.kubeVersion === undefined
       ? problem

@@ -23,7 +23,7 @@ export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs:
 export function explainHelmFailure(
   stderr: string,
   inputs: HelmInputs,
-): Pick<RenderProblem, "message" | "shortMessage"> {
+): Pick<RenderProblem, "message" | "shortMessage"> & { readonly quote?: string } {
   const { layers } = inputs;
   const [, missingSubcharts] = /missing in charts\/ directory: (.*)/.exec(stderr) ?? [];
   if (missingSubcharts !== undefined)
@@ -54,7 +54,7 @@ export function explainHelmFailure(
     message.length > maxMessageLength
       ? `${message.slice(0, maxMessageLength / 2)} … ${message.slice(-maxMessageLength / 2)}`
       : message;
-  return { message: `helm says: ${excerpt}`, shortMessage: "helm fails" };
+  return { message: `helm says: ${excerpt}`, shortMessage: "helm fails", quote: excerpt };
 }
 
 /**

@@ -6,6 +6,7 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import type { FieldPath, PathElement } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { timeInputName } from "../../../../shared/ownership/model/renderFacts.ts";
@@ -35,12 +36,20 @@ export interface AffectedField extends DifferingField {
   readonly snapshot: Snapshot | undefined;
 }
 
+/** Something else that an edit changes. */
+export interface SideEffect {
+  /** Phrased to follow "changes". */
+  readonly name: string;
+  /** Set for a digest of other content, such as the checksum that restarts pods. */
+  readonly isDerived?: boolean;
+}
+
 export interface ChartSideEffects {
   readonly fields: readonly AffectedField[];
   /** The objects that only the edited unit renders. */
   readonly addedObjects: readonly Value[];
-  /** The fields and the added objects, each phrased to follow "changes". */
-  readonly names: readonly string[];
+  /** The fields and the added objects. */
+  readonly sideEffects: readonly SideEffect[];
   /** Why the edit must not be made, phrased to follow "would". */
   readonly obstacle: string | undefined;
 }
@@ -83,11 +92,11 @@ export function findChartSideEffects(
     obstacle ??= findHarm(changedFields, edited);
   }
   const addedObjects = editedValues.filter((value) => !counterparts.has(value));
-  const names = [
+  const sideEffects = [
     ...nameFields(fields),
-    ...addedObjects.map((value) => `the release by adding ${formatKindAndName(value)}`),
+    ...addedObjects.map((value) => ({ name: `the release by adding ${formatKindAndName(value)}` })),
   ];
-  return { fields, addedObjects, names, obstacle };
+  return { fields, addedObjects, sideEffects, obstacle };
 }
 
 function getsLiveValue({ path, after, snapshot }: AffectedField): boolean {
@@ -118,20 +127,37 @@ function findHarm(fields: readonly AffectedField[], edited: Value): string | und
 }
 
 /** Names a field once for all objects that have it, such as a label with the version. */
-function nameFields(fields: readonly AffectedField[]): readonly string[] {
+function nameFields(fields: readonly AffectedField[]): readonly SideEffect[] {
   return [...groupBy(fields, ({ path }) => formatShortFieldPath(path))].map(([name, namesakes]) => {
+    const [{ path, object: firstObject }] = namesakes;
     const objects = new Set(namesakes.map(({ object }) => object));
-    return `${name} of ${objects.size > 1 ? formatCount(objects.size, "object") : formatKindAndName(namesakes[0].object.value)}`;
+    const holder = objects.size > 1 ? formatCount(objects.size, "object") : formatKindAndName(firstObject.value);
+    return { name: `${name} of ${holder}`, isDerived: isDerivedField(path) };
   });
 }
 
-/** Whether a side effect is only a digest of other content, such as the checksum that restarts pods. */
-export function isDerivedField(name: string): boolean {
-  return /checksum|hash/i.test(name);
+/** Names the side effects that the user must accept, which are all but the digests. */
+export function nameNotableEffects(sideEffects: readonly SideEffect[]): readonly string[] {
+  return sideEffects.filter(({ isDerived }) => !isDerived).map(({ name }) => name);
 }
+
+/** Whether a field holds only a digest of other content, by its key or by the name of its environment variable. */
+export function isDerivedField(path: FieldPath): boolean {
+  const key = getFieldName(path.at(-1));
+  const item = path.at(key === "value" ? -2 : -1);
+  const names = item?.kind === "key" ? item.keys.map(({ value }) => value) : [key];
+  return names.some((name) => typeof name === "string" && digestKeyPattern.test(name));
+}
+
+/** Matches `checksum/config`, `configHash` and `CONFIG_HASH`, but not `vault.hashicorp.com/role`. */
+const digestKeyPattern = /[Cc]hecksum|CHECKSUM|[Hh]ash(?![a-z])|HASH(?![A-Z])/;
 
 /** Whether a side effect follows from the field itself: a checksum, or a label that repeats the image's version. */
 export function isMinorSideEffect({ path, after }: AffectedField): boolean {
-  const name = formatShortFieldPath(path);
-  return after !== undefined && (isDerivedField(name) || /labels\..*version$/.test(name));
+  const isVersionLabel = getFieldName(path.at(-2)) === "labels" && getFieldName(path.at(-1))?.endsWith("version");
+  return after !== undefined && (isDerivedField(path) || isVersionLabel === true);
+}
+
+function getFieldName(step: PathElement | undefined): string | undefined {
+  return step?.kind === "field" ? step.name : undefined;
 }

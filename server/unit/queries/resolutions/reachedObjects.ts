@@ -6,7 +6,7 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { deducedType } from "../../../../shared/schema/deduced.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
@@ -109,7 +109,7 @@ function isChanged(object: Value, before: RenderedUnit, after: RenderedUnit): bo
   if (!equalValues(readIgnoringOf(before, object), readIgnoringOf(after, edited))) return true;
   if (equalValues(object, edited) || isOwnDeployer(before, object)) return false;
   const differences = splitDifference({ path: [], before: object, after: edited }, deducedType, () => true);
-  return [...differences].some(({ path }) => !isDerivedField(formatShortFieldPath(path)));
+  return [...differences].some(({ path }) => !isDerivedField(path));
 }
 
 function readIgnoringOf({ deployer: controller }: RenderedUnit, object: Value): Value {

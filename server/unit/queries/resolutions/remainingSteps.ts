@@ -2,8 +2,8 @@
 
 import { type AdvisedCommand, listStepsBeforeCommands } from "../../../../shared/ownership/model/finding.ts";
 import { capitalize } from "../../../../shared/util/text.ts";
+import { describeOptionStep } from "../../../checks/resolutions/public.ts";
 import type { Preview } from "../../types/resolutions.ts";
-import { describeOptionStep } from "./resolutionText.ts";
 
 export type RemainingStep =
   | { readonly kind: "prerequisite"; readonly text: string }

@@ -5,9 +5,10 @@ import { labelIntent } from "../../../../shared/intents.ts";
 import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import {
+  describeOptionStep,
+  droppedEditWords,
   type LaterEdit,
   type NextApply,
-  type OptionText,
   summarizeConsequences,
 } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
@@ -24,16 +25,12 @@ export function composeResolutionTitle({ intent, editTexts, commands, options }:
   return `${labelIntent(intent)}: ${steps.join(", then ") || "apply as it is"}`;
 }
 
-export function describeOptionStep({ text, isPermanent }: OptionText): string {
-  return isPermanent ? `apply with ${text} from now on` : `apply once with ${text}`;
-}
-
 const authorTexts: Readonly<Record<ChangedBy, string>> = {
   me: "You changed it",
   them: "They changed it",
   "both-apart": "You and they changed different parts",
   "both-same": "You and they changed the same value",
-  unknown: "Who changed it is not known",
+  unknown: "It is not known which side changed the value since the last apply",
 };
 
 /** Undefined for a dispute that is not about one value. */
@@ -81,7 +78,7 @@ export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Res
 /** What a resolution costs besides the changes of its apply. */
 export function describeCaveats({ dropsEdit, nextApply, laterEdit }: Resolution): readonly string[] {
   const remarks = [
-    dropsEdit ? "drops your edit" : undefined,
+    dropsEdit ? droppedEditWords.remark : undefined,
     remarksByNextApply[nextApply],
     remarksByLaterEdit[laterEdit],
   ];

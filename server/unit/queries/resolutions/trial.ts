@@ -111,6 +111,7 @@ export async function tryChoices(
     preview: {
       files: written.files,
       editTexts: written.choices.flatMap(({ editText }) => editText ?? []),
+      lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
       publicTexts: written.choices.flatMap(listPublicTexts),
       commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
       options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),

@@ -8,9 +8,14 @@ import { shiftEdits } from "../../../../shared/manifest/model.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import type { Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import { buildLiveValueEdits, type FieldChange } from "../../../checks/resolutions/public.ts";
-import { isDerivedField, listBuildSnapshots } from "../../builds/fixes/chartSideEffects.ts";
+import {
+  buildLiveValueEdits,
+  type FieldChange,
+  getIntentWords,
+  type Proposal,
+  type SimulationFailure,
+} from "../../../checks/resolutions/public.ts";
+import { listBuildSnapshots, nameNotableEffects } from "../../builds/fixes/chartSideEffects.ts";
 import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { leaveFieldByLookup, leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
@@ -51,6 +56,8 @@ export interface WrittenChoice extends Choice {
    * user's.
    */
   readonly hasSideEffects?: true;
+  /** The files in which it adds a `lookup`. */
+  readonly lookupFiles?: readonly string[];
   /** Set if `editText` names something else that the user must accept, such as one reset of the value. */
   readonly hasDrawback?: true;
 }
@@ -142,9 +149,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const { results, texts, textsBefore } = kept;
   const refusal = results.find((result) => "reason" in result);
   if (refusal !== undefined) return { failure: refusal.reason };
-  const sideEffects = results
-    .flatMap((result) => ("reason" in result ? [] : result.sideEffects))
-    .filter((name) => !isDerivedField(name));
+  const sideEffects = nameNotableEffects(results.flatMap((result) => ("reason" in result ? [] : result.sideEffects)));
   if (sideEffects.length === 0) return { proposal, editText: describeEdit(choice), texts, textsBefore };
   const editText = `${describeEdit(choice)} (the edit also changes ${formatList(sideEffects)})`;
   const movesFlags = results.some((result) => "movesFlags" in result);
@@ -175,18 +180,17 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     listBuildSnapshots(object.scope.context.analysis, object.scope.build),
   );
   if ("reason" in result) return { failure: result.reason };
-  const { texts, textsBefore, keepsField, instruction, drawback, otherUnitNames, sideEffects } = result;
+  const { texts, textsBefore, keepsField, instruction, removalPlace, drawback, otherUnitNames, sideEffects } = result;
   const written: Proposal = keepsField
     ? { intent: proposal.intent, leaving: "ignore-rule" }
     : { ...proposal, leaving: proposal.leaving === "lookup" ? "lookup" : "removal" };
   const name = formatShortFieldPath(field.path);
-  const fullInstruction = drawback === undefined ? instruction : `${instruction} (${drawback})`;
+  const remark = drawback === undefined ? "" : ` (${drawback})`;
   return {
     proposal: written,
-    editText: fullInstruction.startsWith("remove it ")
-      ? fullInstruction.replace("it", () => name)
-      : `for ${name}, ${fullInstruction}`,
-    instruction: fullInstruction,
+    editText: (removalPlace === undefined ? `for ${name}, ${instruction}` : `remove ${name} ${removalPlace}`) + remark,
+    instruction: instruction + remark,
+    ...(written.leaving === "lookup" && { lookupFiles: [...texts.keys()] }),
     ...((drawback !== undefined || written.leaving === "lookup") && { hasDrawback: true }),
     ...(otherUnitNames.length + sideEffects.length > 0 && { hasSideEffects: true }),
     texts,
@@ -196,9 +200,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
 
 function describeEdit({ dispute, proposal }: Choice): string {
   const names = formatFieldPaths(proposal.writes ?? [dispute.field]);
-  if (proposal.writes === undefined) return `remove ${names}`;
-  if (proposal.intent === "merge") return `merge the live changes into ${names}`;
-  if (proposal.intent !== "take-theirs") return `write ${names}`;
-  const removal = proposal.displaced && ` and remove ${formatList(proposal.displaced.map(formatShortFieldPath))}`;
-  return `write the live value of ${names}${removal ?? ""}`;
+  const edit = getIntentWords(dispute, proposal).long.edit?.(names) ?? `write ${names}`;
+  const { displaced } = proposal;
+  return displaced === undefined ? edit : `${edit} and remove ${formatList(displaced.map(formatShortFieldPath))}`;
 }

@@ -1,7 +1,11 @@
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { composeShortHeadline } from "../../../../shared/ownership/model/finding.ts";
 import { explainEquivalentValues, formatLiveAndFileValues } from "../../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  shortenFieldPath,
+} from "../../../../shared/ownership/wording/words.ts";
 import { applyConflict, describeConflict, isInjectedValue } from "../../../checks/rules/public.ts";
 import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
 
@@ -11,7 +15,8 @@ import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
  */
 export function composeRowHeadline(resolved: ResolvedDispute): string {
   const { finding } = resolved;
-  const hasLongPath = /[.[]/.test(formatShortFieldPath(finding.path)) && (finding.fields?.length ?? 1) === 1;
+  const steps = shortenFieldPath(finding.path);
+  const hasLongPath = (steps.length > 1 || steps[0]?.kind !== "field") && (finding.fields?.length ?? 1) === 1;
   const detail = hasLongPath ? describeWithoutPath(resolved) : undefined;
   return composeShortHeadline({ ...finding, detail: detail ?? finding.detail });
 }

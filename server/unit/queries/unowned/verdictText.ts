@@ -6,11 +6,10 @@
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
-import type { OptionText } from "../../../checks/resolutions/public.ts";
+import { describeOptionStep, type OptionText } from "../../../checks/resolutions/public.ts";
 import { isUnitFailure, listReasonsNotChecked, listSkippedInputs, summarize } from "../../plan/summary.ts";
 import { describeSummary, describeUnexpectedVerdict } from "../../plan/verdicts.ts";
 import type { Plan } from "../../types/plan.ts";
-import { describeOptionStep } from "../resolutions/resolutionText.ts";
 import type { Steps } from "../resolutions/trial.ts";
 
 /** The problems that keep a unit's apply from succeeding, or from being fully checked. */

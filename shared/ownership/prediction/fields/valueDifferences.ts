@@ -4,7 +4,7 @@ import { type FieldPath, serializePathElement } from "../../../fieldpath/pathEle
 import { hasChildren, isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../typed/atPath.ts";
-import { describeMergeStrategy } from "../../owners/owners.ts";
+import { describeMergeStrategy, isAtomicCollection } from "../../owners/owners.ts";
 
 /**
  * A field that differs between two versions of a value. `before` or `after` is undefined if that version lacks the
@@ -44,8 +44,7 @@ export function* splitDifference(
 }
 
 function isOwnedAsWhole(value: Value | undefined, type: SchemaType | undefined): boolean {
-  const strategy = describeMergeStrategy(type, value);
-  return strategy === undefined ? isList(value) : strategy.startsWith("atomic");
+  return describeMergeStrategy(type, value) === undefined ? isList(value) : isAtomicCollection(type, value);
 }
 
 function indexChildren(

@@ -16,9 +16,9 @@ import type { CommitHistory, HistoryRequest } from "../../model/history.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import {
-  describeMergeStrategy,
   findAppliersManagedFieldsEntry,
   findAtomicAncestor,
+  isAtomicCollection,
   ownsLastAppliedAnnotation,
   readLastAppliedObject,
 } from "../../owners/owners.ts";
@@ -111,9 +111,7 @@ function listValueOwners(snapshot: Snapshot, path: FieldPath): readonly ManagedF
   if (live.state !== "live") return [];
   const atomicAncestor = findAtomicAncestor(kind.type, path);
   const value = readStoredValue(snapshot, live.live.object, path);
-  const isAtomic =
-    describeMergeStrategy(typeAtPath(kind.type, path), value)?.startsWith("atomic") ??
-    (!isMap(value) && !isList(value));
+  const isAtomic = isAtomicCollection(typeAtPath(kind.type, path), value) || (!isMap(value) && !isList(value));
   return isAtomic || atomicAncestor !== undefined
     ? live.live.managedFields.filter(({ fields }) => has(fields, atomicAncestor ?? path))
     : [];

@@ -19,8 +19,8 @@ import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { isDeployerMetadata } from "../../owners/deployers.ts";
 import {
   computeAppliedLeafFields,
-  describeMergeStrategy,
   findAppliersManagedFieldsEntry,
+  isAtomicCollection,
   isEntryOfApplier,
 } from "../../owners/owners.ts";
 import { hasDeployedManifest } from "../../owners/roles.ts";
@@ -116,7 +116,7 @@ function contradictsOwnedFields(snapshot: Snapshot, manifest: Value): boolean {
     if (liveValue === undefined || type === undefined || value === null) return false;
     // Skip a granular map or list whose contents other managers have all taken. The entry then owns only the container,
     // which says nothing about the values in it.
-    if (hasChildren(liveValue) && describeMergeStrategy(type, liveValue)?.startsWith("atomic") !== true) return false;
+    if (hasChildren(liveValue) && !isAtomicCollection(type, liveValue)) return false;
     // An Update entry also owns what the server and its webhooks have added.
     const differs =
       value === undefined

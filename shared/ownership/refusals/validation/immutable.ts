@@ -234,6 +234,7 @@ function findImmutability(comparison: WrittenAndLiveObject, path: FieldPath): Im
 
 interface BuiltInImmutableField extends ImmutabilityConstraint {
   readonly steps: readonly string[];
+  readonly isOfPod: boolean;
 }
 
 const immutablePathsByKind = data.kinds as Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
@@ -255,6 +256,7 @@ function listBuiltInImmutableFields(
       immutablePath: path.replace(/\[\]$/, ""),
       reason,
       isFromCrd: false,
+      isOfPod: kindKey === "v1 Pod",
       steps: path.match(/\.[^.[]+|\[\]/g) ?? [],
     })),
   );
@@ -301,8 +303,7 @@ function findChangesAtImmutablePath(
   if (liveChild !== undefined)
     return findChangesAtImmutablePath(entry, remainingSteps, path, sentChild, liveChild, childType);
   // Most immutable fields can be set once if absent. A Pod allows only the changes that the server lists.
-  const isFixedWhenAbsent =
-    entry.reason.startsWith("pod updates") || pathsSettableOnlyAtCreation.includes(entry.immutablePath);
+  const isFixedWhenAbsent = entry.isOfPod || pathsSettableOnlyAtCreation.includes(entry.immutablePath);
   return remainingSteps.length === 0 && isFixedWhenAbsent && !isGoZeroValue(sentChild)
     ? [{ path, sent: sentChild, live: null }]
     : [];

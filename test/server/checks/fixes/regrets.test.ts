@@ -90,7 +90,7 @@ describe("the user replaces a list item while an operator has added one", () => 
       'users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"',
     );
     expect(fixes.map((fix) => [fix.title, ...listOptions(fix)]).sort()).toEqual([
-      ["Keep mine: overwrite the live users", "--force-conflicts"],
+      ["Keep mine: remove monitoring from users", "--force-conflicts"],
       ["Merge: keep both changes to users", "--force-conflicts"],
       ["Take theirs: drop your edit of users"],
     ]);

@@ -1,7 +1,11 @@
 /** The gate judges a release by its deployer's object and its values while its chart is unknown. */
+
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
+import { withUnknownData } from "../../../../server/commit/changes/unknownCharts.ts";
+import type { PlanFinding } from "../../../../server/unit/types/findings.ts";
+import { warn } from "../../../../shared/ownership/model/finding.ts";
 import { cli } from "../../../support/cli.ts";
 import { application, fluxKustomization, toYaml } from "../../../support/environments.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
@@ -212,5 +216,35 @@ describe.each<[string, (values: object) => { readonly source: object; readonly f
     expect(await listLosses(tree, createTree({ ...storage, replicas: 2 }))).toEqual([]);
     const manual = { syncPolicy: {} };
     expect(await listLosses(createTree(storage, manual), createTree(noStorage, manual))).toEqual([]);
+  });
+});
+
+test("the advice on unknown data keeps the finding's warning of harm", () => {
+  const warning = "Don't force it: that would delete claims";
+  const location = { file: "db.yaml", range: { start: 0, end: 0 } };
+  const finding: PlanFinding = {
+    ...location,
+    ...warn(warning),
+    code: "removes-object",
+    severity: "warning",
+    verdict: "changes",
+    detail: "delete HelmRelease db",
+    message: "",
+    path: [],
+    ordinal: 0,
+    related: [],
+    managers: [],
+    certainty: { kind: "certain" },
+  };
+  const owner = { apiVersion: "helm.toolkit.fluxcd.io/v2", kind: "HelmRelease", namespace: "shop", name: "db" };
+  const problem = {
+    ...location,
+    code: "remote",
+    message: "its chart is not fetched",
+    nextStep: "Add --fetch",
+  } as const;
+  expect(withUnknownData(finding, [{ name: "db", owner, problem, storage: [] }])).toMatchObject({
+    advice: `${warning}. To see what is deleted: add --fetch`,
+    warnings: [warning],
   });
 });

@@ -215,7 +215,7 @@ test("the first watch probes the permission for all", async () => {
   const collection = startCollection(5);
   collection.fail({ watch: { state: "denied", status: 403, message: "cannot watch" } });
   const { news, logged } = await start(collection, first(5));
-  expect(logged).toEqual([expect.stringMatching(/are polled.*you may not watch them$/)]);
+  expect(logged).toEqual([expect.stringMatching(/are polled.*you may not watch objects of this kind$/)]);
   expect(watches(collection)).toHaveLength(1);
   expect(news().filter((line) => line.endsWith("ended"))).toHaveLength(5);
 });

@@ -38,6 +38,8 @@ import {
   isDerivedField,
   isMinorSideEffect,
   listBuildSnapshots,
+  nameNotableEffects,
+  type SideEffect,
 } from "../chartSideEffects.ts";
 import { writeImageEntry } from "../imageEntry.ts";
 import { computeSourceFileEdits } from "../inPlace.ts";
@@ -65,11 +67,11 @@ export interface FieldToKeep extends FieldToChange {
 }
 
 /**
- * `sideEffects` names the other fields that the edit changes, such as a checksum. `movesFlags` is set if the chart
+ * `sideEffects` has the other fields that the edit changes, such as a checksum. `movesFlags` is set if the chart
  * prints the wanted flags in another order. `reason` is phrased to end a sentence.
  */
 export type KeepResult =
-  | { readonly file: string; readonly sideEffects: readonly string[]; readonly movesFlags?: boolean }
+  | { readonly file: string; readonly sideEffects: readonly SideEffect[]; readonly movesFlags?: boolean }
   | { readonly reason: string };
 
 export interface KeptValues {
@@ -111,7 +113,7 @@ interface Candidate {
 }
 
 interface VerifiedEdit extends Candidate {
-  readonly sideEffects: readonly string[];
+  readonly sideEffects: readonly SideEffect[];
   readonly movesFlags?: boolean;
 }
 
@@ -189,7 +191,9 @@ async function searchOwnOrSharedEdit(
   if (!scope.mayEditSharedFiles)
     return { reason: `the file that sets it also serves ${formatList(listOtherUsers(scope, firstShared))}` };
   const edit = await searchEdit(scope, change, texts, sharedCandidates);
-  return "reason" in edit ? edit : { ...edit, sideEffects: [...listOtherUsers(scope, edit), ...edit.sideEffects] };
+  return "reason" in edit
+    ? edit
+    : { ...edit, sideEffects: [...listOtherUsers(scope, edit).map((name) => ({ name })), ...edit.sideEffects] };
 }
 
 /** Names the other units that use a file which the edit changes. */
@@ -235,7 +239,8 @@ async function searchEdit(
     const { sideEffects, areMinor } = effects;
     if (movesFlags) {
       const order = `the order of ${formatShortFieldPath(change.field.path)}`;
-      if (scope.mayMoveFlags) fallbacks.push({ ...candidate, sideEffects: [...sideEffects, order], movesFlags });
+      if (scope.mayMoveFlags)
+        fallbacks.push({ ...candidate, sideEffects: [...sideEffects, { name: order }], movesFlags });
       else reason ??= `the chart value that sets it changes ${order}, which needs a forced apply. Use resolve`;
       if (areMinor) break;
       continue;
@@ -250,7 +255,7 @@ async function searchEdit(
     // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
     if (someString(valueAtPath(editedObject, listPath, snapshot.kind.type) ?? null, (text) => text.includes("$(")))
       reason ??= `the edit would change ${order}, whose items refer to each other. Add it at its place yourself`;
-    else fallbacks.push({ ...candidate, sideEffects: [...sideEffects, order] });
+    else fallbacks.push({ ...candidate, sideEffects: [...sideEffects, { name: order }] });
   }
   const [fallback] = fallbacks.toSorted((a, b) => a.sideEffects.length - b.sideEffects.length);
   return fallback ?? { reason: reason ?? rejectionReason ?? describeMissingEdit(unit, object, change.field) };
@@ -269,16 +274,16 @@ async function judgeSideEffects(
   texts: CandidateTexts,
   candidate: Candidate,
   edited: RenderedUnit,
-): Promise<{ readonly sideEffects: readonly string[]; readonly areMinor: boolean } | { readonly reason: string }> {
+): Promise<{ readonly sideEffects: readonly SideEffect[]; readonly areMinor: boolean } | { readonly reason: string }> {
   const { unit, object, field } = change;
   if (unit.release === undefined) {
     const sideEffects = await listSideEffects(scope, change, texts, { ...candidate, edited });
-    const unexpectedEffects = candidate.isGuess ? sideEffects.filter((name) => !isDerivedField(name)) : [];
+    const unexpectedEffects = candidate.isGuess ? nameNotableEffects(sideEffects) : [];
     return unexpectedEffects.length > 0
       ? { reason: `the line that sets it also changes ${formatList(unexpectedEffects)}` }
       : { sideEffects, areMinor: true };
   }
-  const { fields, names, addedObjects, obstacle } = findChartSideEffects(
+  const { fields, sideEffects, addedObjects, obstacle } = findChartSideEffects(
     unit,
     edited,
     listBuildSnapshots(scope.analysis, scope.build),
@@ -290,7 +295,7 @@ async function judgeSideEffects(
     changed.object === object && changed.before !== undefined && changed.after !== undefined;
   const areMinor =
     addedObjects.length === 0 && fields.every((changed) => isMinorSideEffect(changed) || staysInObject(changed));
-  return { sideEffects: names, areMinor };
+  return { sideEffects, areMinor };
 }
 
 /**
@@ -327,7 +332,7 @@ async function listSideEffects(
   change: PendingChange,
   texts: CandidateTexts,
   edit: { readonly texts: CandidateTexts; readonly edited: RenderedUnit },
-): Promise<readonly string[]> {
+): Promise<readonly SideEffect[]> {
   const { unit } = change;
   const changedFields = listOtherChanges(scope.build, unit, edit.edited, change);
   if (changedFields.length === 0) return [];
@@ -335,7 +340,7 @@ async function listSideEffects(
   const [file = ""] = edit.texts.keys();
   const renderedAgain = await render(scope, texts, new Map([[file, `${unit.rendering.files.get(file) ?? ""}\n`]]));
   const randomFields = listOtherChanges(scope.build, unit, renderedAgain, change);
-  return changedFields.filter((name) => !randomFields.includes(name));
+  return changedFields.filter(({ name }) => !randomFields.some((random) => random.name === name));
 }
 
 /** Lists the edits in order of preference. Later ones cost more to find, or affect more than this field. */
@@ -467,7 +472,7 @@ function listOtherChanges(
   before: RenderedUnit,
   after: RenderedUnit,
   target: FieldToChange,
-): readonly string[] {
+): readonly SideEffect[] {
   const { snapshot, objectIndex, field } = target;
   const ownObject = findCounterpart(build, objectIndex, before);
   const isIntended = (path: FieldPath, value: Value | undefined): boolean => {
@@ -477,10 +482,10 @@ function listOtherChanges(
       (value !== undefined && liveValue !== undefined && equalValues(value, liveValue))
     );
   };
-  const changedFields = before.rendering.objects.flatMap((object) => {
+  const changedFields = before.rendering.objects.flatMap((object): SideEffect[] => {
     const isOwn = object === ownObject;
     const edited = isOwn ? findCounterpart(build, objectIndex, after) : findSameObject(after, object.value);
-    if (edited === undefined) return [formatKindAndName(object.value)];
+    if (edited === undefined) return [{ name: formatKindAndName(object.value) }];
     const differences = splitDifference(
       { path: [], before: object.value, after: edited.value },
       isOwn ? snapshot.kind.type : deducedType,
@@ -488,11 +493,14 @@ function listOtherChanges(
     );
     return [...differences]
       .filter(({ path, after: value }) => !isOwn || !isIntended(path, value))
-      .map(({ path }) => `${formatShortFieldPath(path)} of ${formatKindAndName(object.value)}`);
+      .map(({ path }) => ({
+        name: `${formatShortFieldPath(path)} of ${formatKindAndName(object.value)}`,
+        isDerived: isDerivedField(path),
+      }));
   });
   if (after.rendering.objects.length > before.rendering.objects.length)
-    changedFields.push("which objects are rendered");
-  return [...new Set(changedFields)];
+    changedFields.push({ name: "which objects are rendered" });
+  return [...new Map(changedFields.map((effect) => [effect.name, effect])).values()];
 }
 
 function describeMissingEdit(

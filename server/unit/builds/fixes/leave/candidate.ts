@@ -29,6 +29,8 @@ export interface RenderedField {
 export interface CandidateEdit {
   /** The edit as an instruction: "set autoscaling.external: true in values.yaml". */
   readonly instruction: string;
+  /** Set if `instruction` is "remove it" followed by these words, so that a caller can name the field instead. */
+  readonly removalPlace?: string;
   /** The whole new text of each edited file. */
   readonly texts: CandidateTexts;
   /** An edited file that other units also use, but whose edit does not change what those units render. */
@@ -57,4 +59,9 @@ export function editFile(
   const text = texts.get(file) ?? rendering.files.get(file);
   const editedText = text === undefined || isGeneratedFile(text) ? undefined : edit(text);
   return editedText === undefined || editedText === text ? undefined : new Map(texts).set(file, editedText);
+}
+
+/** Words an edit that removes the field. `place` follows "remove it": "from web.yaml". */
+export function describeRemoval(place: string): Pick<CandidateEdit, "instruction" | "removalPlace"> {
+  return { instruction: `remove it ${place}`, removalPlace: place };
 }

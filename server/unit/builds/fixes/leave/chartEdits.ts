@@ -10,7 +10,7 @@ import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
 import type { ChartSwitch, Release } from "../../../../repository/render/public.ts";
 import { findOwnTemplateLine } from "../templateLine.ts";
 import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
-import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, describeRemoval, editFile, type RenderedField } from "./candidate.ts";
 
 /** Limits the chart values that are tried for turning a field off, since each trial runs Helm. */
 const maxSwitches = 8;
@@ -115,7 +115,7 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
   const { file, text, lines } = entry;
   const templateName = path.basename(file);
   const removal = {
-    instruction: `remove it from ${templateName}`,
+    ...describeRemoval(`from ${templateName}`),
     texts: new Map([[file, removeEntry(text, lines)]]),
   };
 

@@ -17,7 +17,7 @@ import { hasPendingEdit } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { type FieldHandover, findDeployer, type ListAddition } from "../../../../repository/deployers/public.ts";
 import { toTargetObject } from "../targets.ts";
-import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, describeRemoval, editFile, type RenderedField } from "./candidate.ts";
 
 export function findFieldHandover({ unit, object, keys, snapshot, path: fieldPath }: RenderedField): FieldHandover {
   const { deployer } = unit;
@@ -60,8 +60,12 @@ export function addToController(
     const texts = editFile(unit, candidate.texts, file, (text) => writeAdditions(text, unit, additions));
     if (texts === undefined) return [];
     const step = `add ${name} in ${path.basename(file)}`;
-    const instruction = candidate.instruction === "" ? step : `${candidate.instruction}, and ${step}`;
-    return { ...candidate, texts, instruction, additions: [...(candidate.additions ?? []), ...additions] };
+    const { instruction, removalPlace } = candidate;
+    const words =
+      removalPlace === undefined
+        ? { instruction: instruction === "" ? step : `${instruction}, and ${step}` }
+        : describeRemoval(`${removalPlace}, and ${step}`);
+    return { ...candidate, texts, ...words, additions: [...(candidate.additions ?? []), ...additions] };
   });
 }
 

@@ -18,7 +18,7 @@ import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { formatList } from "../../../../../shared/util/text.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
-import { findChartSideEffects, isDerivedField } from "../chartSideEffects.ts";
+import { findChartSideEffects, nameNotableEffects } from "../chartSideEffects.ts";
 import { findOwnTemplateLine, type OwnTemplateLine, readTemplateValue } from "../templateLine.ts";
 import type { CandidateTexts } from "./candidate.ts";
 import { locateEntryLines } from "./chartEdits.ts";
@@ -53,21 +53,21 @@ export async function searchLookupEdit(
     const editedObject = findSameObject(edited, object.value);
     if (hasNewProblem(unit, edited) || editedObject === undefined) continue;
     if (listDifferingScalars({ ...target, object: editedObject }, fieldPath).length > 0) continue;
-    const { names, obstacle } = findChartSideEffects(
+    const { sideEffects, obstacle } = findChartSideEffects(
       unit,
       edited,
       unitSnapshots,
       (changed) => changed.object === object && pathsOverlap(changed.path, fieldPath),
     );
-    const sideEffects = names.filter((name) => !isDerivedField(name));
-    if (obstacle === undefined && sideEffects.length === 0)
+    const names = nameNotableEffects(sideEffects);
+    if (obstacle === undefined && names.length === 0)
       return {
         ...found,
         instruction: `read it from the cluster with lookup in ${path.basename(file)}`,
         texts: new Map([[file, text]]),
         otherUnitNames: knownUnit.listOtherUnitNamesUsing(file),
       };
-    reason ??= `a lookup in its template line would also ${obstacle ?? `change ${formatList(sideEffects)}`}`;
+    reason ??= `a lookup in its template line would also ${obstacle ?? `change ${formatList(names)}`}`;
   }
   return { reason: reason ?? "a lookup in its template line did not render the live value" };
 }

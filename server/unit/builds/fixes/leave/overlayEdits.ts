@@ -11,7 +11,7 @@ import { withoutFields } from "../../../../../shared/ownership/prediction/predic
 import { createRemovalPatch } from "../../../../repository/deployers/public.ts";
 import { writeOverlayPatch } from "../overlayPatch.ts";
 import { findOverlayDocument, toPatchTarget } from "../targets.ts";
-import { type CandidateEdit, type CandidateTexts, editFile, type RenderedField } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, describeRemoval, editFile, type RenderedField } from "./candidate.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
   const toCandidates = (texts: CandidateTexts | undefined, isPatch: boolean): readonly CandidateEdit[] => {
@@ -20,8 +20,7 @@ export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[]
       .map((file) => path.basename(file))
       .sort()
       .join(" and ");
-    const instruction = isPatch ? `remove it with a patch in ${fileNames}` : `remove it from ${fileNames}`;
-    return [{ instruction, texts }];
+    return [{ ...describeRemoval(`${isPatch ? "with a patch in" : "from"} ${fileNames}`), texts }];
   };
   const edits = [
     { texts: removeFromManifest(field), isPatch: false },

@@ -20,10 +20,10 @@ import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
-import { type AffectedField, findChartSideEffects, isDerivedField } from "../chartSideEffects.ts";
+import { type AffectedField, findChartSideEffects, nameNotableEffects } from "../chartSideEffects.ts";
 import { findSameValue, printObjectIdentity } from "../sameObject.ts";
 import { renderDraft } from "../valueSlots.ts";
-import type { CandidateEdit, CandidateTexts, RenderedField } from "./candidate.ts";
+import { type CandidateEdit, type CandidateTexts, describeRemoval, type RenderedField } from "./candidate.ts";
 import { listInstallOnlyEdits, listTemplateEdits, listValueEdits, listValueRemovals } from "./chartEdits.ts";
 import { addToController, findFieldHandover, hasAdditions, listControllerEdits } from "./controllerEdits.ts";
 import { removeDeadValues } from "./deadValues.ts";
@@ -79,8 +79,13 @@ export async function searchLeavingEdit(
   const field = findRenderedField(unit, request);
   // One template line may print the field for several objects, so an earlier edit may have removed this one too.
   if (field === undefined && earlierTexts.size > 0 && isRemovedByEarlierEdit(unit, request)) {
-    const instruction = "remove it with the same edit";
-    return { instruction, texts: new Map(), textsBefore: unit.rendering.files, otherUnitNames: [], sideEffects: [] };
+    return {
+      ...describeRemoval("with the same edit"),
+      texts: new Map(),
+      textsBefore: unit.rendering.files,
+      otherUnitNames: [],
+      sideEffects: [],
+    };
   }
   if (field === undefined) return { reason: unit.rendering.refusal?.message ?? textChangedReason };
   const rankByReach = ({ otherUnitNames, texts, isKeptOnInstall }: FoundEdit): number => {
@@ -189,14 +194,19 @@ function judgeChartEdit(
     if (object === field.object) return [field.path, ...samePaths].some((own) => equalPaths(own, path));
     return after === undefined && snapshot !== undefined && isLeftToo?.(snapshot, path) === true;
   };
-  const { fields, names, addedObjects, obstacle } = findChartSideEffects(field.unit, edited, unitSnapshots, isIntended);
+  const { fields, sideEffects, addedObjects, obstacle } = findChartSideEffects(
+    field.unit,
+    edited,
+    unitSnapshots,
+    isIntended,
+  );
   const removed = fields.find(
     ({ path, after }) => after === undefined && formatShortFieldPath(path.slice(-1)) !== field.name,
   );
   if (obstacle !== undefined) return { obstacle };
   if (removed !== undefined)
     return { obstacle: `remove ${formatShortFieldPath(removed.path)} of ${formatKindAndName(removed.object.value)}` };
-  return { sideEffects: names.filter((name) => !isDerivedField(name)), obstacle: findNewAutoscaler(addedObjects) };
+  return { sideEffects: nameNotableEffects(sideEffects), obstacle: findNewAutoscaler(addedObjects) };
 }
 
 /**

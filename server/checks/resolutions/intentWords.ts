@@ -1,0 +1,240 @@
+/**
+ * The words for each intent, in one table with a short and a long form. The lens, the hover, the quick fixes, the
+ * advice, `resolve` and the review are printed from it. An intent has one row for each action that can carry it out.
+ */
+
+import { hasChildren } from "../../../shared/fieldpath/value.ts";
+import { isFromChart } from "../rules/advice/charts.ts";
+import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
+import type { Dispute, Proposal } from "./model.ts";
+
+export interface IntentWords {
+  /** For a lens and a menu, where the words follow the intent's label. */
+  readonly short: {
+    /** The resulting value or the action, for a place that shows the field: "5". */
+    readonly hint: string;
+    /** The action on the named field: "set replicas to 5". */
+    readonly action: (name: string, isEditedInPlace: boolean) => string;
+    /** Replaces `action` if that discards the user's edit. */
+    readonly actionDroppingEdit?: (name: string) => string;
+  };
+  /** For a hover, a finding's advice and the steps of a resolution. */
+  readonly long: {
+    /** A sentence for a place that shows the field: "Copies the live 5 into your files". */
+    readonly effect: string;
+    /** Follows "To" in the advice: "keep the live value". Unset if the advice is a command with words of its own. */
+    readonly purpose?: string;
+    /** What the advice tells the user to edit: "copy it into the file". */
+    readonly instruction?: string;
+    /** The finished edit of the named fields: "write the live value of replicas". */
+    readonly edit?: (names: string) => string;
+  };
+}
+
+const wordsByAction = {
+  "keep-mine: overwrite": ({ values, lines, lostItems, itemEffects, forNow, untilNextWrite }, dispute) => ({
+    short: {
+      hint: values?.sent ?? (lostItems ? `remove ${lostItems.short}` : `overwrite ${lines?.theirs ?? "theirs"}`),
+      action(name) {
+        if (values) return `overwrite ${name} with ${values.sent}${forNow}`;
+        if (lostItems) return `remove ${lostItems.short} from ${name}${forNow}`;
+        return `overwrite ${lines ? `${lines.theirs} of` : "the live"} ${name}${forNow}`;
+      },
+    },
+    long: {
+      effect: values
+        ? `Overwrites the live ${values.live} with your ${values.sent}${untilNextWrite}`
+        : `Overwrites the live ${lines?.theirsQuoted ?? "value"} with yours${itemEffects}${untilNextWrite}`,
+      purpose: describePurposeOfForce(dispute),
+    },
+  }),
+  "keep-mine: former name": (_, dispute) => ({
+    short: { hint: "use former name", action: () => "apply under the former manager name" },
+    long: { effect: "Applies your value under the former manager name", purpose: describePurposeOfForce(dispute) },
+  }),
+  "keep-mine: remove from cluster": ({ fields }, dispute) => ({
+    short: { hint: "remove from cluster", action: (name) => `remove ${name} from the cluster` },
+    long: { effect: `Removes ${fields} from the cluster`, purpose: describePurposeOfForce(dispute) },
+  }),
+  "keep-mine: server-side": () => ({
+    short: { hint: "apply server-side", action: () => "apply server-side" },
+    long: { effect: "Keeps the item, by a server-side apply" },
+  }),
+  "keep-mine: restore key": (_, dispute) => ({
+    short: { hint: "restore in cluster", action: (name) => `restore ${name}` },
+    long: { effect: "Changes it back in the cluster, by a command", purpose: describePurposeOfForce(dispute) },
+  }),
+
+  "take-theirs: copy": ({ values, lines, lostItems, forNow, untilNextWrite }, dispute) => {
+    const { snapshot, kind, habit, authorship } = dispute;
+    const isPlainHandEdit = habit === "hand" && kind === "conflict" && !authorship.hasOwnEdit;
+    const copied = values?.live ?? (lines && (lines.mine ? "text" : lines.theirsQuoted)) ?? "value";
+    const place = isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file";
+    return {
+      short: {
+        hint: values?.live ?? `copy ${lines?.theirs ?? "to file"}`,
+        action: (name) => (values ? `set ${name} to ${values.live}${forNow}` : `copy the live ${name}`),
+        actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
+      },
+      long: {
+        effect: `Copies the live ${copied} into your files${mentionKeptItems(lostItems)}${untilNextWrite}`,
+        purpose: isPlainHandEdit ? "keep it" : "keep the live value",
+        instruction: isPlainHandEdit ? "use the live value" : place,
+        edit: describeCopy,
+      },
+    };
+  },
+  "take-theirs: add": ({ fields }) => ({
+    short: { hint: "add to file", action: (name) => `add ${name} to the file` },
+    long: { effect: `Copies ${fields} into your files`, edit: describeCopy },
+  }),
+  "take-theirs: unset": ({ values }) => ({
+    short: {
+      hint: "stop setting it",
+      action: describeOmission,
+      actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
+    },
+    long: {
+      effect: "Leaves it unset, as in the cluster",
+      purpose: "leave the field unset",
+      instruction: "remove the line",
+      edit: describeRemoval,
+    },
+  }),
+
+  merge: ({ lines, lostItems, mergedItems }, { authorship }) => {
+    const changes = lines?.mine ? `their ${lines.theirs} and your ${lines.mine}` : "their changes and yours";
+    return {
+      short: { hint: "keep both", action: (name) => `keep both changes to ${name}` },
+      long: {
+        effect: `Writes ${changes} into your files${mentionKeptItems(lostItems)}`,
+        purpose: authorship.changedBy === "both-apart" ? "keep both changes" : "merge both",
+        instruction: mergedItems ? `add ${mergedItems}` : "merge the live changes into the file",
+        edit: (names) => `merge the live changes into ${names}`,
+      },
+    };
+  },
+
+  "leave: omit": ({ managers = "them", owners }, { field }, { resetsOnce }) => ({
+    short: {
+      hint: "stop setting it",
+      action: describeOmission,
+      actionDroppingEdit: (name) => `drop your edit, omit ${name}`,
+    },
+    long: {
+      effect: `Your files stop setting it, and leave it to ${managers}${resetsOnce ? ", after one reset" : ""}`,
+      purpose: `leave it to ${owners}`,
+      instruction: hasChildren(field.sent) ? "remove it from the file" : "remove the line",
+      edit: describeRemoval,
+    },
+  }),
+  "leave: ignore rule": ({ managers = "them", owners }) => ({
+    short: {
+      hint: "add an ignore rule",
+      action: (name) => `ignore ${name}`,
+      actionDroppingEdit: (name) => `drop your edit, ignore ${name}`,
+    },
+    long: { effect: `Adds an ignore rule, which leaves it to ${managers}`, purpose: `leave it to ${owners}` },
+  }),
+  "leave: lookup": ({ managers = "them", owners }) => ({
+    short: {
+      hint: "use lookup",
+      action: (name) => `look up ${name}`,
+      actionDroppingEdit: (name) => `drop your edit, look up ${name}`,
+    },
+    long: {
+      effect: `Your template reads it from the cluster, and leaves it to ${managers}`,
+      purpose: `leave it to ${owners}`,
+      instruction: "read it with lookup in the template",
+    },
+  }),
+  "leave: keep in cluster": ({ fields }, _, { liveChange }) => ({
+    short: { hint: liveChange ? "keep in cluster" : "no change", action: (name) => `keep ${name} out of the file` },
+    long: {
+      effect: liveChange
+        ? `Keeps ${fields} in the cluster, by a command`
+        : `Leaves ${fields} in the cluster, and out of your files`,
+    },
+  }),
+
+  "take-over": ({ managers, values, fields }, { kind }) => {
+    const handOver = `all fields of ${managers ?? "this file's old entry"} yours`;
+    return {
+      short: {
+        hint: managers === undefined ? "merge old entry" : `all fields of ${managers}`,
+        action: () => (managers === undefined ? "merge this file's old entry" : "all its fields"),
+      },
+      long: {
+        effect:
+          kind === "conflict"
+            ? `Keeps your ${values?.sent ?? "value"}, and makes ${handOver}`
+            : `Makes ${handOver}, so that the apply can remove ${fields}`,
+      },
+    };
+  },
+} satisfies Record<string, (words: DisputeWords, dispute: Dispute, proposal: Proposal) => IntentWords>;
+
+export function getIntentWords(dispute: Dispute, proposal: Proposal): IntentWords {
+  return wordsByAction[findAction(dispute, proposal)](getDisputeWords(dispute), dispute, proposal);
+}
+
+function findAction({ kind }: Dispute, { intent, leaving, options = [] }: Proposal): keyof typeof wordsByAction {
+  switch (intent) {
+    case "keep-mine":
+      if (kind === "extra" || kind === "excluded") return "keep-mine: remove from cluster";
+      if (kind === "lost-item") return "keep-mine: server-side";
+      if (kind === "changed-key") return "keep-mine: restore key";
+      return options.some((option) => option.kind === "field-manager")
+        ? "keep-mine: former name"
+        : "keep-mine: overwrite";
+    case "take-theirs":
+      if (kind === "extra") return "take-theirs: add";
+      return leaving === undefined ? "take-theirs: copy" : "take-theirs: unset";
+    case "leave":
+      if (kind === "extra") return "leave: keep in cluster";
+      if (leaving === "lookup") return "leave: lookup";
+      return leaving === "ignore-rule" ? "leave: ignore rule" : "leave: omit";
+    case "merge":
+    case "take-over":
+      return intent;
+  }
+}
+
+function describePurposeOfForce({ authorship, habit }: Dispute): string {
+  if (authorship.changedBy === "me" || authorship.hasOwnEdit) return "keep your change";
+  return habit === "hand" ? "undo that edit" : "overwrite it";
+}
+
+function mentionKeptItems(items: DisputeWords["lostItems"]): string {
+  return items === undefined ? "" : `, with ${items.long}`;
+}
+
+function describeOmission(name: string, isEditedInPlace: boolean): string {
+  return isEditedInPlace ? `remove ${name} from the file` : `stop setting ${name}`;
+}
+
+function describeCopy(names: string): string {
+  return `write the live value of ${names}`;
+}
+
+function describeRemoval(names: string): string {
+  return `remove ${names}`;
+}
+
+/** The words for a resolution that discards the user's edit. `remark` stands beside its steps. */
+export const droppedEditWords = {
+  hint: "drop my edit",
+  remark: "drops your edit",
+  describeEffect: ({ lines }: DisputeWords): string => `Your edit${lines?.mine ? ` of ${lines.mine}` : ""} is dropped`,
+} as const;
+
+/** Words the step of passing an option to the apply: "apply once with --force-conflicts". */
+export function describeOptionStep({
+  text,
+  isPermanent,
+}: {
+  readonly text: string;
+  readonly isPermanent: boolean;
+}): string {
+  return isPermanent ? `apply with ${text} from now on` : `apply once with ${text}`;
+}

@@ -1,0 +1,171 @@
+/** The squiggle, the lens, the hover and the quick fixes name the route or the line that is at stake. */
+
+import { pathToFileURL } from "node:url";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { CodeLensRequest } from "vscode-languageserver";
+import { stringify } from "yaml";
+import { repositoryWith } from "../../../support/repository.ts";
+import { applyFileEdits, clickResolution } from "../../../support/review.ts";
+import { startWire } from "../../../support/wire.ts";
+
+interface History {
+  /** What was applied, and what the file has when it is opened. */
+  readonly applied: Manifest;
+  readonly live: Manifest;
+  readonly file?: Manifest;
+  /** The fields that the edit by hand owns. */
+  readonly fieldsV1: object;
+}
+
+interface Manifest {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly [key: string]: unknown;
+}
+
+const metadata = { name: "web", namespace: "shop", labels: { app: "web" } };
+const print = (manifest: Manifest): string => stringify({ ...manifest, metadata });
+
+/** Git is read in the background, so this waits for a lens that has `awaitedLabel`. */
+async function show({ applied, live, file = applied, fieldsV1 }: History, awaitedLabel = "Keep mine") {
+  const createEntry = (manager: string, operation: string, time: string, fields: object) => ({
+    manager,
+    operation,
+    apiVersion: live.apiVersion,
+    time,
+    fieldsType: "FieldsV1",
+    fieldsV1: fields,
+  });
+  for (const name of ["GIT_AUTHOR_DATE", "GIT_COMMITTER_DATE"]) vi.stubEnv(name, "2024-01-01T00:00:00Z");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { root, write } = repositoryWith({
+    "web.yaml": print(applied),
+    ".field-ownership.yaml": "paths:\n- {path: web.yaml, manager: team-cd}\n",
+  });
+  const managedFields = [
+    createEntry("team-cd", "Apply", "2024-01-02T00:00:00Z", { "f:metadata": { "f:labels": { "f:app": {} } } }),
+    createEntry("kubectl-edit", "Update", "2024-01-03T00:00:00Z", fieldsV1),
+  ];
+  write("live/web.json", JSON.stringify({ ...live, metadata: { ...metadata, managedFields } }));
+  const uri = pathToFileURL(write("web.yaml", print(file))).href;
+  const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
+  const editor = await startWire({ connected: [], settings, folderUri: pathToFileURL(root).href });
+  onTestFinished(() => editor.stop());
+  await editor.open(uri, print(file));
+  const lenses = await editor.until(
+    async () => (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [],
+    (found) => found.some(({ command }) => command?.title.includes(awaitedLabel)),
+  );
+  const diagnostics = await editor.diagnostics(uri);
+  const [conflict] = diagnostics;
+  const { start } = conflict?.range ?? { start: { line: 0, character: 0 } };
+  const fixes = await editor.fixes(uri, { start, end: start }, diagnostics);
+  return {
+    message: conflict?.message,
+    lens: lenses.flatMap(({ range, command }) => (range.start.line === start.line && command ? command.title : [])),
+    hover: JSON.stringify(await editor.hover(uri, start))
+      .replaceAll("\\", "")
+      .replaceAll("&quot;", '"'),
+    titles: fixes.map(({ title }) => title),
+    click: async (label: string) =>
+      (
+        await clickResolution(
+          editor,
+          fixes.find(({ title }) => title.startsWith(label)),
+        )
+      )?.map(applyFileEdits),
+  };
+}
+
+function createIngress(...paths: readonly string[]): Manifest {
+  const backend = () => ({ service: { name: "web", port: { number: 80 } } });
+  const http = { paths: paths.map((path) => ({ path, pathType: "Prefix", backend: backend() })) };
+  return { apiVersion: "networking.k8s.io/v1", kind: "Ingress", spec: { rules: [{ host: "shop.example.com", http }] } };
+}
+
+const ownsRules = { "f:spec": { "f:rules": {} } };
+
+test("Keep mine names the route that was added by hand", async () => {
+  const live = createIngress("/api", "/webhooks");
+  const { click, ...shown } = await show({ applied: createIngress("/api"), live, fieldsV1: ownsRules });
+  expect(shown.message).toContain('is missing the path "/webhooks" of shop.example.com');
+  expect(shown.lens).toEqual([
+    "Blocks the apply",
+    "Keep mine (remove /webhooks)…",
+    "Take theirs (copy to file)",
+    "Compare",
+  ]);
+  expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
+  expect(shown.titles).toContain("Keep mine: remove /webhooks from rules…");
+  expect(await click("Take theirs")).toEqual([print(live)]);
+});
+
+test("Keep mine counts several lost routes, and leaves out the one that the user removed", async () => {
+  const shown = await show(
+    {
+      applied: createIngress("/api", "/old"),
+      file: createIngress("/api"),
+      live: createIngress("/api", "/old", "/webhooks", "/admin"),
+      fieldsV1: ownsRules,
+    },
+    "Merge",
+  );
+  expect(shown.lens).toContain("Keep mine (remove 2 items)…");
+  expect(shown.hover).toContain('which removes the paths "/webhooks" of shop.example.com and "/admin" of');
+  expect(shown.hover).not.toContain("/old");
+});
+
+function createSettings(poolSize: number, sample: string): Manifest {
+  const lines = [
+    "server.port=8080",
+    `db.pool.size=${poolSize}`,
+    "db.pool.timeout=30s",
+    "cache.enabled=true",
+    "cache.ttl=60",
+    "queue.name=orders",
+    `tracing.sample=${sample}`,
+  ];
+  return { apiVersion: "v1", kind: "ConfigMap", data: { "app.properties": `${lines.join("\n")}\n` } };
+}
+
+const editedPool = {
+  applied: createSettings(10, "0.05"),
+  live: createSettings(40, "0.05"),
+  fieldsV1: { "f:data": { "f:app.properties": {} } },
+};
+
+test("two edits of one text are named by their lines, and merge", async () => {
+  const shown = await show({ ...editedPool, file: createSettings(10, "0.10") }, "Merge");
+  expect(shown.message).toContain('line 2: live "db.pool.size=40", file "db.pool.size=10"; you changed line 7');
+  expect(shown.lens).toEqual([
+    "Blocks the apply",
+    "Merge (keep both, recommended)…",
+    "Keep mine (overwrite line 2)…",
+    "Take theirs (drop my edit)",
+    "Leave it to them (drop my edit)",
+    "Compare",
+  ]);
+  expect(shown.hover).not.toContain("server.port");
+  expect(shown.hover).toContain("Writes their line 2 and your line 7 into your files");
+  expect(shown.hover).toContain('Overwrites the live line 2 ("db.pool.size=40") with yours');
+  expect(shown.hover).toContain("Copies the live text into your files. Your edit of line 7 is dropped");
+  expect(shown.titles.slice(0, 3)).toEqual([
+    "Merge: keep both changes to data.app.properties… (recommended)",
+    "Keep mine: overwrite line 2 of data.app.properties…",
+    "Take theirs: drop your edit of data.app.properties",
+  ]);
+});
+
+test("Take theirs names the line of a text that only they edited", async () => {
+  const { lens, hover, click } = await show(editedPool);
+  expect(lens.slice(1, 3)).toEqual(["Keep mine (overwrite line 2)…", "Take theirs (copy line 2)"]);
+  expect(hover).toContain('Copies the live line 2 ("db.pool.size=40") into your files');
+  expect(await click("Take theirs")).toEqual([print(editedPool.live)]);
+});
+
+test("a line that both edited is not merged", async () => {
+  const { lens, hover } = await show({ ...editedPool, file: createSettings(20, "0.05") }, "drop my edit");
+  expect(lens.slice(1, 3)).toEqual(["Keep mine (overwrite line 2)…", "Take theirs (drop my edit)"]);
+  expect(lens.join()).not.toContain("Merge");
+  expect(hover).toContain("Your edit of line 2 is dropped");
+});
