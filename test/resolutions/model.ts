@@ -95,7 +95,7 @@ export interface TextEdit {
 }
 
 export type Step =
-  | { readonly kind: "edit"; readonly description?: string; readonly file: string; readonly edits: readonly TextEdit[] }
+  | { readonly kind: "edit"; readonly addsLookup?: true; readonly file: string; readonly edits: readonly TextEdit[] }
   | { readonly kind: "command"; readonly command: string }
   | { readonly kind: "option"; readonly arguments: readonly string[]; readonly isPermanent?: true };
 

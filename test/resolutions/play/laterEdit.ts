@@ -43,7 +43,7 @@ function writeRendering(site: Site, rendering: readonly Manifest[]): void {
 }
 
 function addsLookup({ resolution }: Choice): boolean {
-  return resolution.steps.some((step) => step.kind === "edit" && step.description?.includes("with lookup"));
+  return resolution.steps.some((step) => step.kind === "edit" && step.addsLookup);
 }
 
 async function isReportedByCheck(site: Site, name: ObjectName, path: string): Promise<boolean> {
