@@ -410,16 +410,14 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
   const overwrittenByPath = new Map<string, FieldConflict>();
   for (const leaf of [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
     const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
-    const path = findExistingPathPrefix(object.value, leaf, kind.type);
+    const path = findOverwritingPath(snapshot, leaf);
+    if (path === undefined) continue;
     const liveValue = valueAtPath(live.live.object, path, kind.type);
     const storedValue = valueAtPath(result.object, path, kind.type);
     // An empty string is not stored, but still overwrites the live value.
     const sentValue =
       storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
-    // A field that the manifest lacks is removed rather than overwritten, unless it is inside a list that the patch
-    // replaces as a whole.
-    const isReplaced = path.length === leaf.length || (isList(sentValue) && !isListMergedByPatch(kind.type, path));
-    if (managers.length === 0 || !isReplaced || mayResolveToLiveValue(object, path, kind.type, liveValue)) continue;
+    if (managers.length === 0 || mayResolveToLiveValue(object, path, kind.type, liveValue)) continue;
     if (liveValue === undefined || sentValue === undefined) continue;
     const lastApplied = valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type);
     if (onlyAddsNewKeys(liveValue, sentValue, lastApplied)) continue;
@@ -434,6 +432,18 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     });
   }
   return [...overwrittenByPath.values()];
+}
+
+/**
+ * The manifest's field that overwrites a live leaf. A leaf that the manifest lacks is removed rather than overwritten,
+ * unless it is inside a list that the patch replaces as a whole.
+ */
+function findOverwritingPath({ object, kind }: Snapshot, leaf: FieldPath): FieldPath | undefined {
+  const writtenPath = findExistingPathPrefix(object.value, leaf, kind.type);
+  if (writtenPath.length === leaf.length) return leaf;
+  return writtenPath
+    .map((_, index) => writtenPath.slice(0, index + 1))
+    .findLast((path) => isList(valueAtPath(object.value, path, kind.type)) && !isListMergedByPatch(kind.type, path));
 }
 
 /**

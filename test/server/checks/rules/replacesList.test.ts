@@ -113,3 +113,30 @@ spec:
   nodeSelector: { disk: ssd }    # @pools
 `));
 });
+
+test("a merge patch replaces a custom resource's keyed list, with what others added inside its items", () =>
+  checkDiagnostics(`
+//- manifest with=client-side
+apiVersion: example.org/v1
+kind: Route
+spec:
+  listeners:
+  ^^^^^^^^^ warning takes-over 💡 drops mode from the item "http"
+    - name: http
+//- live
+spec:
+  listeners:
+    - name: http         # @kubectl-client-side-apply=Update
+      mode: strict       # @tuner=Update
+//- definition
+type: object
+properties:
+  spec:
+    type: object
+    properties:
+      listeners:
+        type: array
+        x-kubernetes-list-type: map
+        x-kubernetes-list-map-keys: [name]
+        items: {type: object, required: [name], properties: {name: {type: string}, mode: {type: string}}}
+`));
