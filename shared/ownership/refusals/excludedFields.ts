@@ -14,17 +14,20 @@ import { typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../owners/owners.ts";
-import { listChangedFields } from "../prediction/fields/changedFields.ts";
+import { listChangedFieldsDespiteConflicts } from "../prediction/fields/changedFields.ts";
 import { exclusionRulesByStruct, listExclusiveFields, type MutualExclusionRule } from "./validation/exclusions.ts";
 import { getUnversionedGoStructName, isUnset } from "./validation/model.ts";
 
-/** The mutually exclusive field pairs that the apply would produce, in manifest order. Memoized. */
+/**
+ * The mutually exclusive field pairs that the apply would produce, in manifest order. The server reports a conflict
+ * first, but no resolution of it can succeed while such a pair is left. Memoized.
+ */
 export const findExclusiveFieldPairs: (snapshot: Snapshot) => readonly ExclusiveFieldPair[] = memoize((snapshot) => {
   const { object, kind, live, applier, released } = snapshot;
   if (live.state !== "live") return [];
   const { live: liveObject } = live;
   const isLastReleaseUnknown = applier.decided && applier.with === "helm3" && released === undefined;
-  return listChangedFields(snapshot).flatMap(({ path, type, after }) => {
+  return listChangedFieldsDespiteConflicts(snapshot).flatMap(({ path, type, after }) => {
     const rule = exclusionRulesByStruct.get(getUnversionedGoStructName(type));
     const sentValue = rule === undefined ? undefined : valueAtPath(object.value, path, kind.type);
     if (rule === undefined || !isMap(sentValue) || !isMap(after)) return [];

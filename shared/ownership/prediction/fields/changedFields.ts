@@ -17,6 +17,7 @@ import { findNotationDifferences, pairSentAndLiveItems } from "../../model/compa
 import { withDefaults } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { predict } from "../predict.ts";
+import { predictObjectAfterApply } from "./droppedFields.ts";
 
 /** A field that exists both before and after the apply, with different values. */
 export interface ChangedField {
@@ -29,13 +30,22 @@ export interface ChangedField {
 }
 
 /** All changed values, parents first. Empty unless the apply is known to succeed. */
-export const listChangedFields: (snapshot: Snapshot) => readonly ChangedField[] = memoize((snapshot) => {
-  const { result } = predict(snapshot);
-  const { live, kind } = snapshot;
-  return live.state === "live" && result !== undefined
-    ? [...walkChangedFields([], live.live.object, result.object, kind.type)]
+export const listChangedFields: (snapshot: Snapshot) => readonly ChangedField[] = memoize((snapshot) =>
+  listChangesTo(snapshot, predict(snapshot).result?.object),
+);
+
+/** Like `listChangedFields`, but an apply that conflicts is forced. */
+export function listChangedFieldsDespiteConflicts(snapshot: Snapshot): readonly ChangedField[] {
+  return predict(snapshot).verdict === "conflict"
+    ? listChangesTo(snapshot, predictObjectAfterApply(snapshot))
+    : listChangedFields(snapshot);
+}
+
+function listChangesTo({ live, kind }: Snapshot, after: Value | undefined): readonly ChangedField[] {
+  return live.state === "live" && after !== undefined
+    ? [...walkChangedFields([], live.live.object, after, kind.type)]
     : [];
-});
+}
 
 /** Whether server defaulting restores the previous value. */
 export function isRestoredByDefaulting(snapshot: Snapshot, { path, before, after }: ChangedField): boolean {

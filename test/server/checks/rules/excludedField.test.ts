@@ -24,6 +24,15 @@ const mark = '\n              ^^^^^^^^^ error excluded-field "ops" set it';
 test("valueFrom is an error beside a value that another manager owns", () =>
   against(container(`${from}${mark}`), container("value: a # @ops=Update")));
 
+test("a conflict of another field does not hide it", () =>
+  against(
+    container(`${from}${mark}`).replace(
+      "spec:\n",
+      "spec:\n  minReadySeconds: 5\n  ^^^^^^^^^^^^^^^ error apply-conflict 💡\n",
+    ),
+    container("value: a # @ops=Update").replace("spec:\n", "spec:\n  minReadySeconds: 9 # @ops=Update\n"),
+  ));
+
 test("Helm 3 may remove a value that was edited by hand, if its last release had it", () =>
   against(
     container(`${from}\n              ^^^^^^^^^ warning excluded-field unless the last release had env[A].value`),
