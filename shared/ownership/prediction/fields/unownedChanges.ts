@@ -55,7 +55,7 @@ export function listUndoneUnownedChanges(snapshot: Snapshot): readonly FieldConf
     // No server default is zero, so somebody wrote it after the applier, whose own write would have had an owner.
     if (isScaleToZero(field)) return hasAppliedBefore(snapshot);
     const base = findFieldBase(snapshot, field.path);
-    return base.kind === "proven" && !isSameValue(snapshot, field.path, base.value, null);
+    return base.kind === "proven" && !base.mayBeUnapplied && !isSameValue(snapshot, field.path, base.value, null);
   });
 }
 

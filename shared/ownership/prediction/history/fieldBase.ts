@@ -35,6 +35,8 @@ export interface ProvenBase {
   readonly value: Value;
   /** Where the value was found, for messages: "Helm's release", "commit 1a2b3c4". */
   readonly evidence: string;
+  /** Set if no version in Git fits the last write. The value has never changed there, but may never have been sent. */
+  readonly mayBeUnapplied?: true;
 }
 
 export type FieldBase =
@@ -133,7 +135,12 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), fileValue);
   const hasNeverChanged = manifests.every(isAsInFile) && listAllVersions()?.every(isAsInFile) === true;
   return hasNeverChanged
-    ? { kind: "proven", value: fileValue, evidence: "every commit" }
+    ? {
+        kind: "proven",
+        value: fileValue,
+        evidence: "every commit",
+        ...(evidence === undefined && { mayBeUnapplied: true }),
+      }
     : { kind: "unproven", candidates };
 }
 

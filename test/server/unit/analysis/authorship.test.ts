@@ -493,3 +493,19 @@ describe("managedFields", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
   });
 });
+
+test.each([
+  ["is reported as removed, if the commit fits the last write", "a", true],
+  ["is not, if no commit fits, since the file may never have been applied", "another-team", false],
+])("a committed label that the live object lacks %s", async (_, team, isReported) => {
+  const ownEntry = createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules });
+  const repository = createRepository(printLiveRole("pods", [ownEntry]));
+  const role = createRole("pods");
+  const metadata = { ...role.metadata, labels: { team, tier: "front" } };
+  repository.commit(-minute, { "role.yaml": stringify({ ...role, metadata }) });
+  const { stdout } = await cli("check -f role.yaml --live live --field-manager ci --server-side", {
+    cwd: repository.root,
+  });
+  expect(stdout).toContain("1 to update");
+  expect(stdout.includes("Apply will put back")).toBe(isReported);
+});
