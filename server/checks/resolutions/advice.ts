@@ -29,12 +29,13 @@ import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit, isRuntimePlaceholder } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { adviseOnExtraFields } from "./extraFieldAdvice.ts";
+import { adviseHarmlessForce } from "./harmlessForceAdvice.ts";
 import { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
 import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
-import { orderIntents, recommendIntent } from "./recommendation.ts";
+import { findHarmlessForce, orderIntents, recommendIntent } from "./recommendation.ts";
 import { describeOption, planCommands } from "./steps.ts";
 
 /**
@@ -79,7 +80,9 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const proposals = intents.flatMap((intent) => listProposals(dispute, intent).slice(0, 1));
   const unknownManagers =
     recommended === undefined ? listUnknownManagers(dispute.snapshot, dispute.field.managers) : [];
+  const harmlessForce = findHarmlessForce(dispute);
   const origin: Advice = {
+    isForceHarmless: harmlessForce && true,
     isFromResolutions: true,
     contested: describeContestedField(dispute, recommended, context.failures),
     unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined,
@@ -88,6 +91,8 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   if (adoption?.isCertain)
     return { ...adoption.text, adviceWithoutForce: undefined, removalResult: undefined, command: undefined, ...origin };
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), ...origin };
+  if (harmlessForce !== undefined && recommended === "keep-mine")
+    return { ...adviseHarmlessForce(dispute, harmlessForce, !context.failures?.has("take-over")), ...origin };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
   const obstacles = [
     ...(speech.isRecommended ? [] : describeObstacles(speech, intents)),

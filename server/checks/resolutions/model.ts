@@ -89,3 +89,10 @@ export type NextApply = "holds" | "contestedIfRewritten" | "contested";
  * `conflicts` and `ignored` each cause a finding. `notInFile`: the file no longer has the field.
  */
 export type LaterEdit = "arrives" | "conflicts" | "ignored" | "notInFile";
+
+/**
+ * Why forcing a conflict takes nothing from anybody. `sameValue`: the server stores the file's value as the live one.
+ * `includesTheirs`: the file has every hunk of the other manager. `ownEntry`: only an older entry of this deployer owns
+ * the field.
+ */
+export type HarmlessForce = "sameValue" | "includesTheirs" | "ownEntry";

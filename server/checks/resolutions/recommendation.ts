@@ -11,8 +11,10 @@ import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
 import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
+import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { isCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -21,7 +23,7 @@ import { describeLiftedRestrictions } from "../rules/consequences/liftedRestrict
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findAdoption } from "./adoption.ts";
 import { onlyAddsTo } from "./dispute.ts";
-import type { Dispute } from "./model.ts";
+import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
 /**
@@ -71,10 +73,11 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   // The user has removed these fields, and their holder only copied them.
   if (dispute.leftovers[0]?.role === "copy") return ["keep-mine"];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
-  if (findForceObstacle(dispute) !== undefined || advisePlatformOptOut(snapshot, field.managers) !== undefined)
-    return [];
-  // Only the user knows whether the new field manager name is a mistake or a deliberate move to another tool.
-  if (findFormerManagerName(dispute) !== undefined) return [];
+  if (needsUsersJudgement(dispute)) return [];
+  const harmlessForce = findHarmlessForce(dispute);
+  if (harmlessForce === "ownEntry") return ["keep-mine", "take-over"];
+  // The live spelling comes first, since it needs no force, and also holds if the other manager applies again.
+  if (harmlessForce === "sameValue") return ["take-theirs", "keep-mine"];
   if (sendsLiveValue(dispute))
     return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   switch (authorship.changedBy) {
@@ -99,6 +102,37 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
       // that manager, unless the user would lose an edit or their own list items.
       return habit === "rewrites" && !mayDropOwnEdit(dispute) && !holdsOwnItems(dispute) ? ["leave"] : [];
   }
+}
+
+function needsUsersJudgement(dispute: Dispute): boolean {
+  const { snapshot, field } = dispute;
+  return (
+    findForceObstacle(dispute) !== undefined ||
+    advisePlatformOptOut(snapshot, field.managers) !== undefined ||
+    // Only the user knows whether the new field manager name is a mistake or a deliberate move to another tool.
+    findFormerManagerName(dispute) !== undefined
+  );
+}
+
+/**
+ * Says why forcing this conflict takes nothing from anybody. Undefined if it may, or if the other manager would restore
+ * the conflict. It knows nothing of the apply's other conflicts.
+ */
+export function findHarmlessForce(dispute: Dispute): HarmlessForce | undefined {
+  if (dispute.kind !== "conflict" || dispute.habit === "rewrites") return undefined;
+  const reason = findReasonToForce(dispute);
+  if (reason === undefined || needsUsersJudgement(dispute) || findAdoption(dispute) !== undefined) return undefined;
+  return doesDamage(dispute, "keep-mine") ? undefined : reason;
+}
+
+function findReasonToForce(dispute: Dispute): HarmlessForce | undefined {
+  const { snapshot, field, authorship } = dispute;
+  if (sendsLiveValue(dispute)) return "sameValue";
+  if (includesTheirChanges(snapshot, field)) return "includesTheirs";
+  const isOwnValue = authorship.changedBy === "me" || authorship.changedBy === "unknown";
+  return isOwnValue && isSelfConflict(snapshot, field.managers) && hasStoppedDeploying(dispute)
+    ? "ownEntry"
+    : undefined;
 }
 
 /**

@@ -13,7 +13,7 @@
 
 export { adviseApplyingChartCrds } from "./advice/charts.ts";
 export { describeDataLostByDeletion, findAbandonedClaims } from "./advice/dataLoss.ts";
-export { adviseOnManualEdit, findForceDamage, isInjectedValue } from "./advice/force.ts";
+export { adviseOnManualEdit, findForceDamage, findOpenConflict, isInjectedValue } from "./advice/force.ts";
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
 export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";
 export { hasPlatformOptOut } from "./advice/platforms.ts";

@@ -122,7 +122,9 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const choiceProblem = findChoiceProblem(options, result.fields);
   if (choiceProblem !== undefined) return failWith(environment, choiceProblem);
 
-  const questions = result.openFields.filter(({ dispute }) => dispute.resolutions.length > 0);
+  const questions = result.openFields.filter(
+    ({ dispute }) => dispute.resolutions.length > 0 && !dispute.needsNoQuestion,
+  );
   if (ask !== undefined && questions.length > 0) {
     const answered = await askForChoices(run, questions, ask, environment.stdout);
     if (answered === undefined) return quit();

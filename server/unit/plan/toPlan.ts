@@ -9,16 +9,18 @@ import {
   verdictsOfChanges,
   warn,
 } from "../../../shared/ownership/model/finding.ts";
-import { ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
+import { findOpenConflict, ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan, PredictedUnit, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
+  const openConflict = findOpenConflict(run.objects.flatMap(({ findings }) => findings));
   function toPlannedObject(object: PlannedObject): PlannedObject {
     if (object.findings.length === 0 && object.fate === undefined) return object;
     const findings = object.findings.flatMap(
-      (finding) => wordFinding(object, withSafeAdvice(finding, forceDamage), deployment?.settings.levels) ?? [],
+      (finding) =>
+        wordFinding(object, withSafeAdvice(finding, forceDamage, openConflict), deployment?.settings.levels) ?? [],
     );
     const isWaived =
       object.action === "fail" &&
@@ -42,18 +44,26 @@ function wordForOtherCluster(failure: UnitFinding): UnitFinding {
 
 /**
  * Replaces a finding's advice to force the apply, if forcing would do damage anywhere in the same apply. `damage`
- * describes what forcing would destroy, and is undefined if forcing is safe.
+ * describes what forcing would destroy, and is undefined if forcing is safe. Advice that calls force harmless is also
+ * replaced while there is an `openConflict`.
  */
-export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined): F {
-  const { adviceWithoutForce, forceDamage } = finding;
-  if (damage === undefined || adviceWithoutForce === undefined) return finding;
+export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined, openConflict?: string): F {
+  const { adviceWithoutForce, forceDamage, isForceHarmless } = finding;
+  const harm = damage ?? (isForceHarmless && openConflict && `overwrite ${openConflict}`);
+  if (harm === undefined || adviceWithoutForce === undefined) return finding;
   // If forcing does damage through this finding itself, its advice already warns about that.
   if (forceDamage !== undefined) return finding;
-  const { contested, isFromResolutions } = finding;
+  const { contested, isFromResolutions, command } = finding;
   const offers =
     contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
-  const advice = composeAdvice(adviceWithoutForce, warn(`Don't force yet: that would also ${damage}`));
-  return rewordFinding(finding, { ...advice, isFromResolutions, contested: contested && { ...contested, offers } });
+  const advice = composeAdvice(adviceWithoutForce, warn(`Don't force yet: that would also ${harm}`));
+  return rewordFinding(finding, {
+    ...advice,
+    isFromResolutions,
+    contested: contested && { ...contested, offers },
+    // The command of a harmless force is the way to do without it.
+    ...(isForceHarmless && { command }),
+  });
 }
 
 /** Rewords a finding for its object's fate, such as a deferred apply. Undefined if the fate makes it irrelevant. */

@@ -1,6 +1,6 @@
 /** The findings about objects that an open file shows. */
 
-import { findForceDamage } from "../../checks/rules/public.ts";
+import { findForceDamage, findOpenConflict } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
@@ -27,8 +27,10 @@ export function listShownFindings(
   ): readonly ObjectFinding<FileFinding>[] {
     // Analyzing a long overlay is costly, so skip it unless some finding advises force.
     if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
-    const damage = findForceDamage(listObjectFindings(analysis, appliedFile));
-    return findings.map((finding) => withSafeAdvice(finding, damage));
+    const appliedFindings = listObjectFindings(analysis, appliedFile);
+    const damage = findForceDamage(appliedFindings);
+    const openConflict = findOpenConflict(appliedFindings);
+    return findings.map((finding) => withSafeAdvice(finding, damage, openConflict));
   }
 
   function listBuildFindings(build: UnitBuild): readonly ObjectFinding<FileFinding>[] {

@@ -44,6 +44,8 @@ export interface DisputeReport {
   readonly resolutions: readonly Resolution[];
   /** The reason why an intent is missing from `resolutions`, for an intent that failed or a withheld merge. */
   readonly failures: ReadonlyMap<Intent, string>;
+  /** Whether only a harmless force is left to do. It is chosen unasked, once the apply's other conflicts are decided. */
+  readonly needsNoQuestion: boolean;
   readonly chosen: Intent | undefined;
 }
 

@@ -103,6 +103,8 @@ export interface FindingStatement {
   readonly lostObjects?: readonly ObjectName[] | undefined;
   /** What forcing this conflict would destroy. While it is set, no finding of the same apply advises force. */
   readonly forceDamage?: string | undefined;
+  /** Set if forcing this conflict takes nothing from anybody. The apply's other conflicts may still rule force out. */
+  readonly isForceHarmless?: true | undefined;
   /** The advice to show instead if forcing would do damage. Set only if `advice` is to force the apply. */
   readonly adviceWithoutForce?: string | undefined;
   /** The advice to show instead if `command` is withheld as harmful. Set only if `advice` depends on it. */
@@ -198,6 +200,7 @@ export type Advice = Pick<
   FindingStatement,
   | "advice"
   | "warnings"
+  | "isForceHarmless"
   | "adviceWithoutForce"
   | "removalResult"
   | "command"

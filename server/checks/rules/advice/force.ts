@@ -54,6 +54,14 @@ export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[
   return findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
 }
 
+/** The name of a field that a forced apply would take from another manager. */
+export function findOpenConflict(findings: readonly Finding[]): string | undefined {
+  const conflict = findings.find(({ code, isForceHarmless }) => conflictCodes.includes(code) && !isForceHarmless);
+  return conflict && formatShortFieldPath(conflict.path);
+}
+
+const conflictCodes: readonly string[] = ["apply-conflict", "self-conflict"];
+
 /**
  * Pairs advice that recommends a forced apply with the advice to show instead if any finding of that apply has a
  * `forceDamage`.

@@ -11,7 +11,7 @@ import { beforeFirstApplyManager } from "../../../../shared/ownership/owners/man
 import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
-import { findAuthorship } from "../../../../shared/ownership/prediction/history/authorship.ts";
+import { findAuthorship, includesTheirChanges } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -56,6 +56,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * A field that a controller keeps writing is best left to it. Whether you, they or both changed the field is
  * [worked out from its base](../resolve.md#who-changed-it). Where that does not decide, the finding states the choices
  * and recommends none.
+ *
+ * Nothing is left to choose if the file already has all of the other manager's changes to a list or text: force once.
  *
  * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and
  * force once.
@@ -147,6 +149,8 @@ export function describeConflict(
   // like a change to a field that the live object lacks.
   if (live === undefined && sent !== undefined && !sent)
     return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
+  if (includesTheirChanges(snapshot, conflict))
+    return `${ownerNames} set ${fieldName} as a whole, and the file has all of their changes`;
   const itemDiff = attributeCollectionChanges(snapshot, conflict);
   const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
   if (equivalence !== undefined)

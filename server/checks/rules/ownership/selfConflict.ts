@@ -21,9 +21,9 @@ import { locateConflict } from "./applyConflict.ts";
  * An entry that is newer than the last apply may be a patch with `--field-manager`. Its value is then somebody's edit,
  * so choose which value to keep.
  *
- * What to do: merge the old entry into the current manager's, with the finding's command. An apply with force takes
- * only the fields that it changes, so the others conflict later. List your other manager names under `us` in
- * `.field-ownership.yaml`.
+ * What to do: apply once with force, unless the apply has other conflicts that you have not decided. Force takes only
+ * the fields that it changes, so the entry's other fields conflict later. To prevent that, merge the old entry into the
+ * current manager's, with the finding's command. List your other manager names under `us` in `.field-ownership.yaml`.
  */
 export const selfConflict: Rule = {
   code: "self-conflict",

@@ -30,6 +30,7 @@ import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
 import { isEditedInPlace } from "../leaveFields.ts";
+import { countConflicts, hasOpenConflict } from "./openConflicts.ts";
 import type { Steps, Trial, TriedChoice } from "./trial.ts";
 import { tryChoices } from "./trial.ts";
 import type { UnitDispute, UnitObject } from "./unitObjects.ts";
@@ -46,11 +47,16 @@ export interface ResolvedDispute {
   readonly choice: TriedChoice | undefined;
 }
 
+export interface DisputeRequest extends ResolutionRequest {
+  /** Set if the apply's other conflicts are decided, so that a harmless force can be chosen unasked. */
+  readonly mayForceUnasked?: boolean;
+}
+
 /** Simulates the resolutions of one dispute, each on top of the `earlier` steps, and selects the requested one. */
 export async function resolveDispute(
   objects: readonly UnitObject[],
   target: UnitDispute,
-  request: ResolutionRequest,
+  request: DisputeRequest,
   earlier?: Steps,
 ): Promise<ResolvedDispute> {
   const { dispute, finding } = target;
@@ -61,14 +67,16 @@ export async function resolveDispute(
   const wanted = request.choose(finding);
   const listRisky = (): readonly Intent[] =>
     [...passed].filter(([, result]) => !isSafeToRecommend(result)).map(([intent]) => intent);
-  const advise = (): AdvisedIntents => selectAdvisedIntents(dispute, { failures, risky: listRisky() });
+  const prematureIntents: readonly Intent[] = finding.isForceHarmless && hasOpenConflict(objects) ? ["keep-mine"] : [];
+  const advise = (): AdvisedIntents =>
+    selectAdvisedIntents(dispute, { failures, risky: [...listRisky(), ...prematureIntents] });
   // Each trial of a chart's value runs Helm, so advice that only points to the values is given without one.
   const needsTrial = (intent: Intent): boolean =>
     intent !== "take-theirs" || intent === advise().recommended || !pointsToChartValues(target);
   const listNeededIntents = (): readonly Intent[] =>
     request.tries === "all"
       ? intents
-      : [...advise().intents.filter(needsTrial), ...intents.filter((intent) => intent === wanted)];
+      : [...advise().intents.filter(needsTrial), ...intents.filter((intent) => intent === wanted), ...prematureIntents];
   // A failure may change what is advised, so the needed intents are listed again after each trial.
   for (
     let intent = listNeededIntents().find(isOpenToTrial);
@@ -80,7 +88,11 @@ export async function resolveDispute(
     else passed.set(intent, result);
   }
   const { recommended } = advise();
-  const chosen = wanted === "recommended" ? recommended : wanted;
+  const needsNoQuestion =
+    finding.isForceHarmless === true &&
+    selectAdvisedIntents(dispute, { failures, risky: listRisky() }).recommended === "keep-mine";
+  const unasked = needsNoQuestion && request.mayForceUnasked ? "keep-mine" : undefined;
+  const chosen = (wanted === "recommended" ? recommended : wanted) ?? unasked;
   const resolutions = [...new Set([recommended, ...orderIntents(dispute)])].flatMap((intent) => {
     const result = intent && passed.get(intent);
     return result === undefined ? [] : toResolution(objects, result, intent === recommended);
@@ -92,6 +104,7 @@ export async function resolveDispute(
     hunks: listDisputeHunks(dispute),
     resolutions,
     failures: mergeObstacle === undefined ? failures : new Map(failures).set("merge", mergeObstacle),
+    needsNoQuestion,
     chosen: choice?.proposal.intent,
   };
   const contested = describeContestedField(dispute, recommended, failures, isEditedInPlace(target.object.scope));
@@ -99,7 +112,9 @@ export async function resolveDispute(
     const result = passed.get(offer.intent);
     return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
   });
-  const advised = adviseAgain(target, passed, { failures, risky: listRisky() });
+  // A take-over can replace a premature force. Otherwise the advice stays, and `withSafeAdvice` says to wait.
+  const risky = [...listRisky(), ...(recommended === undefined ? [] : prematureIntents)];
+  const advised = adviseAgain(target, passed, { failures, risky });
   return {
     target,
     finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
@@ -158,14 +173,15 @@ function toResolution(
   isRecommended: boolean,
 ): Resolution {
   const { proposal, dispute, nextApply, laterEdit } = choice;
-  const conflictCount = objects.reduce((sum, { planned }) => sum + (planned.extent?.conflicts ?? 0), 0);
-  const otherConflicts = Math.max(0, conflictCount - Number(dispute.kind === "conflict"));
+  const otherConflicts = Math.max(0, countConflicts(objects) - Number(dispute.kind === "conflict"));
   const { intent, coupled: coupledPaths = [] } = proposal;
   const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
   return { ...trial.preview, intent, isRecommended, dropsEdit, coupledPaths, nextApply, laterEdit, otherConflicts };
 }
 
-function describeDispute(dispute: Dispute): Omit<DisputeReport, "hunks" | "resolutions" | "failures" | "chosen"> {
+function describeDispute(
+  dispute: Dispute,
+): Omit<DisputeReport, "hunks" | "resolutions" | "failures" | "needsNoQuestion" | "chosen"> {
   const { snapshot, kind, field, leftovers, authorship, habit } = dispute;
   const { path, live = null, sent = null, managers } = field;
   const showsValues =

@@ -1,9 +1,10 @@
 import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
+import { hasOpenConflict } from "./openConflicts.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 import { tryChoices } from "./trial.ts";
-import type { Choice, PlannedScope, UnitObject } from "./unitObjects.ts";
+import type { Choice, PlannedScope, UnitDispute, UnitObject } from "./unitObjects.ts";
 import { decidesToo, listDisputes, listUnitObjects } from "./unitObjects.ts";
 
 export interface ResolvedUnit {
@@ -34,13 +35,32 @@ export async function resolveUnit(
   };
 }
 
-/** A field without a choice of its own gets the intent of a choice that decides it too. */
+/** The conflicts that force does not harm come last, since they depend on the choices for the others. */
 async function resolveDisputes(
   objects: readonly UnitObject[],
   request: ResolutionRequest,
 ): Promise<readonly ResolvedDispute[]> {
+  const targets = objects.flatMap(listDisputes);
+  const contested = targets.filter(({ finding }) => !finding.isForceHarmless);
+  const resolved = [...(await resolveCoupledDisputes(objects, contested, request))];
+  const mayForceUnasked = !hasOpenConflict(
+    objects,
+    resolved.flatMap(({ choice }) => choice ?? []),
+  );
+  for (const target of targets.filter(({ finding }) => finding.isForceHarmless))
+    resolved.push(await resolveDispute(objects, target, { ...request, mayForceUnasked }));
+  const positions = new Map(targets.map((target, index) => [target, index]));
+  return resolved.sort((a, b) => (positions.get(a.target) ?? 0) - (positions.get(b.target) ?? 0));
+}
+
+/** A field without a choice of its own gets the intent of a choice that decides it too. */
+async function resolveCoupledDisputes(
+  objects: readonly UnitObject[],
+  targets: readonly UnitDispute[],
+  request: ResolutionRequest,
+): Promise<readonly ResolvedDispute[]> {
   const resolved: ResolvedDispute[] = [];
-  for (const target of objects.flatMap(listDisputes)) resolved.push(await resolveDispute(objects, target, request));
+  for (const target of targets) resolved.push(await resolveDispute(objects, target, request));
   const couplingChoices = resolved.flatMap(({ choice }) => (choice?.proposal.coupled === undefined ? [] : choice));
   for (const [index, { target, choice }] of resolved.entries()) {
     const intent = choice === undefined && couplingChoices.find((other) => decidesToo(other, target))?.proposal.intent;

@@ -14,7 +14,7 @@ import { readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue } from "./fieldBase.ts";
 import { isFilledInLater } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
-import { isEditedByUser, mergeChange } from "./mergeBase.ts";
+import { hasOnlyOwnChanges, isEditedByUser, mergeChange } from "./mergeBase.ts";
 
 /**
  * Who changed a field since it was last applied. `me`: only the file changed. `them`: only the live value changed.
@@ -65,6 +65,11 @@ function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Author
   if (isSameValue(snapshot, path, base, live) || (base === null && isUntouchedDefault(snapshot, path)))
     return { ...known, changedBy: "me", evidence, merged: merge && change.sent };
   return { ...known, changedBy: base !== null && merge?.hasConflict === false ? "both-apart" : "both-same", evidence };
+}
+
+/** Whether both sides changed a list, map or text, and the file already has every hunk of the other side. */
+export function includesTheirChanges(snapshot: Snapshot, change: FieldValueChange): boolean {
+  return findAuthorship(snapshot, change).changedBy === "both-apart" && hasOnlyOwnChanges(snapshot, change);
 }
 
 /**

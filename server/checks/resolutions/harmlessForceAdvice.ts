@@ -1,0 +1,32 @@
+/** Words the advice for a conflict in which force takes nothing from anybody, so that nothing is left to choose. */
+
+import { type Advice, composeAdvice } from "../../../shared/ownership/model/finding.ts";
+import { planRetirement } from "../rules/retirement/planRetirement.ts";
+import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import type { Dispute, HarmlessForce } from "./model.ts";
+import { listProposals } from "./proposals.ts";
+import { describeOption } from "./steps.ts";
+
+const effects: Readonly<Record<HarmlessForce, string>> = {
+  sameValue: "changes no value here",
+  includesTheirs: "overwrites nothing of theirs here",
+  ownEntry: "takes it only from that entry",
+};
+
+export function adviseHarmlessForce(dispute: Dispute, reason: HarmlessForce, canTakeOver: boolean): Advice {
+  const { snapshot } = dispute;
+  const change = reason === "ownEntry" && canTakeOver ? listProposals(dispute, "take-over")[0]?.liveChange : undefined;
+  const cure =
+    change?.kind === "retire" ? adviseRetirement(snapshot, planRetirement(snapshot, change.entries)) : undefined;
+  const compose = (option: string): string | undefined =>
+    composeAdvice(
+      `Apply once with ${option}, which ${effects[reason]}`,
+      cure && `To end its later conflicts too: ${cure.advice}`,
+    ).advice;
+  return {
+    advice: compose(describeOption(snapshot, { kind: "force" }, []).text),
+    adviceWithoutForce: compose("force"),
+    removalResult: undefined,
+    command: cure?.command,
+  };
+}
