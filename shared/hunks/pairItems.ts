@@ -32,26 +32,17 @@ export function pairItems(
   others: ValueList,
   options: PairingOptions = {},
 ): ReadonlyMap<number, number> {
-  const { mergeKeys = [], knownPairs = [], mayDiffer = () => true } = options;
-  const pairs = new Map(knownPairs);
+  const { mergeKeys = [], knownPairs, mayDiffer = () => true } = options;
+  const pairs = pairEqualItems(items, others, knownPairs);
+  if (pairs.size === Math.min(items.length, others.length)) return pairs;
   const taken = new Set(pairs.values());
-  const pairIfOpen = (index: number, otherIndex: number | undefined): void => {
-    if (otherIndex === undefined || pairs.has(index) || taken.has(otherIndex)) return;
+  const pairIfOpen = (index: number, otherIndex: number): void => {
+    if (pairs.has(index) || taken.has(otherIndex)) return;
     pairs.set(index, otherIndex);
     taken.add(otherIndex);
   };
   const listOpenItems = () => [...items.entries()].filter(([index]) => !pairs.has(index));
   const listOpenOthers = () => [...others.entries()].filter(([index]) => !taken.has(index));
-
-  // Most lists start alike, and comparing is cheaper than printing.
-  for (const [index, item] of items.entries()) {
-    const other = others[index];
-    if (other === undefined || !equalValues(item, other)) break;
-    pairIfOpen(index, index);
-  }
-  if (pairs.size === Math.min(items.length, others.length)) return pairs;
-  const othersByContent = groupBy(listOpenOthers().reverse(), ([, other]) => printContent(other));
-  for (const [index, item] of listOpenItems()) pairIfOpen(index, othersByContent.get(printContent(item))?.pop()?.[0]);
 
   const toProfile = ([index, item]: readonly [number, Value]): Profile => buildProfile(index, item, mergeKeys);
   for (const { profile, other, rank } of listMatches(listOpenItems().map(toProfile), listOpenOthers().map(toProfile)))
@@ -60,6 +51,32 @@ export function pairItems(
   if (options.fallsBackToPosition && items.length === others.length)
     for (const [index, item] of listOpenItems())
       if (equalValues(valueAt(item, "name") ?? null, valueAt(others[index], "name") ?? null)) pairIfOpen(index, index);
+  return pairs;
+}
+
+/** The first step of `pairItems`, for a caller to which a changed item is another item. */
+export function pairEqualItems(
+  items: ValueList,
+  others: ValueList,
+  knownPairs: ReadonlyMap<number, number> = new Map(),
+): Map<number, number> {
+  const pairs = new Map(knownPairs);
+  const taken = new Set(pairs.values());
+  // Most lists start alike, and comparing is cheaper than printing.
+  for (const [index, item] of items.entries()) {
+    const other = others[index];
+    if (other === undefined || !equalValues(item, other)) break;
+    if (pairs.has(index) || taken.has(index)) continue;
+    pairs.set(index, index);
+    taken.add(index);
+  }
+  if (pairs.size === Math.min(items.length, others.length)) return pairs;
+  const openOthers = [...others.entries()].filter(([index]) => !taken.has(index));
+  const othersByContent = groupBy(openOthers.reverse(), ([, other]) => printContent(other));
+  for (const [index, item] of items.entries()) {
+    const otherIndex = pairs.has(index) ? undefined : othersByContent.get(printContent(item))?.pop()?.[0];
+    if (otherIndex !== undefined) pairs.set(index, otherIndex);
+  }
   return pairs;
 }
 

@@ -4,7 +4,7 @@ import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
-import { printContent } from "../../../../shared/hunks/pairItems.ts";
+import { pairEqualItems } from "../../../../shared/hunks/pairItems.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { beforeFirstApplyManager } from "../../../../shared/ownership/owners/managerTable.ts";
@@ -208,9 +208,9 @@ export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly M
 /** Up to five related locations for the file's changes inside an atomic list or map. */
 function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
   if (isList(sent) && isList(live)) {
-    const liveContents = new Set(live.map(printContent));
-    const addedItems = [...sent.entries()].filter(([, item]) => !liveContents.has(printContent(item)));
-    return addedItems.slice(0, 5).map(([index]) => ({
+    const unchangedItems = pairEqualItems(sent, live);
+    const changedIndexes = [...sent.keys()].filter((index) => !unchangedItems.has(index));
+    return changedIndexes.slice(0, 5).map((index) => ({
       path: [...path, { kind: "index", index }],
       message: "this item is new or differs from the cluster",
     }));

@@ -16,6 +16,7 @@ import {
   type ValueMap,
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
+import { pairItems } from "../../../../shared/hunks/pairItems.ts";
 import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { ValueChange } from "./renderedFix.ts";
@@ -120,40 +121,44 @@ function mergeItems(
   const hasUniqueIds = (items: ValueList): boolean =>
     new Set(items.map(getId)).size === items.length && items.every((item) => getId(item) !== undefined);
   if (![rendered, wanted, patch].every(hasUniqueIds)) return undefined;
-  const findItem = (items: ValueList, item: Value): Value | undefined =>
-    items.find((other) => getId(other) === getId(item));
+  const pairByKey = (items: ValueList, others: ValueList) => pairItems(items, others, { mergeKeys: [mergeKey] });
+  const renderedByWanted = pairByKey(wanted, rendered);
+  const patchByWanted = pairByKey(wanted, patch);
+  const patchByRendered = pairByKey(rendered, patch);
   const toIdentity = (item: Value): ValueMap =>
     new Map([...asMap(item)].filter(([key]) => key === mergeKey || (key === "protocol" && keys.at(-1) === "ports")));
 
   // The items at the end that are unchanged and in their old order need no mention.
-  const kept = rendered.filter((item) => findItem(wanted, item) !== undefined);
+  const keptIndexes = new Set(renderedByWanted.values());
   let namedCount = wanted.length;
-  for (const item of kept.toReversed()) {
-    if (!equalValues(item, wanted[namedCount - 1] ?? null) || findItem(patch, item) !== undefined) break;
+  for (const index of [...keptIndexes].sort((a, b) => b - a)) {
+    if (!equalValues(rendered[index] ?? null, wanted[namedCount - 1] ?? null) || patchByRendered.has(index)) break;
     namedCount--;
   }
-  const named = wanted.slice(0, namedCount);
-  const removed = rendered.filter((item) => findItem(wanted, item) === undefined);
-  const newlyNamed = [...named, ...removed].filter((item) => findItem(patch, item) === undefined);
-  const isKeyCopied = (item: Value): boolean => {
-    const index = rendered.findIndex((other) => getId(other) === getId(item));
-    return index < 0 || canCopy(target, [...keys, index, mergeKey]);
-  };
+  const named = wanted
+    .slice(0, namedCount)
+    .map((item, at) => ({ item, index: renderedByWanted.get(at) ?? -1, patchIndex: patchByWanted.get(at) ?? -1 }));
+  const removed = rendered
+    .map((item, index) => ({ item, index, patchIndex: patchByRendered.get(index) ?? -1 }))
+    .filter(({ index }) => !keptIndexes.has(index));
   const placeholders = named.filter(
-    (item) => newlyNamed.includes(item) && equalValues(findItem(rendered, item) ?? null, item),
+    ({ item, index, patchIndex }) => patchIndex < 0 && equalValues(rendered[index] ?? null, item),
   );
-  if (placeholders.length > maxPlaceholders || !newlyNamed.every(isKeyCopied)) return undefined;
+  const areKeysCopied = [...named, ...removed].every(
+    ({ index, patchIndex }) => index < 0 || patchIndex >= 0 || canCopy(target, [...keys, index, mergeKey]),
+  );
+  if (placeholders.length > maxPlaceholders || !areKeysCopied) return undefined;
 
-  const items = named.map((item) => {
-    const index = rendered.findIndex((other) => getId(other) === getId(item));
+  const items = named.map(({ item, index, patchIndex }) => {
     if (index < 0) return item;
     const identity = toIdentity(rendered[index] ?? null);
     // With another protocol, it would be another item.
     if (!equalValues(identity, toIdentity(item))) return undefined;
-    return mergeValue(target, [...keys, index], findItem(patch, item) ?? identity, item);
+    return mergeValue(target, [...keys, index], patch[patchIndex] ?? identity, item);
   });
-  const otherPatchItems = patch.filter((item) => findItem([...named, ...removed], item) === undefined);
-  const deletions = removed.map((item) => new Map(toIdentity(item)).set(directiveKey, "delete"));
+  const replacedIndexes = new Set([...named, ...removed].map(({ patchIndex }) => patchIndex));
+  const otherPatchItems = patch.filter((_, index) => !replacedIndexes.has(index));
+  const deletions = removed.map(({ item }) => new Map(toIdentity(item)).set(directiveKey, "delete"));
   return items.every((item) => item !== undefined) ? [...items, ...otherPatchItems, ...deletions] : undefined;
 }
 

@@ -4,11 +4,11 @@
  * apart by comparing with the version of the file's list that is closest to the live list.
  */
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
-import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, type ValueList } from "../../../fieldpath/value.ts";
 import { listHunks } from "../../../hunks/hunks.ts";
+import { pairEqualItems } from "../../../hunks/pairItems.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
@@ -59,10 +59,8 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
     .toSorted((a, b) => countEdits(a.changes) - countEdits(b.changes));
   const knownKeys = managers.flatMap(({ manager }) => writtenKeysByManager.get(manager) ?? []);
   const knownPaths = listPathsOfKeys(liveList, knownKeys, toJqPath(path));
-  const comparedList = base?.list ?? liveList;
-  const editedIndex = sent
-    .slice(0, maxItems)
-    .findIndex((item) => !comparedList.some((other) => equalValues(item, other)));
+  const unchangedItems = pairEqualItems(sent, base?.list ?? liveList);
+  const editedIndex = sent.findIndex((_, index) => !unchangedItems.has(index));
   const narrowerPaths = selectPaths([...knownPaths, ...(base?.changes ?? []).map(({ jqPath }) => jqPath)]);
   const hasHistory = lastApplied !== undefined || showsRecentEdits(committed?.());
   let edit: ListIgnoredForManager["edit"] = "proven";

@@ -1,16 +1,13 @@
 /** Guesses the writes to a chart value that supplies some items of a list, such as `extraArgs` or `extraEnv`. */
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { isList, isMap, stringAt, type Value, type ValueList, valueAt } from "../../../../../shared/fieldpath/value.ts";
+import { pairEqualItems } from "../../../../../shared/hunks/pairItems.ts";
 import type { Guess, ValueKeys, ValueWrite } from "../valueSlots.ts";
 
 /** Lists the items of `list` that `other` lacks. An item that `list` has more often counts too. */
 export function subtractItems(list: ValueList, other: ValueList): ValueList {
-  const unmatched = [...other];
-  return list.filter((item) => {
-    const index = unmatched.findIndex((candidate) => equalValues(candidate, item));
-    if (index >= 0) unmatched.splice(index, 1);
-    return index < 0;
-  });
+  const pairs = pairEqualItems(list, other);
+  return list.filter((_, index) => !pairs.has(index));
 }
 
 /** The name of a list item, or of a flag such as `--port=80`. */
@@ -54,7 +51,8 @@ export function listItemWrites(
   }
   if (current === null || isMap(current)) {
     const writes = added.flatMap((item) => toMapEntry(keys, item) ?? []);
-    const deletedNames = removed.map(nameItem).filter((name) => !added.map(nameItem).includes(name));
+    const addedNames = new Set(added.map(nameItem));
+    const deletedNames = removed.map(nameItem).filter((name) => !addedNames.has(name));
     const deletions = deletedNames.map((name) => ({ keys: [...keys, name ?? ""], value: undefined }));
     const isRemovable = removed.every((item) => current?.has(nameItem(item) ?? ""));
     if (writes.length === added.length && isRemovable) guesses.push([...deletions, ...writes]);
