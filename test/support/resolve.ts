@@ -63,3 +63,21 @@ export function answering(...answers: (string | (() => string))[]): Ask {
     return typeof answer === "function" ? answer() : answer;
   };
 }
+
+/** The definition of a custom resource at `v1` that allows any field, so that its lists are atomic. */
+export function printOpenDefinition(group: string, kind: string): string {
+  const plural = `${kind.toLowerCase()}s`;
+  return `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: ${plural}.${group}}
+spec:
+  group: ${group}
+  scope: Namespaced
+  names: {plural: ${plural}, kind: ${kind}}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+`;
+}

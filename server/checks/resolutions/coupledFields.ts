@@ -1,11 +1,14 @@
 /**
- * Finds the fields that one writer changed together, and that are valid only together, such as a request that was raised
- * above the file's limit, and that limit. Fields whose live values are valid one by one stay separate choices.
+ * Finds the fields that one writer changed together, and that work only together: a request that was raised above the
+ * file's limit, and that limit, or an injected container and its volumes. Fields whose live values work one by one stay
+ * separate choices.
  */
 
-import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { hasChildren, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import { listOverwrittenFields, predict } from "../../../shared/ownership/prediction/predict.ts";
+import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { type FieldConflict, listOverwrittenFields, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { isValidEdit } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import type { Dispute } from "./model.ts";
 import { withLiveValue } from "./writeLiveValue.ts";
@@ -13,25 +16,77 @@ import { withLiveValue } from "./writeLiveValue.ts";
 /** Limits the fields that are tried one by one, since each trial validates the manifest. */
 const maxPartnerTrials = 20;
 
-/** Lists the live values of the writer's other fields that `write` needs in order to be valid. */
-export function listCoupledWrites({ snapshot, field }: Dispute, write: FieldValueWrite): readonly FieldValueWrite[] {
+/** Lists the live values of the writer's other fields that a write of the disputed field needs. */
+export function listCoupledWrites(
+  dispute: Dispute,
+  intent: "take-theirs" | "merge",
+  write: FieldValueWrite,
+): readonly FieldValueWrite[] {
+  const { snapshot, field } = dispute;
+  const others = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
+    ({ path, live, managers }) =>
+      live !== undefined &&
+      !equalPaths(path, field.path) &&
+      managers.some(({ manager }) => field.managers.some((owner) => owner.manager === manager)),
+  );
+  if (others.length === 0) return [];
+  let partners = selectVolumePartners(dispute, write, others);
+  // A partner that validity demands may hold an edit of the user's, which a merge must not drop.
+  if (partners.length === 0 && intent === "take-theirs") partners = selectValidityPartners(dispute, write, others);
+  return partners.map(({ path, live = null }) => ({ path, value: live }));
+}
+
+function selectValidityPartners(
+  { snapshot }: Dispute,
+  write: FieldValueWrite,
+  others: readonly FieldConflict[],
+): readonly FieldConflict[] {
   const { object, kind } = snapshot;
-  const contestedFields = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)];
-  if (contestedFields.length < 2) return [];
-  const isValidWith = (partners: readonly FieldValueWrite[]): boolean =>
+  const written = withLiveValue(object.value, { path: write.path, live: write.value }, kind.type);
+  const isValidWith = (partners: readonly FieldConflict[]): boolean =>
     isValidEdit(
       snapshot,
-      [write, ...partners].reduce(
-        (manifest, { path, value }) => withLiveValue(manifest, { path, live: value }, kind.type),
-        object.value,
-      ),
+      partners.reduce((manifest, partner) => withLiveValue(manifest, partner, kind.type), written),
     );
   if (isValidWith([])) return [];
-  const partners = contestedFields.flatMap(({ path, live, managers }): FieldValueWrite | [] => {
-    const isSameWriter = managers.some(({ manager }) => field.managers.some((owner) => owner.manager === manager));
-    return isSameWriter && live !== undefined && !equalPaths(path, field.path) ? { path, value: live } : [];
-  });
-  const partner = partners.slice(0, maxPartnerTrials).find((candidate) => isValidWith([candidate]));
+  const partner = others.slice(0, maxPartnerTrials).find((candidate) => isValidWith([candidate]));
   if (partner !== undefined) return [partner];
-  return isValidWith(partners) ? partners : [];
+  return isValidWith(others) ? others : [];
+}
+
+/**
+ * Selects the lists that declare the volumes which `write` newly mounts, and the other lists that mount them. A custom
+ * resource often has these as atomic lists, and its schema does not tell that a mount needs its volume. A list that the
+ * user has changed too stays a choice of its own.
+ */
+function selectVolumePartners(
+  { snapshot, field }: Dispute,
+  write: FieldValueWrite,
+  others: readonly FieldConflict[],
+): readonly FieldConflict[] {
+  const mounted = listAddedNames("volumeMounts", { ...field, live: write.value });
+  if (mounted.length === 0) return [];
+  const candidates = others.filter((other) => hasChildren(other.sent) && !hasOwnChange(snapshot, other));
+  const declared = new Set(candidates.flatMap((other) => listAddedNames("volumes", other)));
+  const needed = new Set(mounted.filter((name) => declared.has(name)));
+  return candidates.filter((other) =>
+    ["volumes", "volumeMounts"].some((key) => listAddedNames(key, other).some((name) => needed.has(name))),
+  );
+}
+
+/** The names of the items that only the live value has, in all lists called `listKey` at or below the field. */
+function listAddedNames(listKey: string, { path, sent, live }: FieldConflict): readonly string[] {
+  const sentNames = new Set(listItemNames(listKey, getLastKey(path), sent));
+  return listItemNames(listKey, getLastKey(path), live).filter((name) => !sentNames.has(name));
+}
+
+function getLastKey(path: FieldPath): string | undefined {
+  const lastStep = path.at(-1);
+  return lastStep?.kind === "field" ? lastStep.name : undefined;
+}
+
+function listItemNames(listKey: string, key: string | undefined, value: Value | undefined): readonly string[] {
+  if (key === listKey) return listAt(value).flatMap((item) => stringAt(item, "name") ?? []);
+  if (isMap(value)) return [...value].flatMap(([childKey, child]) => listItemNames(listKey, childKey, child));
+  return listAt(value).flatMap((item) => listItemNames(listKey, undefined, item));
 }

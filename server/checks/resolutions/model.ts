@@ -46,7 +46,7 @@ export interface Proposal {
   readonly intent: Intent;
   /** The values to write into the manifest. */
   readonly writes?: readonly FieldValueWrite[];
-  /** The other contested fields among the `writes`. The same intent decides them too. */
+  /** The other contested fields among the `writes`. They get their live values, as by `take-theirs`. */
   readonly coupled?: readonly FieldPath[];
   /** The manifest's fields that cannot stay beside the written values. */
   readonly displaced?: readonly FieldPath[];

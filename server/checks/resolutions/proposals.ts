@@ -153,9 +153,12 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   if (isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || snapshot.object.kind === "Secret" || equalValues(live, sent)) return [];
-  const write = { path, value: live };
-  const partners = listCoupledWrites(dispute, write);
-  return [{ writes: [write, ...partners], ...(partners.length > 0 && { coupled: partners.map(({ path }) => path) }) }];
+  return [withCoupledWrites(dispute, "take-theirs", { path, value: live })];
+}
+
+function withCoupledWrites(dispute: Dispute, intent: "take-theirs" | "merge", write: FieldValueWrite): Steps {
+  const partners = listCoupledWrites(dispute, intent, write);
+  return { writes: [write, ...partners], ...(partners.length > 0 && { coupled: partners.map(({ path }) => path) }) };
 }
 
 function proposeReplacement({ snapshot, field }: Dispute): readonly Steps[] {
@@ -172,8 +175,8 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   // Skip a merge that combines nothing: the merged value equals either the live value, or the file's value plus the
   // server's defaults.
   if (isStoredAs(snapshot, path, sent, merged) || equalValues(merged, live)) return [];
-  const writes = [{ path, value: merged }];
-  return [kind === "conflict" ? { writes, options: [force] } : { writes }];
+  const steps = withCoupledWrites(dispute, "merge", { path, value: merged });
+  return [kind === "conflict" ? { ...steps, options: [force] } : steps];
 }
 
 /**

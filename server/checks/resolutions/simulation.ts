@@ -244,12 +244,19 @@ function isSharedUnderUnforcedApply({ applier, live }: Snapshot, path: FieldPath
 
 /** Returns another value of the same type. In a list or map, the last scalar changes. */
 function varyValue(value: Value): Value {
-  if (isList(value)) return value.map((item, index) => (index === value.length - 1 ? varyValue(item) : item));
+  if (isList(value)) {
+    const lastIndex = value.findLastIndex(hasScalar);
+    return value.map((item, index) => (index === lastIndex ? varyValue(item) : item));
+  }
   if (isMap(value)) {
-    const lastKey = [...value.keys()].at(-1);
+    const lastKey = [...value].findLast(([, child]) => hasScalar(child))?.[0];
     return mapValues(value, (child, key) => (key === lastKey ? varyValue(child) : child));
   }
   if (typeof value === "boolean") return !value;
   if (typeof value === "number" || typeof value === "bigint") return Number(value) + 1;
   return `1${value ?? ""}`;
+}
+
+function hasScalar(value: Value): boolean {
+  return !isCollection(value) || [...value.values()].some(hasScalar);
 }

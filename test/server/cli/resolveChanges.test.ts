@@ -2,8 +2,9 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { parse, stringify } from "yaml";
 import { cli } from "../../support/cli.ts";
-import { answering, live, manifest, printLive, setUp } from "../../support/resolve.ts";
+import { answering, live, manifest, printLive, printOpenDefinition, setUp } from "../../support/resolve.ts";
 
 const settled = manifest.replace("  replicas: 2\n", "");
 const settledLive = live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
@@ -43,6 +44,52 @@ describe("a request that was raised above the file's limit, with that limit", ()
     expect(stdout).toMatch(/do not work together: .* is valid only with the live .*limits\.memory/);
     expect(code).toBe(1);
     expect(read()).toBe(text);
+  });
+});
+
+describe("a container that was injected into a custom resource, with its volume", () => {
+  const app = { name: "app", image: "app:1" };
+  const sidecar = { name: "shipper", volumeMounts: [{ name: "logs", mountPath: "/logs" }] };
+  const [data, logs, cache] = ["data", "logs", "cache"].map((name) => ({ name, emptyDir: {} }));
+  const base = { containers: [app], volumes: [data] };
+  const setUpWorker = (spec: object, liveVolumes = [data, logs]) => {
+    const annotation = `kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify({ spec: base })}'`;
+    const owner = "# @kubectl-edit=Update";
+    const { root, read } = setUp(
+      `apiVersion: example.com/v1\nkind: Worker\n${stringify({ spec })}`,
+      `metadata:\n  annotations:\n    ${annotation} # @kubectl-last-applied\nspec:\n  containers: ${JSON.stringify([app, sidecar])} ${owner}\n  volumes: ${JSON.stringify(liveVolumes)} ${owner}\n`,
+    );
+    writeFileSync(path.join(root, "crd.yaml"), printOpenDefinition("example.com", "Worker"));
+    const run = (...answers: string[]) =>
+      cli("resolve --write -f web.yaml --live live.json --crds crd.yaml --field-manager kubectl --server-side", {
+        cwd: root,
+        ask: answering(...answers),
+      });
+    return { run, readSpec: () => parse(read()).spec };
+  };
+
+  test("is one question, and take-theirs writes both", async () => {
+    const { run, readSpec } = setUpWorker(base);
+    const { stdout } = await run("2");
+    expect(stdout).toMatch(/\(1\/1\) .*containers.*\n {2}Your choice also decides volumes/);
+    expect(readSpec()).toEqual({ containers: [app, sidecar], volumes: [data, logs] });
+  });
+
+  test("is merged with the user's new image", async () => {
+    const containers = [{ ...app, image: "app:2" }];
+    const { run, readSpec } = setUpWorker({ ...base, containers });
+    expect((await run("")).stdout).toContain("(1/1)");
+    expect(readSpec()).toEqual({ containers: [...containers, sidecar], volumes: [data, logs] });
+  });
+
+  test("is two questions if the user has changed the volumes too", async () => {
+    const { run, readSpec } = setUpWorker({ ...base, volumes: [data, cache] });
+    expect((await run("2", "")).stdout).toContain("(2/2)");
+    expect(readSpec().volumes).toEqual([data, cache, logs]);
+  });
+
+  test("is not coupled with a volume that it does not mount", async () => {
+    expect((await setUpWorker(base, [data, cache]).run("s", "s")).stdout).toContain("(2/2)");
   });
 });
 

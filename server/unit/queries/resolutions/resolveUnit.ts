@@ -53,7 +53,7 @@ async function resolveDisputes(
   return resolved.sort((a, b) => (positions.get(a.target) ?? 0) - (positions.get(b.target) ?? 0));
 }
 
-/** A field without a choice of its own gets the intent of a choice that decides it too. */
+/** A field without a choice of its own takes theirs if another choice writes its live value. */
 async function resolveCoupledDisputes(
   objects: readonly UnitObject[],
   targets: readonly UnitDispute[],
@@ -63,8 +63,8 @@ async function resolveCoupledDisputes(
   for (const target of targets) resolved.push(await resolveDispute(objects, target, request));
   const couplingChoices = resolved.flatMap(({ choice }) => (choice?.proposal.coupled === undefined ? [] : choice));
   for (const [index, { target, choice }] of resolved.entries()) {
-    const intent = choice === undefined && couplingChoices.find((other) => decidesToo(other, target))?.proposal.intent;
-    if (intent) resolved[index] = await resolveDispute(objects, target, { ...request, choose: () => intent });
+    if (choice === undefined && couplingChoices.some((other) => decidesToo(other, target)))
+      resolved[index] = await resolveDispute(objects, target, { ...request, choose: () => "take-theirs" });
   }
   return resolved;
 }

@@ -129,7 +129,7 @@ export async function tryChoices(
 
 function findContradiction(choices: readonly Choice[]): string | undefined {
   for (const choice of choices.filter(({ proposal }) => proposal.coupled !== undefined)) {
-    const other = choices.find((one) => decidesToo(choice, one) && one.proposal.intent !== choice.proposal.intent);
+    const other = choices.find((one) => decidesToo(choice, one) && one.proposal.intent !== "take-theirs");
     if (other !== undefined)
       return `the live ${formatShortFieldPath(choice.dispute.field.path)} is valid only with the live ${formatShortFieldPath(other.dispute.field.path)}`;
   }
