@@ -1,7 +1,8 @@
 /**
  * Simulates the possible resolutions of one disputed field. Invariants: a resolution that fails its simulation is
- * neither listed nor mentioned in the advice, which may however point to a chart's values untried. A resolution is not
- * recommended if it destroys another manager's data, or if its edit changes more than the disputed field.
+ * neither listed nor mentioned in the advice, which may however point untried to a chart's values, or to an ignore rule
+ * in another repository. A resolution is not recommended if it destroys another manager's data, or if its edit changes
+ * more than the disputed field.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -24,12 +25,12 @@ import {
   orderIntents,
   selectAdvisedIntents,
 } from "../../../checks/resolutions/public.ts";
-import { isInjectedValue } from "../../../checks/rules/public.ts";
+import { adviseOnIgnoreRule, isInjectedValue } from "../../../checks/rules/public.ts";
 import { canAdviseValuesUntried } from "../../builds/fixes/valuesAdvice.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
-import { isEditedInPlace } from "../leaveFields.ts";
+import { hasUnitToEdit, isEditedInPlace } from "../leaveFields.ts";
 import { countConflicts, hasOpenConflict } from "./openConflicts.ts";
 import type { Steps, Trial, TriedChoice } from "./trial.ts";
 import { tryChoices } from "./trial.ts";
@@ -114,7 +115,10 @@ export async function resolveDispute(
   });
   // A take-over can replace a premature force. Otherwise the advice stays, and `withSafeAdvice` says to wait.
   const risky = [...listRisky(), ...(recommended === undefined ? [] : prematureIntents)];
-  const advised = adviseAgain(target, passed, { failures, risky });
+  const advisedFailures = new Map(
+    [...failures].filter(([intent]) => intent !== "leave" || !needsRuleElsewhere(target)),
+  );
+  const advised = adviseAgain(target, passed, { failures: advisedFailures, risky });
   return {
     target,
     finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
@@ -128,6 +132,11 @@ function pointsToChartValues({ object, dispute, finding }: UnitDispute): boolean
     build !== undefined &&
     canAdviseValuesUntried(build, build.file.parts.indexOf(object.located.yamlDocument), dispute.snapshot, finding)
   );
+}
+
+/** Whether the field is left to its writer by an ignore rule in a Flux or Argo CD object that no file here declares. */
+function needsRuleElsewhere({ object: { scope }, dispute }: UnitDispute): boolean {
+  return listProposals(dispute, "leave")[0]?.leaving === "ignore-rule" && !hasUnitToEdit(scope);
 }
 
 /** Whether a resolution does more than to edit the files for its field. */
@@ -145,6 +154,10 @@ async function tryIntent(
   intent: Intent,
   earlier: Steps | undefined,
 ): Promise<PassedProposal | SimulationFailure> {
+  if (intent === "leave" && needsRuleElsewhere(target)) {
+    const advice = adviseOnIgnoreRule(target.dispute.snapshot, target.dispute.field.path);
+    return { failure: `the object that deploys it is not in this repository. ${advice}` };
+  }
   let firstFailure: SimulationFailure | undefined;
   for (const proposal of listProposals(target.dispute, intent)) {
     const trial = await tryChoices(objects, [{ ...target, proposal }], false, earlier);
