@@ -1,0 +1,256 @@
+/**
+ * Changes that are less than a field, more than one, or without an owner: each is reported, and its resolution is
+ * carried out with the real kubectl. This suite has a server of its own, because it installs a stand-in for KEDA's CRD.
+ */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { stringify } from "yaml";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import { cli } from "../support/cli.ts";
+import { repositoryWith } from "../support/repository.ts";
+import { printOpenDefinition } from "../support/resolve.ts";
+import { runProgram } from "./runProgram.ts";
+import { startServer, type TestServer } from "./server.ts";
+
+let cluster: TestServer;
+beforeAll(async () => {
+  cluster = await startServer(process.env.TEST_KUBERNETES_BIN);
+  const definitions = `${printOpenDefinition("keda.sh", "ScaledObject")}---\n${printOpenDefinition("example.com", "Worker")}`;
+  expect(await cluster.kubectl(["apply", "-f", "-"], definitions)).toMatchObject({ code: 0 });
+  expect(await cluster.kubectl(["wait", "--for=condition=established", "-f", "-"], definitions)).toMatchObject({
+    code: 0,
+  });
+});
+afterAll(() => cluster.stop());
+
+const file = "app/web.yaml";
+
+/** Commits and applies the objects, in a namespace of their own. */
+async function deploy(namespace: string, objects: readonly object[], applyFlags: string, otherFiles = {}) {
+  const text = objects.map((object) => stringify({ ...object, metadata: { name: "web", namespace } })).join("---\n");
+  const repository = repositoryWith({ [file]: text, ...otherFiles });
+  const { root } = repository;
+  const environment = {
+    PATH: [path.dirname(cluster.kubectlPath), process.env.PATH].join(path.delimiter),
+    HOME: cluster.folder,
+    KUBECONFIG: cluster.kubeconfig,
+  };
+  async function runShell(line: string, input = ""): Promise<string> {
+    const { code, stdout, stderr } = await runProgram("sh", ["-ec", line], { folder: root, environment, input });
+    expect(code, `${line}: ${stderr}`).toBe(0);
+    return stdout;
+  }
+  const kubectl = (line: string, input?: string) => runShell(`kubectl -n ${namespace} ${line}`, input);
+  const apply = (flags = "") => kubectl(`apply ${applyFlags} ${flags} -f app`);
+  const run = (line: string) =>
+    cli(`${line} -f app --kubeconfig ${cluster.kubeconfig}`, { cwd: root, client: createCluster() });
+  const read = (name = file): string => readFileSync(path.join(root, name), "utf8");
+  await cluster.create({ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
+  await apply();
+  return {
+    ...{ apply, kubectl, run, runShell, read },
+    runJson: async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout),
+    get: async (kind: string) => JSON.parse(await kubectl(`get ${kind} web -o json`)),
+    patch: (kind: string, type: string, patch: object, flags = "") =>
+      kubectl(`patch ${kind} web --type=${type} ${flags} -p '${JSON.stringify(patch)}'`),
+    edit: (from: string | RegExp, to: string) => repository.write(file, read().replace(from, to)),
+    commit: repository.commit,
+  };
+}
+
+const createDeployment = (container: object, podSpec = {}, spec = {}) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  spec: {
+    ...spec,
+    selector: { matchLabels: { app: "web" } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: { containers: [{ name: "app", image: "app:1", ...container }], ...podSpec },
+    },
+  },
+});
+const inPod = (podSpec: object) => ({ spec: { template: { spec: podSpec } } });
+const inContainer = (container: object) => inPod({ containers: [{ name: "app", ...container }] });
+const toResources = (request: string, limit: string) => ({
+  resources: { requests: { memory: request }, limits: { memory: limit } },
+});
+const data = { name: "data", emptyDir: {} };
+const logs = { name: "logs", emptyDir: {} };
+const sidecar = { name: "shipper", image: "shipper:1", volumeMounts: [{ name: "logs", mountPath: "/logs" }] };
+
+test.each([
+  {
+    name: "request-with-limit",
+    object: createDeployment(toResources("64Mi", "128Mi")),
+    patch: inContainer(toResources("256Mi", "512Mi")),
+  },
+  {
+    name: "value-from",
+    object: createDeployment({ env: [{ name: "REGION", value: "north" }] }),
+    patch: inContainer({
+      env: [{ name: "REGION", value: null, valueFrom: { configMapKeyRef: { name: "site", key: "region" } } }],
+    }),
+  },
+  {
+    name: "probe-type",
+    object: createDeployment({ readinessProbe: { httpGet: { port: 80 } } }),
+    patch: inContainer({ readinessProbe: { httpGet: null, tcpSocket: { port: 80 } } }),
+  },
+  {
+    name: "volume-type",
+    object: createDeployment({}, { volumes: [data] }),
+    patch: inPod({ volumes: [{ name: "data", emptyDir: null, configMap: { name: "site" } }] }),
+  },
+  {
+    name: "sidecar",
+    object: createDeployment({}, { volumes: [data] }),
+    patch: inPod({ containers: [{ name: "app", volumeMounts: sidecar.volumeMounts }, sidecar], volumes: [logs] }),
+  },
+  {
+    name: "sidecar-in-atomic-lists",
+    object: { apiVersion: "example.com/v1", kind: "Worker", spec: { containers: [{ name: "app" }], volumes: [data] } },
+    patch: { spec: { containers: [{ name: "app" }, sidecar], volumes: [data, logs] } },
+  },
+])("one choice takes a whole change: $name", async ({ name, object, patch: change }) => {
+  const { apply, get, patch, runJson } = await deploy(name, [object], "--server-side");
+  await patch(object.kind, object.kind === "Worker" ? "merge" : "strategic", change);
+  const { spec } = await get(object.kind);
+  const { fields } = await runJson("resolve --server-side");
+  const first = fields.find(({ path }: { path: string }) => !path.includes("limits"));
+  const result = await runJson(`resolve --server-side --choose ${first.path}=take-theirs --write`);
+  expect(result).toMatchObject({ resolved: true, open: 0 });
+  await apply();
+  expect((await get(object.kind)).spec).toEqual(spec);
+  expect((await runJson("check --server-side")).findings).toEqual([]);
+});
+
+test("an edit of a list that ends in an empty map is predicted to conflict", async () => {
+  const worker = { apiVersion: "example.com/v1", kind: "Worker", spec: { volumes: [data] } };
+  const { patch, runJson } = await deploy("later-edit", [worker], "--server-side");
+  await patch("Worker", "merge", { spec: { volumes: [data, logs] } });
+  const [{ resolutions }] = (await runJson("resolve --server-side")).fields;
+  expect(resolutions).toContainEqual(expect.objectContaining({ intent: "take-theirs", laterEdit: "conflicts" }));
+});
+
+test("a text is merged by lines, after which only a force without a question is left", async () => {
+  const base = "workers 2;\nlisten 8080;\nroot /srv;\ntimeout 30;\n";
+  const configMap = { apiVersion: "v1", kind: "ConfigMap", data: { conf: base } };
+  // A client-side apply leaves the annotation that proves the base, whenever the commit was made.
+  const { apply, edit, get, patch, run, runJson } = await deploy("text", [configMap], "");
+  await apply("--server-side");
+  await patch("ConfigMap", "merge", { data: { conf: base.replace("2", "8") } });
+  edit("timeout 30", "timeout 60");
+  expect((await run("resolve --server-side")).stdout).toMatch(/\[take-theirs\].*\n +drops your edit/);
+  expect(await runJson("resolve --server-side --yes --write")).toMatchObject({ fields: [{ chosen: "merge" }] });
+  expect((await run("check --server-side")).stdout).toContain("the file has all of their changes");
+  expect(await runJson("resolve --server-side")).toMatchObject({ resolved: true, fields: [{ chosen: "keep-mine" }] });
+  await apply("--server-side --force-conflicts");
+  expect((await get("ConfigMap")).data.conf).toBe(base.replace("2", "8").replace("30", "60"));
+});
+
+test("a conflict with our own older entry ends with one force", async () => {
+  const configMap = { apiVersion: "v1", kind: "ConfigMap", data: { mode: "slow" } };
+  const { apply, edit, get, runJson } = await deploy("own-entry", [configMap], "--field-manager=ci");
+  edit("slow", "fast");
+  const flags = "--server-side --field-manager=ci";
+  expect(await runJson(`resolve ${flags}`)).toMatchObject({ resolved: true, fields: [{ chosen: "keep-mine" }] });
+  await apply("--server-side --force-conflicts");
+  expect((await get("ConfigMap")).data.mode).toBe("fast");
+  expect((await runJson(`check ${flags}`)).findings).toEqual([]);
+});
+
+test("a route in a nested list is named, and take-theirs keeps it", async () => {
+  const toRules = (...paths: string[]) => {
+    const backend = { service: { name: "web", port: { number: 80 } } };
+    return [
+      { host: "shop.example.com", http: { paths: paths.map((path) => ({ path, pathType: "Prefix", backend })) } },
+    ];
+  };
+  const ingress = { apiVersion: "networking.k8s.io/v1", kind: "Ingress", spec: { rules: toRules("/api") } };
+  const { apply, get, patch, run } = await deploy("route", [ingress], "--server-side");
+  await patch("Ingress", "merge", { spec: { rules: toRules("/api", "/webhooks") } });
+  expect((await run("check --server-side")).stdout).toContain('which removes the path "/webhooks"');
+  expect((await run("resolve --server-side --choose rules=take-theirs --write")).code).toBe(0);
+  await apply();
+  expect((await get("Ingress")).spec.rules).toEqual(toRules("/api", "/webhooks"));
+});
+
+test("a rule without a name is merged into one, without the revoked peer", async () => {
+  const toRule = (apps: readonly string[], ports: readonly number[]) => ({
+    from: apps.map((app) => ({ podSelector: { matchLabels: { app } } })),
+    ports: ports.map((port) => ({ port, protocol: "TCP" })),
+  });
+  const spec = { podSelector: {}, ingress: [toRule(["web", "intern"], [5432])] };
+  const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", spec };
+  const { apply, edit, get, patch, run } = await deploy("peer", [policy], "");
+  await patch("NetworkPolicy", "merge", { spec: { ingress: [toRule(["web", "intern"], [5432, 9187])] } });
+  edit(/.*\n.*\n.*intern\n/, "");
+  expect((await run("resolve --choose ingress=merge --write")).code).toBe(0);
+  await apply();
+  expect((await get("NetworkPolicy")).spec.ingress).toEqual([toRule(["web"], [5432, 9187])]);
+});
+
+test.each(["take-theirs", "leave"])("a key below a null survives the apply after %s", async (intent) => {
+  const configMap = { apiVersion: "v1", kind: "ConfigMap", data: null };
+  const { apply, get, patch, runJson, runShell } = await deploy(`null-${intent}`, [configMap], "");
+  await patch("ConfigMap", "merge", { data: { size: "50m" } });
+  const { steps, resolved } = await runJson(`resolve --choose data=${intent} --write`);
+  expect(resolved).toBe(true);
+  for (const { command } of steps) if (command !== undefined) await runShell(command);
+  await apply();
+  expect((await get("ConfigMap")).data).toEqual({ size: "50m" });
+});
+
+test("a removed variable that a copy of the whole object keeps is removed by the finding's command", async () => {
+  const region = { name: "REGION", value: "north" };
+  const object = createDeployment({ env: [region, { name: "SKIP_LOGIN", value: "always" }] });
+  const flags = "--server-side --force-conflicts --field-manager=argocd-controller";
+  const { apply, commit, edit, get, kubectl, runJson, runShell } = await deploy("copy", [object], flags);
+  const { metadata, ...copy } = await get("Deployment");
+  await kubectl(
+    "apply --server-side --field-manager=kube-green -f -",
+    JSON.stringify({ ...copy, metadata: { name: metadata.name } }),
+  );
+  edit(/.*SKIP_LOGIN\n.*\n/, "");
+  commit();
+  await apply();
+  const { findings } = await runJson("check");
+  expect(findings).toMatchObject([{ code: "left-behind", message: expect.stringMatching(/SKIP_LOGIN.*kube-green/) }]);
+  await runShell(findings[0].command);
+  await apply();
+  expect((await get("Deployment")).spec.template.spec.containers[0].env).toEqual([region]);
+});
+
+async function scaleToZero(namespace: string, otherFiles = {}) {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const scaler = { apiVersion: "keda.sh/v1", kind: "ScaledObject", spec: { scaleTargetRef, minReplicaCount: 0 } };
+  const objects = [createDeployment({}, {}, { replicas: 1 }), scaler];
+  const workspace = await deploy(namespace, objects, "--field-manager=argocd-controller", otherFiles);
+  await workspace.patch("Deployment", "merge", { spec: { replicas: 0 } }, "--subresource=scale --field-manager=keda");
+  return workspace;
+}
+
+test("a scale to zero is left to the ScaledObject by an ignore rule of the Application", async () => {
+  const application = `apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web, namespace: argocd}
+spec:
+  source: {repoURL: "https://example.test/shop", path: app}
+  destination: {namespace: zero, server: "https://kubernetes.default.svc"}
+`;
+  const { read, runJson } = await scaleToZero("zero", { "application.yaml": application });
+  expect(await runJson("resolve --yes --write")).toMatchObject({ fields: [{ code: "takes-over", chosen: "leave" }] });
+  expect(read("application.yaml")).toMatch(/\/spec\/replicas/);
+  expect(read("application.yaml")).toContain("RespectIgnoreDifferences=true");
+});
+
+test("that rule is advised if the Application is in another repository", async () => {
+  const { run, runJson } = await scaleToZero("zero-elsewhere");
+  const advice = /add it to ignoreDifferences of the Application .* RespectIgnoreDifferences=true/;
+  expect((await runJson("check")).findings).toMatchObject([
+    { message: expect.stringContaining("until ScaledObject web lowers it"), advice: expect.stringMatching(advice) },
+  ]);
+  expect((await run("resolve")).stdout).toMatch(advice);
+});
