@@ -52,6 +52,13 @@ describe("a text", () => {
     expect((await runJson("resolve")).fields[0].hunks).toMatchObject([{ changedBy: "both" }]);
   });
 
+  test("of a mebibyte gets the whole-value choices, and the reason", async () => {
+    const rest = `# ${"x".repeat(1021)}\n`.repeat(1024);
+    const [finding] = (await setUpText(mine + rest, theirs + rest, "server.conf", base).runJson("check")).findings;
+    expect(finding.advice).toContain("No merge is offered: the value is too large to merge quickly");
+    expect(listIntents(finding).sort()).toEqual(["keep-mine", "leave", "take-theirs"]);
+  });
+
   test.each([
     ["holds access rules", mine, theirs, "policy.csv"],
     ["would have a setting twice", `${base}gzip on;\n`, `gzip off;\n${base}`, "server.conf"],
@@ -77,6 +84,48 @@ test("a list that is too long to merge gets the whole-value choices, and the rea
     "keep-mine",
     "take-theirs",
   ]);
+});
+
+describe("resolve at ten times the size", () => {
+  /** Each side changes every tenth entry. */
+  const listEntries = (length: number, changed: number): string[] =>
+    Array.from({ length }, (_, index) => `--flag${index}=${index % 10 === changed}`);
+  const printArguments = (args: readonly string[]) =>
+    `template:\n  spec:\n    containers:\n    - name: app\n      args:\n${args.map((flag) => `      - ${flag}`).join("\n")}`;
+  const setUpList = (length: number) =>
+    setUpHistory(
+      { template: { spec: { containers: [{ name: "app", args: listEntries(length, -1) }] } } },
+      `kind: PodTemplate\n${printArguments(listEntries(length, 0))}\n`,
+      `template:\n  spec:\n    containers:\n    - name: app\n      args: [${listEntries(length, 5)}]`,
+    );
+  const setUpText = (length: number) =>
+    setUpHistory(
+      { data: { conf: `${listEntries(length, -1).join("\n")}\n` } },
+      `kind: ConfigMap\ndata:\n  conf: |\n    ${listEntries(length, 0).join("\n    ")}\n`,
+      `data:\n  conf: ${JSON.stringify(`${listEntries(length, 5).join("\n")}\n`)}`,
+    );
+
+  test.each([
+    ["a list", setUpList],
+    ["a text", setUpText],
+  ])("takes no more than n log n for %s", { tags: "cpu-ratio" }, async (_, setUpValue) => {
+    const measure = async (length: number): Promise<number> => {
+      const { runJson } = setUpValue(length);
+      const times: number[] = [];
+      for (let turn = 0; turn < 3; turn++) {
+        const start = process.threadCpuUsage();
+        const { fields } = await runJson("resolve --choose-all kubectl-edit=merge");
+        const { user, system } = process.threadCpuUsage(start);
+        expect(fields).toMatchObject([{ chosen: "merge" }]);
+        times.push(user + system);
+      }
+      return Math.min(...times);
+    };
+    const large = await measure(4_500);
+    const small = await measure(450);
+    // n log n gives 14, and quadratic work 100.
+    expect(large / small).toBeLessThan(20);
+  });
 });
 
 test("a route that was added to a nested list is named, with what force does to it", async () => {

@@ -49,7 +49,7 @@ test("changes on either side of an unchanged line are both kept", () => {
   );
 });
 
-test("a text in which both sides changed many lines merges in linear time", () => {
+test("a text in which both sides changed many lines merges in linear time", { tags: "cpu-ratio" }, () => {
   expectLinearGrowth(40_000, (length) => {
     const print = (changed: number): string =>
       Array.from({ length }, (_, index) => (index % 2 ? "},\n" : `${index}: ${index % 8 === changed}\n`)).join("");

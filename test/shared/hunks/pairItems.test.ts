@@ -76,7 +76,7 @@ test.each<[string, (index: number, version: number) => unknown]>([
   ["named items", (index, version) => ({ name: `item-${index}`, version })],
   ["items with one name", (index, version) => ({ name: "item", index, version })],
   ["items that are all alike", (_, version) => ({ a: 1, b: 2, version })],
-])("pairing changed %s takes linear time", (_, createItem) => {
+])("pairing changed %s takes linear time", { tags: "cpu-ratio" }, (_, createItem) => {
   expectLinearGrowth(4_000, (length) => {
     const createList = (version: number) =>
       listAt(fromPlainJson(Array.from({ length }, (_, index) => createItem(index, version))));

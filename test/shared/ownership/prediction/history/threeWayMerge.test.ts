@@ -12,7 +12,9 @@ const context = {
   kind: { type, schemaSource: "server" },
 } as const;
 
-test("a list in which each side changed every item and added others is merged and described in linear time", () => {
+test("a list in which each side changed every item and added others is merged and described in linear time", {
+  tags: "cpu-ratio",
+}, () => {
   expectLinearGrowth(2_400, (length) => {
     const createItems = (prefix: string, ...ports: readonly number[]) =>
       Array.from({ length }, (_, index) => ({ name: `${prefix}${index}`, ports }));
