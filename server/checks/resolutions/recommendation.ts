@@ -16,6 +16,7 @@ import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { isCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
@@ -118,12 +119,12 @@ function needsUsersJudgement(dispute: Dispute): boolean {
  * Says why forcing this conflict takes nothing from anybody. Undefined if it may, or if the other manager would restore
  * the conflict. It knows nothing of the apply's other conflicts.
  */
-export function findHarmlessForce(dispute: Dispute): HarmlessForce | undefined {
+export const findHarmlessForce: (dispute: Dispute) => HarmlessForce | undefined = memoize((dispute) => {
   if (dispute.kind !== "conflict" || dispute.habit === "rewrites") return undefined;
   const reason = findReasonToForce(dispute);
   if (reason === undefined || needsUsersJudgement(dispute) || findAdoption(dispute) !== undefined) return undefined;
   return doesDamage(dispute, "keep-mine") ? undefined : reason;
-}
+});
 
 function findReasonToForce(dispute: Dispute): HarmlessForce | undefined {
   const { snapshot, field, authorship } = dispute;

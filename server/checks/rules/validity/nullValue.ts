@@ -72,7 +72,7 @@ export const nullValue: Rule = {
       }
       const otherOwners = listOtherOwnersOfSubfields(snapshot, path);
       const predictedValue = valueAtPath(predictedObject, path, kind.type);
-      if (findFieldDeletedByNull(snapshot, path) !== undefined) {
+      if (otherOwners.length > 0 && isDeletedByNull(snapshot, path)) {
         const detail = `delete ${fieldName}, including fields owned by ${formatOwnerNames(snapshot, otherOwners)}: in a patch, null deletes the whole field`;
         report({
           path,
@@ -94,13 +94,18 @@ export const nullValue: Rule = {
 
 /** The live list or map that a null in a patch deletes, if other managers own some of it. */
 export function findFieldDeletedByNull(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
-  const { object, kind, live } = snapshot;
-  const predictedObject = predict(snapshot).result?.object;
-  if (predictedObject === undefined || valueAtPath(predictedObject, path, kind.type) !== undefined) return undefined;
-  const managers = listOtherOwnersOfSubfields(snapshot, path);
-  if (managers.length === 0 || valueAtPath(object.value, path, kind.type) !== null) return undefined;
+  const { kind, live } = snapshot;
+  const managers = isDeletedByNull(snapshot, path) ? listOtherOwnersOfSubfields(snapshot, path) : [];
+  if (managers.length === 0) return undefined;
   const liveValue = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
   return { path, managers, live: liveValue, sent: null, certainty: { kind: "certain" } };
+}
+
+function isDeletedByNull(snapshot: Snapshot, path: FieldPath): boolean {
+  const { object, kind } = snapshot;
+  const predictedObject = predict(snapshot).result?.object;
+  if (predictedObject === undefined || valueAtPath(predictedObject, path, kind.type) !== undefined) return false;
+  return valueAtPath(object.value, path, kind.type) === null;
 }
 
 /**

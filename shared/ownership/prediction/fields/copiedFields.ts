@@ -15,6 +15,7 @@ import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 import { hasCopiedManifest } from "../../owners/roles.ts";
 import { listEarlierValues } from "../history/earlierVersions.ts";
+import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { predictObjectAfterApply } from "./droppedFields.ts";
 import { isWholeObjectKnown, type Leftover } from "./leftovers.ts";
 
@@ -28,9 +29,15 @@ export const listCopyingEntries: (snapshot: Snapshot) => readonly ManagedFieldsE
 const handedOverPaths: readonly FieldPath[] = [fieldPath("spec", "replicas"), fieldPath("status")];
 
 export function findCopiedLeftovers(snapshot: Snapshot): readonly Leftover[] {
-  const { live, kind, object } = snapshot;
   const copies = listCopyingEntries(snapshot);
-  if (copies.length === 0 || live.state !== "live" || !isWholeObjectKnown(snapshot)) return [];
+  return copies.length === 0 ? [] : findLeftoversOfCopies(snapshot, copies);
+}
+
+const findLeftoversOfCopies = memoizeByHistory(computeLeftovers);
+
+function computeLeftovers(snapshot: Snapshot, copies: readonly ManagedFieldsEntry[]): readonly Leftover[] {
+  const { live, kind, object } = snapshot;
+  if (live.state !== "live" || !isWholeObjectKnown(snapshot)) return [];
   const manifest = mergeStringDataIntoData(object.value);
   const objectAfter = predictObjectAfterApply(snapshot);
   const ownEntries = live.live.managedFields.filter((entry) => isEntryOfApplier(snapshot, entry));

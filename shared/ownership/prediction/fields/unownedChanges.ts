@@ -16,6 +16,7 @@ import { isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 import { findFieldBase, isSameValue } from "../history/fieldBase.ts";
+import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { type FieldConflict, predict } from "../predict.ts";
 import { predictObjectAfterApply } from "./droppedFields.ts";
 import { splitDifference } from "./valueDifferences.ts";
@@ -51,13 +52,18 @@ function holdsEntries(objectType: SchemaType, path: FieldPath): boolean {
 
 /** The changes of other writers among `listUnownedDifferences`. */
 export function listUndoneUnownedChanges(snapshot: Snapshot): readonly FieldConflict[] {
-  return listUnownedDifferences(snapshot).filter((field) => {
+  const differences = listUnownedDifferences(snapshot);
+  return differences.length === 0 ? [] : selectUndoneChanges(snapshot, differences);
+}
+
+const selectUndoneChanges = memoizeByHistory((snapshot: Snapshot, differences: readonly FieldConflict[]) =>
+  differences.filter((field) => {
     // No server default is zero, so somebody wrote it after the applier, whose own write would have had an owner.
     if (isScaleToZero(field)) return hasAppliedBefore(snapshot);
     const base = findFieldBase(snapshot, field.path);
     return base.kind === "proven" && !base.mayBeUnapplied && !isSameValue(snapshot, field.path, base.value, null);
-  });
-}
+  }),
+);
 
 export function isScaleToZero({ path, live }: Pick<FieldConflict, "path" | "live">): boolean {
   return live === 0 && equalPaths(path, replicasPath);
