@@ -156,7 +156,10 @@ async function playFixes(
   for (const finding of await editor.findings()) {
     const [first] = await editor.fixes(finding);
     if (finding.code === "removes-field") editor.clipboard = first?.copies;
-    else if (finding.code === "apply-conflict") expect(finding.advice).toMatch(/^To keep your change, apply once with/);
+    else if (finding.code === "apply-conflict")
+      expect(finding.advice).toMatch(
+        /^To keep your change, apply once with|^Apply once with .*, which overwrites nothing of theirs/,
+      );
     else expect(finding.severity, finding.message).toBe("hint");
   }
   editor.close();
