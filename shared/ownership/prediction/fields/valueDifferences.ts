@@ -51,5 +51,7 @@ function indexChildren(
   value: Value | undefined,
   type: SchemaType | undefined,
 ): ReadonlyMap<string, MapFieldOrListItem> {
-  return new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
+  const toKey = ({ element }: MapFieldOrListItem): string =>
+    element.kind === "field" ? element.name : serializePathElement(element);
+  return new Map(listValueChildren(value, type).map((child) => [toKey(child), child]));
 }
