@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { declarePartialOrComplete } from "../../server/checks/fixes/applyAs.ts";
 import { fixes } from "../../server/checks/fixes/fixes.ts";
+import { forceFirstApply } from "../../server/checks/fixes/force.ts";
 import { skipChartCrds } from "../../server/checks/fixes/skipCrds.ts";
 import { settlingCases } from "../controllers/settling/cases.ts";
 import { isFix } from "../support/check.ts";
@@ -35,6 +36,8 @@ test("every fix has a scenario", () => {
   ]);
   // That flag changes which objects Helm sends, which chartCrds.test.ts plays.
   tried.add(skipChartCrds.id);
+  // That fix is for a saved object alone. It copies the flag with which `keep-mine` forces a first apply.
+  tried.add(forceFirstApply.id);
   expect(fixes.map(({ id }) => id).filter((id) => !tried.has(id))).toEqual([]);
 });
 

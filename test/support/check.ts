@@ -1,7 +1,7 @@
 /** Assertions on fixtures. They are exact: a missing finding fails, and so does an unexpected one. */
 
 import { expect } from "vitest";
-import type { OfferedFix, SavedFile } from "../../server/checks/fixes/fix.ts";
+import type { OfferedFix } from "../../server/checks/fixes/fix.ts";
 import { fixAll } from "../../server/checks/fixes/fixAll.ts";
 import { listSimulatedFixes } from "../../server/checks/fixes/fixes.ts";
 import { checkSnapshot } from "../../server/checks/resolutions/checkSnapshot.ts";
@@ -89,14 +89,13 @@ export function applied(text: string, edits: readonly TextEdit[]): string {
     .reduce((result, { range, newText }) => result.slice(0, range.start) + newText + result.slice(range.end), text);
 }
 
-/** The findings with their fixes, as of a file that is saved. */
+/** The findings with their fixes. */
 function findingsOf({ snapshots }: Fixture): { snapshot: Snapshot; finding: Finding; offers: readonly OfferedFix[] }[] {
-  const file = (): SavedFile => ({ source: ["-f", "/shop/web.yaml"], objects: snapshots });
   return snapshots.flatMap((snapshot) =>
     checkSnapshot(snapshot).map((finding) => ({
       snapshot,
       finding,
-      offers: listSimulatedFixes({ ...finding, snapshot, file }),
+      offers: listSimulatedFixes({ ...finding, snapshot }),
     })),
   );
 }

@@ -23,15 +23,15 @@ interface OpenFixture {
   readonly session: Session;
   readonly root: string;
   readonly text: string;
-  /** The finding at `$0`, or the only one. */
-  readonly finding: FileFinding;
+  /** The findings at `$0`, or all. */
+  readonly findings: readonly FileFinding[];
 }
 
 /**
  * Opens a fixture's manifest as a saved file. Its live object is in a cluster if it names a context, and otherwise in a
  * file.
  */
-async function openFixture(source: string): Promise<OpenFixture> {
+export async function openFindings(source: string): Promise<OpenFixture> {
   const { text, cursor, snapshots } = readFixture(source);
   const [{ applier, live } = expect.unreachable()] = snapshots;
   if (!applier.decided || live.state !== "live")
@@ -64,8 +64,14 @@ async function openFixture(source: string): Promise<OpenFixture> {
   const findings = (await session.getDiagnostics(uri)).filter(
     ({ range }) => cursor === undefined || lines.positionAt(range.start).line === lines.positionAt(cursor).line,
   );
-  expect(findings.map(({ message }) => message)).toHaveLength(1);
-  return { session, root, text, finding: findings[0] ?? expect.unreachable() };
+  return { session, root, text, findings };
+}
+
+/** Like `openFindings`, for a fixture with exactly one such finding. */
+async function openFixture(source: string): Promise<OpenFixture & { readonly finding: FileFinding }> {
+  const fixture = await openFindings(source);
+  expect(fixture.findings.map(({ message }) => message)).toHaveLength(1);
+  return { ...fixture, finding: fixture.findings[0] ?? expect.unreachable() };
 }
 
 export async function readMenu(source: string): Promise<readonly MenuEntry[]> {

@@ -47,7 +47,7 @@ export function startSession(
   } = options;
   const { now = () => Date.parse("2026-01-02T00:00:00Z") } = options;
   // A busy machine must not be mistaken for a hung disk.
-  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], isSavedTimeoutMs: 60_000 });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const session = createSession({
     settings: readSettings({
       live: { files: ["live/**"] },

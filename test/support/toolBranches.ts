@@ -15,6 +15,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
   ],
   "Advice or a printed command quotes a tool's own option.": [
     "server/checks/fixes/force.ts",
+    "server/checks/fixes/forcedApply.ts",
     "server/checks/rules/advice/tool.ts",
     "server/io/files/index/undeployedFiles.ts",
     "server/checks/fixes/skipCrds.ts",

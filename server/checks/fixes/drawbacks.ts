@@ -15,7 +15,6 @@ import type { FindingToFix, Fix, FixDrawback, OfferedFix } from "./fix.ts";
 
 /** The remark for each drawback, in menu order. */
 const remarksByDrawback: Readonly<Record<FixDrawback, string>> = {
-  dropsItems: "drops others' items",
   discardsEdit: "undoes your edit",
   pinsValue: "it keeps changing",
 };

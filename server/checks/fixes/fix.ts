@@ -1,7 +1,6 @@
 /** The quick fix interface: given a finding, a provider proposes fixes that resolve it. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import type { Intent } from "../../../shared/intents.ts";
 import type { FieldRemoval } from "../../../shared/manifest/dropFields.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
@@ -14,13 +13,8 @@ export interface FindingToFix {
   /** The index of the path's occurrence, if the path appears more than once in the text. */
   readonly ordinal: number;
   readonly snapshot: Snapshot;
-  /** Lists the objects in the same apply that have conflicts, since a force flag affects all of them. */
-  readonly listConflictingSnapshots?: () => readonly Snapshot[];
-  /**
-   * Returns the file as it is saved on disk, which is what a copied kubectl command would apply. Returns undefined if a
-   * command cannot refer to the file.
-   */
-  readonly file?: () => SavedFile | undefined;
+  /** Whether some object of the file has a conflict, which a force flag would override too. */
+  readonly hasConflictInFile?: boolean;
   /** Replaces `simulateEdits`, so that the caller can cache its results. */
   readonly simulate?: (snapshot: Snapshot, edits: readonly TextEdit[]) => Snapshot | undefined;
   /** Only a preferred offer is needed, so the fix can skip computing others. */
@@ -29,18 +23,11 @@ export interface FindingToFix {
   readonly wantsHoverLinksOnly?: true;
 }
 
-/** A saved file or kustomization folder that is applied as a unit, with all its objects. */
-export interface SavedFile {
-  /** kubectl's input flags and their arguments. */
-  readonly source: readonly ["-f" | "-k", ...string[]];
-  readonly objects: readonly Snapshot[];
-}
-
 /**
- * Why a user might regret a fix. `dropsItems`: list items of other managers are lost for good. `discardsEdit`: it
- * undoes the user's own edit. `pinsValue`: it writes a value into the file that a controller keeps changing.
+ * Why a user might regret a fix. `discardsEdit`: it undoes the user's own edit. `pinsValue`: it writes a value into the
+ * file that a controller keeps changing.
  */
-export type FixDrawback = "dropsItems" | "discardsEdit" | "pinsValue";
+export type FixDrawback = "discardsEdit" | "pinsValue";
 
 /** A quick fix: one way to resolve a finding. `PlanFix` and `FileFix` extend it with the files that it edits. */
 export interface Fix {
@@ -115,15 +102,10 @@ export interface OfferedFix extends Fix, FixMechanics {
   readonly resolves: readonly { readonly snapshot: Snapshot; readonly code: string; readonly path: FieldPath }[];
 }
 
-/** Proposes one kind of fix. */
+/** Proposes one kind of fix. None does what an intent does: a dispute's resolutions come from `checks/resolutions`. */
 export interface FixProvider {
   readonly id: string;
   /** The codes of the findings that its fixes can resolve. */
   readonly findingCodes: readonly string[];
-  /**
-   * Names the dispute resolution that does the same as this fix, by its intent (such as `take-over`). The fix is not
-   * offered if the finding's dispute has a proposal for that intent.
-   */
-  readonly replacedBy?: Intent;
   propose(target: FindingToFix): FixProposal | readonly FixProposal[];
 }

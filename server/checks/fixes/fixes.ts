@@ -4,8 +4,6 @@
  */
 
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
-import { findDispute } from "../resolutions/dispute.ts";
-import { listProposals } from "../resolutions/proposals.ts";
 import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "../resolutions/simulateEdits.ts";
 import { buildOrderedWriteEdits } from "../resolutions/writeLiveValue.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
@@ -17,12 +15,11 @@ import type { FindingToFix, FixProvider, IdentifiedProposal, OfferedFix } from "
 import { forceFirstApply } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
 import { restoreMergeKey } from "./keepItemKey.ts";
-import { mergeManagedFieldsEntry } from "./mergeEntry.ts";
-import { proposePreferredResolution } from "./preferredResolution.ts";
 import { removeDuplicate } from "./removeDuplicate.ts";
 import { removeField } from "./removeField.ts";
 import { renameField } from "./renameField.ts";
 import { addOrRemoveQuotes } from "./retypeValue.ts";
+import { proposeSafeResolution } from "./safeResolution.ts";
 import { skipChartCrds } from "./skipCrds.ts";
 import { useLiveOrder } from "./useLiveOrder.ts";
 import { useLiveValue } from "./useLiveValue.ts";
@@ -30,7 +27,6 @@ import { writeAsStored } from "./writeAsStored.ts";
 
 /** All fix providers, in menu order. The resolutions of disputes are offered separately, by `checks/resolutions`. */
 export const fixes: readonly FixProvider[] = [
-  mergeManagedFieldsEntry,
   useLiveValue,
   useLiveOrder,
   restoreMergeKey,
@@ -129,22 +125,14 @@ function judgeFix(target: FindingToFix, offer: OfferedFix): JudgedFix | undefine
  */
 export function proposePreferredFixes(finding: FindingToFix): readonly OfferedFix[] {
   const target: FindingToFix = { ...finding, wantsPreferredOnly: true };
-  const resolution = proposePreferredResolution(target);
-  const offers = proposeFixes(target);
-  return resolution === undefined ? offers : [...offers, ...toOffers(target, [resolution])];
+  return [...proposeFixes(target), ...toOffers(target, proposeSafeResolution(target))];
 }
 
 function proposeFixes(target: FindingToFix): readonly OfferedFix[] {
   const proposals = fixes
-    .filter((fix) => fix.findingCodes.includes(target.code) && !isReplacedByResolution(fix, target))
+    .filter((fix) => fix.findingCodes.includes(target.code))
     .flatMap((fix) => [fix.propose(target)].flat().map((proposal) => ({ ...proposal, id: fix.id })));
   return toOffers(target, proposals);
-}
-
-function isReplacedByResolution({ replacedBy }: FixProvider, target: FindingToFix): boolean {
-  if (replacedBy === undefined) return false;
-  const dispute = findDispute(target.snapshot, target);
-  return dispute !== undefined && listProposals(dispute, replacedBy).length > 0;
 }
 
 function toOffers(

@@ -9,18 +9,21 @@ import { findMissingIgnoredFields } from "../../../shared/ownership/prediction/f
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
+import { findDispute } from "../resolutions/dispute.ts";
 import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
-/** Adds missing live fields to the file, so that they are kept and owned. Never offered for Secrets. */
+/** Adds missing live fields to the file, so that they are kept and owned. Never offered for a dispute or a Secret. */
 export const addLiveFieldsToFile: FixProvider = {
   id: "keep-field",
   findingCodes: ["ignored-field", "removes-field", "keeps-field"],
   propose(target) {
     const { snapshot, path, wantsPreferredOnly } = target;
-    const missingFields = wantsPreferredOnly || snapshot.object.kind === "Secret" ? [] : listMissingFields(target);
+    if (wantsPreferredOnly || snapshot.object.kind === "Secret" || findDispute(snapshot, target) !== undefined)
+      return [];
+    const missingFields = listMissingFields(target);
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
     if (writes.length === 0) return [];
     // `serviceAccountName: "default"` is the only write that does not copy a live value. See `listMissingFields`.

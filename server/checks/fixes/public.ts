@@ -2,17 +2,16 @@
 
 export { exportFixLink, removeServerSetFields } from "./cleanExport.ts";
 export { addDrawbackToTitle, compareByDrawback } from "./drawbacks.ts";
-export type { FindingToFix, Fix, OfferedFix, SavedFile } from "./fix.ts";
+export type { FindingToFix, Fix, OfferedFix } from "./fix.ts";
 export { fixAll } from "./fixAll.ts";
 export { listHoverLinkFixes, listPreferredFixes, listSimulatedFixes } from "./fixes.ts";
-export { composeForcedKubectlApply } from "./force.ts";
-export { type LiveField, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
+export { composeForcedKubectlApply, type SavedFile } from "./forcedApply.ts";
+export { type ChosenField, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
-export { leaveFieldId } from "./preferredResolution.ts";
+export { leaveFieldId } from "./safeResolution.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";
 export {
   describeWhatNewClusterLacks,
   findUnownedFields,
-  ownEditReason,
   type UnownedField,
 } from "./unowned/unownedFields.ts";

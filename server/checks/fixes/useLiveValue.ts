@@ -9,6 +9,7 @@ import { findImmutableFieldChanges } from "../../../shared/ownership/refusals/va
 import { compareCollections } from "../../../shared/ownership/wording/changeText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { findDispute } from "../resolutions/dispute.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "../resolutions/titles.ts";
 import { buildLiveValueEdits } from "../resolutions/writeLiveValue.ts";
 import type { FixProvider } from "./fix.ts";
@@ -19,14 +20,14 @@ import type { FixProvider } from "./fix.ts";
 export const useLiveValueName = "Use the live value";
 
 /**
- * Writes the live value into the manifest, to leave an immutable field or a running image unchanged. Secret values are
- * masked and never written. Preferred if the values are equivalent.
+ * Writes the live value of a field that no other manager contests: an immutable one, or an image that a pipeline set
+ * under the file's own manager. Secret values are masked and never written. Preferred if the values are equivalent.
  */
 export const useLiveValue: FixProvider = {
   id: "use-live-value",
   findingCodes: ["immutable-field", "spelling", "image-rollback"],
-  replacedBy: "take-theirs",
   propose({ snapshot, code, path, wantsPreferredOnly }) {
+    if (findDispute(snapshot, { code, path }) !== undefined) return [];
     const change = findLiveAndSentValues(snapshot, code, path);
     if (
       change?.live === undefined ||

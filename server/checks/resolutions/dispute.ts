@@ -41,16 +41,19 @@ import { applyConflict } from "../rules/ownership/applyConflict.ts";
 import { contestedField } from "../rules/ownership/contestedField.ts";
 import { editedByHand, groupAddedFields } from "../rules/ownership/editedByHand.ts";
 import { imageRollback } from "../rules/ownership/imageRollback.ts";
+import { keepsField } from "../rules/ownership/keepsField.ts";
 import { selfConflict } from "../rules/ownership/selfConflict.ts";
 import { takesOver } from "../rules/ownership/takesOver.ts";
 import { groupLeftBehindFields, leftBehind } from "../rules/removals/leftBehind.ts";
 import { listDroppedSecretKeys } from "../rules/removals/lostSecretKeys.ts";
 import { removesField } from "../rules/removals/removesField.ts";
+import { findHalfRemovedItem } from "../rules/retirement/conflictAdvice.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { invalidField } from "../rules/validity/invalidField.ts";
 import { findFieldDeletedByNull, nullValue } from "../rules/validity/nullValue.ts";
 import { findFlippingField } from "./flippingField.ts";
+import { listAnonymouslyHeldFields } from "./heldFields.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
 
 /** The codes of the findings that are about another manager's field. */
@@ -68,7 +71,7 @@ const disputeCodes: readonly string[] = [
 ].map(({ code }) => code);
 
 /** The codes of the findings about a value of the file. Such a finding is a dispute only if it names another manager. */
-const valueCodes: readonly string[] = [invalidField.code, excludedField.code, nullValue.code];
+const valueCodes: readonly string[] = [invalidField.code, excludedField.code, nullValue.code, keepsField.code];
 
 /** A cheap test before `findDispute`: false if the finding cannot have a dispute. */
 export function mayBeDisputed({
@@ -105,16 +108,21 @@ const getDisputeCache = memoize(
   (_: Snapshot) => new Map<CommitHistory | undefined, Map<string, readonly (Dispute | undefined)[]>>(),
 );
 
+/** Completes a dispute with who changed its field, and how the field's other managers behave. */
+export function createDispute(subject: Omit<Dispute, "authorship" | "habit">): Dispute {
+  const authorship = findAuthorship(subject.snapshot, subject.field);
+  return { ...subject, authorship, habit: findWriterHabit(subject.snapshot, subject.field, authorship) };
+}
+
 function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Dispute | undefined {
   const leftovers = listLeftoversOfFinding(snapshot, code, path);
   const [firstLeftover] = leftovers;
-  const toDispute = (kind: Dispute["kind"], field: FieldConflict): Dispute => {
-    const authorship = findAuthorship(snapshot, field);
-    return { snapshot, code, kind, field, leftovers, authorship, habit: findWriterHabit(snapshot, field, authorship) };
-  };
+  const toDispute = (kind: Dispute["kind"], field: FieldConflict): Dispute =>
+    createDispute({ snapshot, code, kind, field, leftovers });
   if (firstLeftover !== undefined) {
     const managers = [...new Set(leftovers.map(({ owner }) => owner))];
-    if (code === excludedField.code) return toDispute("excluded", { ...readField(snapshot, path), managers });
+    if (code === excludedField.code || code === invalidField.code)
+      return toDispute("excluded", { ...readField(snapshot, path), managers });
     return toDispute("extra", {
       path,
       managers,
@@ -146,6 +154,8 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
 
 function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPath): readonly Leftover[] {
   if (code === removesField.code) return listDroppedSecretKeys(snapshot, path);
+  if (code === keepsField.code) return listAnonymouslyHeldFields(snapshot, path);
+  if (code === invalidField.code) return [findHalfRemovedItem(snapshot, path) ?? []].flat();
   if (code === excludedField.code) {
     const pair = findExclusiveFieldPairs(snapshot).find((candidate) => equalPaths(candidate.path, path));
     return pair === undefined

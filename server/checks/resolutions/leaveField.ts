@@ -6,11 +6,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import {
-  areControllers,
-  hasItemsToKeep,
-  includesAutoscaler,
-} from "../../../shared/ownership/consequences/controllers.ts";
+import { areControllers, hasItemsToKeep } from "../../../shared/ownership/consequences/controllers.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -18,7 +14,6 @@ import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.t
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { predictObjectAfterApply } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
-import { isEditedByUser } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import {
   type FieldConflict,
   listOverwrittenFields,
@@ -27,7 +22,6 @@ import {
 } from "../../../shared/ownership/prediction/predict.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { isInjectedValue } from "../rules/advice/force.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
@@ -67,19 +61,6 @@ export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolea
   )
     return false;
   return hasItemsToKeep(snapshot, field.path) && !hasPendingEdit(snapshot, field.path);
-}
-
-/**
- * Whether removing a scalar from the file, to leave it to its controllers, would drop a user's edit that a forced apply
- * could make permanent. Many operators only fill in or normalize their custom resource, and accept a forced value.
- * Autoscalers and injectors overwrite a forced value, so the result is false for them.
- */
-export function dropsLastingEdit(snapshot: Snapshot, conflict: FieldConflict): boolean {
-  const { path, managers, sent } = conflict;
-  if (hasChildren(sent) || !areControllers(snapshot, managers)) return false;
-  return (
-    !includesAutoscaler(snapshot, managers) && !isInjectedValue(snapshot, conflict) && isEditedByUser(snapshot, path)
-  );
 }
 
 /**

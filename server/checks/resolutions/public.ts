@@ -19,12 +19,10 @@
  *
  * In the editor, a finding carries its proposals as offers (`offers.ts`). `editor/lsp/contestedFields.ts` tries them
  * when typing pauses, and the squiggle, lens, hover and quick fixes are all printed from those that pass. `fixesAt`
- * computes no resolution. "Fix all" and `fix` make the few that are safe unasked
- * (`checks/fixes/preferredResolution.ts`).
+ * computes no resolution.
  *
- * Two commands do not start from a dispute. `fix --keep-live` also covers fields without a finding, so it selects its
- * fields itself, and writes them as `take-theirs` does. `explain` has its own advice where it has only an error text,
- * and so nothing to simulate.
+ * "Fix all", `fix`, `fix --unowned` and `fix --keep-live` choose their intents in `unasked.ts`. `explain` has its own
+ * advice where it has only an error text, and so nothing to simulate.
  */
 
 export { type Adoption, findAdoption } from "./adoption.ts";
@@ -51,7 +49,7 @@ export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { listProposals } from "./proposals.ts";
-export { mayWidenAccess, orderIntents } from "./recommendation.ts";
+export { orderIntents } from "./recommendation.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
@@ -59,6 +57,7 @@ export type { OptionText } from "./steps.ts";
 export { describeOption, planCommands, withApplyOptions, withCommands } from "./steps.ts";
 export { computeTextEdits } from "./textEdits.ts";
 export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
+export { chooseForUnowned, explainNotLeaving } from "./unasked.ts";
 export {
   buildLiveValueEdits,
   type FieldChange,

@@ -140,7 +140,7 @@ function findReasonToForce(dispute: Dispute): HarmlessForce | undefined {
  * Whether leaving the field may drop an edit of the user's. That includes a committed edit that may not be applied yet,
  * unless an autoscaler or injector would replace it anyway.
  */
-function mayDropOwnEdit({ snapshot, field, authorship }: Dispute): boolean {
+export function mayDropOwnEdit({ snapshot, field, authorship }: Dispute): boolean {
   if (authorship.hasOwnEdit) return true;
   return (
     !includesAutoscaler(snapshot, field.managers) &&

@@ -86,9 +86,7 @@ export async function findHover(
   const request = { isLineRemovable, describeVerdict: () => describeVerdictOf(context, file, object, findStanding) };
   const hover = buildObjectHover(context, object, position.offset, request, findUnitProblem(builds.listUnits(file)));
   if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
-    const fixes = hover.actions.includes("resolve")
-      ? []
-      : listFixesInScope({ context, file, build }, position.range, false);
+    const fixes = hover.actions.includes("resolve") ? [] : listFixesInScope({ context, file, build }, position.range);
     return adaptHoverToSource(hover, position, build, selectHoverLinkFixes(fixes));
   }
   return hover && prependDryRunReport(hover, verifications.getReport(object));
@@ -203,7 +201,7 @@ function buildObjectHover(
       yamlDocument.start,
     );
     if (locatedHover.actions.includes("resolve")) return { ...locatedHover, fixLinksOffset: start };
-    const fixes = listFixesInRange(analysis, file, { start, end: start }, undefined, listHoverLinkFixes);
+    const fixes = listFixesInRange(analysis, file, { start, end: start }, listHoverLinkFixes);
     return { ...locatedHover, fixes: selectHoverLinkFixes(fixes), fixLinksOffset: start };
   }
   const document = sources.documentCache.document(yamlDocument);

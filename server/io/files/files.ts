@@ -27,13 +27,7 @@ import { createUnindexedPaths, type UnindexedPath, type UnindexedPaths } from ".
 import { createParsedFileCache } from "./parsedFiles.ts";
 import { toAbsolutePath } from "./paths.ts";
 import { createProjectConfigs, type ProjectConfigs, projectConfigName } from "./projectConfig.ts";
-import {
-  limitExceededCode,
-  listPossiblePaths,
-  readTextFile,
-  resolveRealPath,
-  type UnreadableFileHandler,
-} from "./regularFile.ts";
+import { limitExceededCode, listPossiblePaths, resolveRealPath, type UnreadableFileHandler } from "./regularFile.ts";
 import {
   createSavedLiveObjectIndex,
   type SavedLiveObject,
@@ -86,8 +80,6 @@ export interface WorkspaceFilesOptions {
   readonly trusted?: boolean;
   /** Called once for each of the first hundred unreadable files. */
   readonly onUnread?: UnreadableFileHandler;
-  /** How long `isSaved` waits for the disk before a menu is shown, in ms. Defaults to 250. */
-  readonly isSavedTimeoutMs?: number;
 }
 
 export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
@@ -143,8 +135,6 @@ export interface WorkspaceFiles extends Omit<ProjectConfigs, "refresh"> {
   findFirstUnindexedPath(): UnindexedPath | undefined;
   /** Lists the folders that are applied as a whole, by kubectl or by a deployer, and that may include a file. */
   listAppliedFolders(file: string): readonly AppliedFolder[];
-  /** Whether the file on disk has exactly this text. False if the disk is slow to respond. */
-  isSaved(file: string, text: string): Promise<boolean>;
   /** One message for each configured saved-object glob that is not searched, with the reason. */
   listGlobProblems(): readonly string[];
 }
@@ -382,13 +372,6 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     getWorkspaceScope: () => ({ repositoryRoots: getRepositoryRoots(), trusted: options.trusted !== false }),
     listAppliedFolders: (file) => findAppliedFoldersOf(toAbsolutePath(file)),
     getRole: (file) => getOrCompute(caches.roles, file, () => findRole(file)),
-    async isSaved(file, text) {
-      const content = readTextFile(path.resolve(file), 4 * text.length + 3);
-      const timeout = new Promise<undefined>((resolve) =>
-        setTimeout(() => resolve(undefined), options.isSavedTimeoutMs ?? 250),
-      );
-      return (await Promise.race([content.catch(() => undefined), timeout])) === text;
-    },
     listGlobProblems: () => listGlobProblems(getSavedLiveScope()),
   };
 }

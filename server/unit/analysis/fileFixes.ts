@@ -6,7 +6,6 @@ import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile } from "../../checks/fixes/public.ts";
 import { simulateEdits } from "../../checks/resolutions/public.ts";
@@ -26,38 +25,20 @@ const maxFindingsPerMenu = 50;
  */
 const maxSimulatedChars = 500_000;
 
-/** Whether applying the file would conflict, in which case a fix may offer a command that names the file. */
-export function hasConflict(analysis: FileAnalyzer, file: OpenFile): boolean {
-  return analysis
-    .getFileAnalysis(file)
-    .some(({ outcomes }) => outcomes.some((outcome) => outcome?.verdict === "conflict"));
-}
-
-/**
- * Returns the distinct fixes for the findings in a range. `savedSource` is how a suggested command refers to the file;
- * undefined if the text is unsaved.
- */
+/** Returns the distinct fixes for the findings in a range. */
 export function listFixesInRange(
   analysis: FileAnalyzer,
   file: OpenFile,
   range: Range,
-  savedSource: SavedFile["source"] | undefined,
   listFixOffers: typeof listSimulatedFixes = listSimulatedFixes,
 ): readonly FileFix[] {
   const fixesByKey = new Map<string, FileFix>();
   const isGenerated = isGeneratedFile(file.text);
   const documentAnalyses = analysis.getFileAnalysis(file);
-  const getSavedFile = memoize((_: OpenFile) => describeFileForCommand(analysis, file, savedSource));
-  const listConflictSnapshots = (): readonly Snapshot[] =>
-    file.parts
-      .filter((_, index) => documentAnalyses[index]?.outcomes.some((outcome) => outcome?.verdict === "conflict"))
-      .slice(0, maxFindingsPerMenu)
-      .flatMap((document) => analysis.getSnapshots(file, document).filter((snapshot) => snapshot !== undefined));
-  const context = {
-    file: () => getSavedFile(file),
-    listConflictingSnapshots: listConflictSnapshots,
-    simulate: simulateEditsCached,
-  };
+  const hasConflictInFile = documentAnalyses.some(({ outcomes }) =>
+    outcomes.some((outcome) => outcome?.verdict === "conflict"),
+  );
+  const context = { hasConflictInFile, simulate: simulateEditsCached };
   for (const [index, document] of file.parts.entries()) {
     if (!rangesTouch({ start: document.start, end: document.start + document.text.length }, range)) continue;
     const documentFindings = locateDocumentFindings(documentAnalyses[index], document, index);

@@ -2,7 +2,7 @@
 
 import type { Range } from "../../../shared/manifest/model.ts";
 import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
-import { hasConflict, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
+import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -16,12 +16,10 @@ import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts
 export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly FileFix[]> {
   const { builds } = context;
   const { version } = file;
-  const ownBuild = builds.getBuild(file);
   const fixes: FileFix[] = [];
-  for (const build of [ownBuild, ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
+  for (const build of [builds.getBuild(file), ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
     const scope = { context, file, build };
-    const isSaved = build === ownBuild && (await isUnitSaved(context, file));
-    fixes.push(...listFixesInScope(scope, range, isSaved), ...(await listSettlingFixes(scope, range)));
+    fixes.push(...listFixesInScope(scope, range), ...(await listSettlingFixes(scope, range)));
   }
   if (file.version !== version) return [];
   const findings = listShownFindings(context, file);
@@ -54,35 +52,10 @@ function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
   return [...fixesByKey.values()];
 }
 
-/**
- * Whether a unit's open files match the disk. Returns false without comparing if the unit has no conflict, since only
- * conflict fixes are commands that read the saved files.
- */
-async function isUnitSaved({ analysis, builds, sources }: QueryContext, file: OpenFile): Promise<boolean> {
-  const renderedFile = builds.getBuild(file)?.file;
-  if (!hasConflict(analysis, renderedFile ?? file)) return false;
-  const sourceFiles = renderedFile === undefined ? [file] : builds.listSourceFiles(renderedFile);
-  const savedFlags = await Promise.all(
-    sourceFiles.map(({ path, text }) => path !== undefined && sources.files.isSaved(path, text)),
-  );
-  return savedFlags.every((isSaved) => isSaved);
-}
-
-/**
- * Lists the quick fixes that need no rendering. If `isSaved`, all of the unit is on disk, so a fix may be a command
- * that reads it.
- */
-export function listFixesInScope(
-  { context, file, build }: FixScope,
-  range: Range,
-  isSaved: boolean,
-): readonly FileFix[] {
+/** Lists the quick fixes that need no rendering. */
+export function listFixesInScope({ context, file, build }: FixScope, range: Range): readonly FileFix[] {
   const { analysis, builds } = context;
-  if (build === undefined)
-    return listFixesInRange(analysis, file, range, isSaved && file.path ? ["-f", file.path] : undefined);
+  if (build === undefined) return listFixesInRange(analysis, file, range);
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];
-  const [, folder] = /^(.*)[\\/]kustomization\.yaml$/.exec(build.path) ?? [];
-  const sourceArguments =
-    isSaved && build.deployer === undefined && folder !== undefined ? (["-k", folder] as const) : undefined;
-  return listFixesForSourceFile({ analysis, build, file }, range, sourceArguments);
+  return listFixesForSourceFile({ analysis, build, file }, range);
 }

@@ -35,7 +35,7 @@ export async function planFileRewrites(
   build: UnitBuild | undefined,
   kind: RewriteKind,
 ): Promise<readonly FileRewrite[]> {
-  if (typeof kind === "object") return planKeepLiveRewrites(context, appliedFile, build, kind.keepLivePaths);
+  if (typeof kind === "object") return planKeepLiveRewrites({ context, file: appliedFile, build }, kind.keepLivePaths);
   if (kind === "unowned") return planUnownedRewrites({ context, file: appliedFile, build });
   const { analysis, fileAt } = context;
   const isSource = (path: string): boolean =>
@@ -96,7 +96,7 @@ function addOverlayOrValuesRewrites(
   const pathsFixedInPlace = new Set(inPlaceRewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
   for (const { renderedFinding } of files.flatMap((file) => pairFindingsWithSources(analysis, build, file))) {
     if (pathsFixedInPlace.has(renderedFinding.path)) continue;
-    const fix = listFixesInRange(analysis, build.file, renderedFinding.range, undefined, listPreferredFixes).find(
+    const fix = listFixesInRange(analysis, build.file, renderedFinding.range, listPreferredFixes).find(
       isClusterSpecificFix,
     );
     const renderedFix = fix && toRenderedObjectFix(analysis, build, renderedFinding.document, fix.edits);

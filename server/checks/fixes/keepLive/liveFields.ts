@@ -6,11 +6,10 @@
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
-import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
-import { isTruthy, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isTruthy } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
@@ -27,25 +26,14 @@ import {
   type DifferingField,
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { hasOwnChange, readRecordedManifest } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { readRecordedManifest } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { selectAdvisedIntents } from "../../resolutions/advice.ts";
-import { findDisputeOfField } from "../../resolutions/dispute.ts";
-import { listProposals } from "../../resolutions/proposals.ts";
+import { chooseLiveValue, type LiveChoice, type LiveField } from "./liveChoice.ts";
 import { findNamedPaths } from "./namedPaths.ts";
 
-/** A field whose live value the manifest lacks. */
-export interface LiveField {
-  readonly path: FieldPath;
-  readonly live: Value;
-  readonly sent: Value | undefined;
-  /** The field's owners, apart from the file's applier. */
-  readonly managers: readonly ManagedFieldsEntry[];
-  /** Whether a controller owns the field, and so will change the value again. */
-  readonly isMoving: boolean;
-}
+export interface ChosenField extends LiveField, LiveChoice {}
 
 /** A field that is not kept. `reason` is phrased to end a sentence. */
 export interface OmittedField {
@@ -59,7 +47,7 @@ export interface OmittedField {
 }
 
 export interface LiveFieldSelection {
-  readonly chosen: readonly LiveField[];
+  readonly chosen: readonly ChosenField[];
   readonly omitted: readonly OmittedField[];
   /** The given paths that name a field of this object. */
   readonly matchedTexts: readonly string[];
@@ -110,7 +98,7 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
     (field) => !remainingFields.some(({ path }) => isAtOrBelow(field.path, path)),
   );
 
-  const chosen: LiveField[] = [];
+  const chosen: ChosenField[] = [];
   const omitted: OmittedField[] = [];
   for (const field of [...coveredFields, ...remainingFields]) {
     const { path, sent, managers, isMoving } = field;
@@ -127,37 +115,30 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
       if (origin !== undefined)
         omitted.push({ path, reason: obstacle === undefined ? `${origin}. ${override}` : origin, isWanted });
     } else if (obstacle !== undefined) omitted.push({ path, reason: obstacle, isWanted });
-    else if (isNamed(field)) chosen.push(field);
-    else if (isMoving) omitted.push({ path, reason: `a controller keeps changing it. ${override}`, isWanted });
+    else if (isMoving && !isNamed(field))
+      omitted.push({ path, reason: `a controller keeps changing it. ${override}`, isWanted });
     else {
-      const keptField = withOwnChanges(snapshot, field);
-      if (keptField === undefined)
+      const choice = chooseLiveValue(snapshot, field, isNamed);
+      if (choice === "dropsOwnEdit")
         omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
-      else chosen.push(keptField);
+      else if (choice === "setByCluster") omitted.push({ path, reason: "every cluster sets it by itself", isWanted });
+      else chosen.push({ ...field, ...choice });
     }
   }
+  const displaced = chosen.flatMap(({ proposal }) => proposal.displaced ?? []);
   for (const { path } of differences.filter(
     (difference) => isNamed(difference) || wasRemovedInCluster(snapshot, difference),
   ))
-    if (valueAtPath(live.live.object, path, kind.type) === undefined)
+    if (
+      valueAtPath(live.live.object, path, kind.type) === undefined &&
+      !displaced.some((other) => isAtOrBelow(path, other))
+    )
       omitted.push({
         path,
         reason: "the live object lacks it. To keep it that way, delete it from your files",
         isWanted: isNamed({ path }),
       });
   return { chosen, omitted, matchedTexts };
-}
-
-/**
- * Returns the field with the value to write: the live value, or a merge if the user has changed another part of the
- * same list or map. Undefined if no known value keeps the user's change.
- */
-function withOwnChanges(snapshot: Snapshot, field: LiveField): LiveField | undefined {
-  if (!hasOwnChange(snapshot, field)) return field;
-  const dispute = findDisputeOfField(snapshot, field.path);
-  if (dispute === undefined || selectAdvisedIntents(dispute).recommended !== "merge") return undefined;
-  const merged = listProposals(dispute, "merge")[0]?.writes?.[0]?.value;
-  return merged === undefined ? undefined : { ...field, live: merged };
 }
 
 /**

@@ -7,10 +7,9 @@
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
-import { labelIntent } from "../../../../shared/intents.ts";
 import { dropFields } from "../../../../shared/manifest/dropFields.ts";
 import { findDefaultOfLiveField, withDefaults } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
@@ -19,6 +18,7 @@ import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts
 import { classifyManager, getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { isRequiredField } from "../../../../shared/ownership/prediction/withoutField.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import {
@@ -34,10 +34,12 @@ import {
 } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { selectAdvisedIntents } from "../../resolutions/advice.ts";
-import { dropsOwnEdit, findDisputeOfField } from "../../resolutions/dispute.ts";
+import { findDisputeOfField } from "../../resolutions/dispute.ts";
 import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../../resolutions/leaveField.ts";
+import type { Dispute } from "../../resolutions/model.ts";
 import { breaksObjectCreation } from "../../resolutions/simulateEdits.ts";
+import { explainNotLeaving } from "../../resolutions/unasked.ts";
+import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import {
   findLastSentManifest,
@@ -71,7 +73,7 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
   const risksByCandidate = new Map(
     candidates.map((candidate) => [
       candidate,
-      describeRemovalRisk(snapshot, candidate) ?? describeBetterResolution(snapshot, candidate),
+      describeRemovalRisk(snapshot, candidate) ?? explainContestedPart(snapshot, candidate),
     ]),
   );
   const safeCandidates = candidates.filter((candidate) => risksByCandidate.get(candidate) === undefined);
@@ -121,32 +123,35 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
     );
     if (isExportedFromCluster(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
   }
+  const isEditedByHand = owners.some((owner) => getManagerRole(snapshot, owner) === "hand");
   if (isExportedFromCluster(snapshot)) {
-    if (!equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null))
+    // A program keeps an item that it added up to date, such as a sidecar's image, so an older export differs from it.
+    // The disputes in the item then say whether the user has edited it.
+    const isUpdatedItem =
+      path.at(-1)?.kind === "key" && !isEditedByHand && listDisputesIn(snapshot, candidate).length > 0;
+    if (!isUpdatedItem && !equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null))
       return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
   }
-  if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand"))
-    return "may be your own field, changed in the cluster";
+  if (isEditedByHand) return "may be your own field, changed in the cluster";
   return isOwnedAtomically && path.at(-1)?.kind === "field"
     ? "owned as a whole, so your own entries would go too"
     : undefined;
 }
 
-export const ownEditReason = "your own edit of it would go too";
-
 /**
- * Returns a reason to keep a contested field in the file, or undefined if there is none. Removing the field amounts to
- * the `leave` resolution. So there is a reason if another resolution is recommended, or if the user's own edit would be
- * lost.
+ * Removing a field amounts to the resolution `leave` for each contested field in it. Explains why the user must choose
+ * that for one of them.
  */
-function describeBetterResolution(snapshot: Snapshot, { path, cause }: UnownedFieldCandidate): string | undefined {
-  const dispute = cause === "otherManager" ? findDisputeOfField(snapshot, path) : undefined;
-  if (dispute === undefined) return undefined;
-  const { recommended } = selectAdvisedIntents(dispute);
-  if (recommended !== undefined && recommended !== "leave")
-    return `"${labelIntent(recommended)}" is recommended instead`;
-  return dropsOwnEdit(dispute, "leave", recommended === "leave") ? ownEditReason : undefined;
+function explainContestedPart(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
+  return listDisputesIn(snapshot, candidate).flatMap((dispute) => explainNotLeaving(dispute) ?? [])[0];
+}
+
+function listDisputesIn(snapshot: Snapshot, { path, cause }: UnownedFieldCandidate): readonly Dispute[] {
+  if (cause !== "otherManager") return [];
+  return [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)]
+    .filter((contested) => isAtOrBelow(toWrittenPath(snapshot, contested.path), path))
+    .flatMap((contested) => findDisputeOfField(snapshot, contested.path) ?? []);
 }
 
 /**

@@ -30,7 +30,7 @@ export function nameFormerDeployer({ names, policy }: Snapshot, owner: ManagedFi
  * Names the other deployers of a retirement. Undefined if all its entries are the applier's own old entries or
  * anonymous.
  */
-export function nameRetiredDeployers(snapshot: Snapshot, retirement: Retirement): string | undefined {
+function nameRetiredDeployers(snapshot: Snapshot, retirement: Retirement): string | undefined {
   const names = listRetiredDeployers(snapshot, retirement);
   return names.length === 0 ? undefined : formatList(names);
 }

@@ -9,7 +9,7 @@ import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { addDrawbackToTitle, leaveFieldId, type SavedFile } from "../../../checks/fixes/public.ts";
+import { addDrawbackToTitle, leaveFieldId } from "../../../checks/fixes/public.ts";
 import { fitFieldIntoTitle, maxTitleLength } from "../../../checks/resolutions/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
@@ -35,18 +35,14 @@ interface BuildSource {
   readonly file: OpenFile;
 }
 
-/** Lists the fixes for the findings in a range of a source file. For `savedSource`, see `listFixesInRange`. */
-export function listFixesForSourceFile(
-  source: BuildSource,
-  range: Range,
-  savedSource?: SavedFile["source"],
-): readonly FileFix[] {
+/** Lists the fixes for the findings in a range of a source file. */
+export function listFixesForSourceFile(source: BuildSource, range: Range): readonly FileFix[] {
   const { analysis, build, file } = source;
   const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
     rangesTouch(sourceFinding.range, range),
   );
   return findingsInRange.slice(0, maxFindingsPerRange).flatMap(({ renderedFinding, sourceFinding }) => {
-    const fixes = listFixesInRange(analysis, build.file, renderedFinding.range, savedSource).flatMap((fix) =>
+    const fixes = listFixesInRange(analysis, build.file, renderedFinding.range).flatMap((fix) =>
       fix.edits.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
     );
     // List edits of a shared file last, because they were simulated for this unit only.

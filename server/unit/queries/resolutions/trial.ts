@@ -225,7 +225,7 @@ function tryObject(
  */
 function isDecidedElsewhere(object: UnitObject, choices: readonly Choice[], path: FieldPath): boolean {
   const disputes = listDisputes(object).filter(({ dispute }) => pathsOverlap(dispute.field.path, path));
-  const isChosen = ({ finding }: UnitDispute): boolean => choices.some((choice) => choice.finding === finding);
+  const isChosen = ({ dispute }: UnitDispute): boolean => choices.some((choice) => choice.dispute === dispute);
   return disputes.length > 0 && disputes.every((other) => other.dispute.kind === "overwrite" && !isChosen(other));
 }
 

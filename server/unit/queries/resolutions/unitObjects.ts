@@ -31,12 +31,14 @@ export interface UnitDispute {
 }
 
 /** One proposal for one dispute. */
-export interface Choice extends UnitDispute {
+export interface Choice extends Omit<UnitDispute, "finding"> {
   readonly proposal: Proposal;
+  /** Set if nobody reviews the edit. It may then neither change a file of other units, nor add a need for force. */
+  readonly isUnreviewed?: true;
 }
 
 /** Whether a choice also decides the field of another dispute. */
-export function decidesToo({ object, proposal }: Choice, other: UnitDispute): boolean {
+export function decidesToo({ object, proposal }: Choice, other: Omit<UnitDispute, "finding">): boolean {
   return (
     other.object === object && proposal.coupled?.some((path) => equalPaths(path, other.dispute.field.path)) === true
   );

@@ -58,6 +58,9 @@ export interface WrittenChoice extends Choice {
   readonly hasSideEffects?: true;
   /** The files in which it adds a `lookup`. */
   readonly lookupFiles?: readonly string[];
+  /** The names of the other fields that writing its values changes. */
+  readonly otherChanges?: readonly string[];
+  readonly editedPaths?: readonly string[];
   /** Set if `editText` names something else that the user must accept, such as one reset of the value. */
   readonly hasDrawback?: true;
 }
@@ -84,7 +87,7 @@ export async function writeChoices(
       if (!originalTexts.has(path)) originalTexts.set(path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "");
       texts.set(path, text);
     }
-    writtenChoices.push({ ...choice, ...written });
+    writtenChoices.push({ ...choice, ...written, editedPaths: [...editedTexts.keys()] });
   }
   const context = choices[0]?.object.scope.context;
   for (const [path, text] of originalTexts)
@@ -139,10 +142,18 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const objectIndex = (build?.file ?? file).parts.indexOf(object.located.yamlDocument);
   const targets = listFieldChanges(choice).map((field) => ({ snapshot, objectIndex, field }));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
+  const isReviewed = choice.isUnreviewed !== true;
   const kept = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
     : keepLiveValues(
-        { analysis: context.analysis, build, fileAt, earlierTexts, mayEditSharedFiles: true, mayMoveFlags: true },
+        {
+          analysis: context.analysis,
+          build,
+          fileAt,
+          earlierTexts,
+          mayEditSharedFiles: isReviewed,
+          mayMoveFlags: isReviewed,
+        },
         targets,
       ));
   if (kept === undefined) return { failure: explainUnpatchedManifest(file) };
@@ -157,6 +168,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     proposal: movesFlags ? withMovedFlags(choice) : proposal,
     editText,
     hasSideEffects: true,
+    otherChanges: sideEffects,
     texts,
     textsBefore,
   };

@@ -3,16 +3,8 @@
  * Invariant: in a review, only a recommended resolution is chosen for the user.
  */
 
-import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
-import {
-  dropsOwnEdit,
-  identifyDispute,
-  listProposals,
-  mayWidenAccess,
-  onlyAddsTo,
-  selectAdvisedIntents,
-} from "../../../checks/resolutions/public.ts";
+import { chooseForUnowned, identifyDispute } from "../../../checks/resolutions/public.ts";
 import type { LocatedUnownedField, ReviewRequest } from "../../types/unowned.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
 import type { Steps } from "../resolutions/trial.ts";
@@ -67,7 +59,7 @@ export async function chooseResolution(
       { tries: "all", choose: () => readChoice(review, target, options) },
       earlier,
     );
-  const wanted = chooseWithoutReview(target, row);
+  const wanted = chooseForUnowned(target.dispute, row?.isSafeToRemove === true);
   const resolved = await resolveDispute(unitObjects, target, { tries: "needed", choose: () => wanted }, earlier);
   const { choice, finding } = resolved;
   const resolution = finding.dispute.resolutions.find(({ intent }) => intent === wanted);
@@ -85,22 +77,4 @@ function readChoice(
   const choice = choices.get(identifyDispute(target.dispute));
   if (choice !== undefined) return intents.find((intent) => intent === choice);
   return isInScope(target, options) ? "recommended" : undefined;
-}
-
-/**
- * Chooses how to resolve a dispute without asking the user. Running the command implies two choices: fields of other
- * managers are left to those managers, and items that those managers added to the file's lists are kept. It never
- * implies dropping an edit of the user's.
- */
-function chooseWithoutReview({ dispute }: UnitDispute, row: LocatedUnownedField | undefined): Intent | undefined {
-  const { recommended } = selectAdvisedIntents(dispute);
-  if (row?.isSafeToRemove && !dropsOwnEdit(dispute, "leave", recommended === "leave")) return "leave";
-  const { kind, field, authorship, habit } = dispute;
-  if (kind !== "conflict") return undefined;
-  if (recommended === "merge" || recommended === "take-theirs") return recommended;
-  if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || habit === "hand") return undefined;
-  return (["merge", "take-theirs"] as const).find((intent) => {
-    const value = listProposals(dispute, intent)[0]?.writes?.[0]?.value;
-    return isCollection(value) && onlyAddsTo(field.sent, value) && !mayWidenAccess(dispute, intent);
-  });
 }

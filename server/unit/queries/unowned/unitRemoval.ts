@@ -8,8 +8,7 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { ownEditReason } from "../../../checks/fixes/public.ts";
-import { identifyDispute, toWrittenPath } from "../../../checks/resolutions/public.ts";
+import { explainNotLeaving, identifyDispute, toWrittenPath } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -108,12 +107,13 @@ function isRemoved({ object, dispute }: UnitDispute, fields: readonly LocatedUno
 /** A contested field counts as removed if its resolution leaves it to its owner. */
 function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute | undefined): LocatedUnownedField {
   if (resolved === undefined) return field;
-  const { choice, finding } = resolved;
+  const { target, choice, finding } = resolved;
   const leaving = finding.dispute.resolutions.find(({ intent }) => intent === "leave");
   if (choice?.proposal.intent !== "leave") {
-    const obstacle = leaving?.dropsEdit
-      ? ownEditReason
-      : (finding.dispute.failures.get("leave") ?? leaving?.editTexts.map((text) => `edit: ${text}`).join());
+    const obstacle =
+      explainNotLeaving(target.dispute) ??
+      finding.dispute.failures.get("leave") ??
+      leaving?.editTexts.map((text) => `edit: ${text}`).join();
     return field.isSafeToRemove && obstacle !== undefined
       ? { ...field, reason: `${field.reason}; ${obstacle}` }
       : field;

@@ -7,7 +7,8 @@ import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapsh
 import type { Intent } from "../../../../shared/intents.ts";
 import { commandsOf, fixTitles } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
-import { readApplyLine, readMenu, readResolution } from "../../../support/resolutions.ts";
+import { listResolutions } from "../../../support/menu.ts";
+import { openFindings, readApplyLine, readMenuIds, readResolution } from "../../../support/resolutions.ts";
 
 const at = "--context=prod --namespace=shop";
 const readCommand = async (intent: Intent, source: string): Promise<string | undefined> =>
@@ -171,8 +172,41 @@ test("an ownerless entry that conflicts can be taken over once the applier has i
 
 test("an ownerless entry that keeps a removed field can be merged", async () => {
   const source = ownerless("gkebackup", "$0data:\n  a: old");
-  expect((await readMenu(source))[0]?.title).toBe("Copy command to merge the old entry (will remove 1 field)");
-  expect(commandsOf(source)["hand-over"]).toContain(printEmptyEntry("gkebackup"));
+  expect(await readMenuIds(source)).toEqual(["take-over", "keep-mine", "take-theirs", "leave"]);
+  expect(await readCommand("take-over", source)).toContain(printEmptyEntry("gkebackup"));
+});
+
+test("a removed field that a running manager keeps is no dispute", async () =>
+  expect(await readMenuIds(ownerless("operator", "$0data:\n  a: old"))).toEqual(["keep-field"]));
+
+test.each([
+  ["ci=Update", ["take-over", "keep-mine"]],
+  ["kubectl-edit=Update", ["keep-mine"]],
+])("the half of a removed item that %s keeps has resolutions", async (owner, intents) => {
+  const containers = "spec:\n  template:\n    spec:\n      containers:\n";
+  const app = "      - name: app # .@ci @ci\n        image: app:1 # @ci\n";
+  const proxy = `      - name: proxy # .@ci @ci .@${owner} @${owner}\n        image: proxy:1 # @ci\n`;
+  const live = `metadata: { name: web, namespace: shop, resourceVersion: "7" }\n${containers}${app}${proxy}`;
+  const { session, findings } = await openFindings(
+    `\n//- manifest\nkind: Deployment\n${containers}${app}//- live context=prod\n${live}`,
+  );
+  const finding = findings.find(({ code }) => code === "invalid-field") ?? expect.unreachable();
+  const resolutions = await listResolutions(session, "web.yaml", finding);
+  expect(resolutions.map(({ id }) => id)).toEqual(intents);
+  for (const { copies } of resolutions) expect(copies).toMatch(/^kubectl patch/);
+});
+
+describe("an object without managedFields", () => {
+  const fixture = (liveOptions: string): string =>
+    `\n//- manifest\nkind: $0ConfigMap\ndata:\n  a: new\n//- live ${liveOptions}\ndata:\n  a: old\n`;
+
+  test("is forced by the resolution of its conflict", async () => {
+    expect(fixTitles(fixture(""))).toEqual([]);
+    expect(await readApplyLine(fixture("").replace("$0", "").replace("a: new", "a: $0new"))).toBe("--force-conflicts");
+  });
+
+  test("gets the force flag if it may have lost them only when it was saved", () =>
+    expect(commandsOf(fixture("state=ownersUnknown"))).toEqual({ force: "--force-conflicts" }));
 });
 
 function ownerless(manager: string, data: string): string {

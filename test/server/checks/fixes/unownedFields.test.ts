@@ -92,6 +92,21 @@ properties:
 `),
     ).toEqual(['locked size: set by "ops"; the object cannot be created without it', 'ticked colour: set by "ops"']));
 
+  test("keeps a contested field of a traffic rule, which a new cluster would lack", () =>
+    expect(
+      listFields(`
+//- manifest manager=ci
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+spec: {ingressClassName: internal, rules: [{host: a.example}]}
+//- live
+spec:
+  ingressClassName: private  # @ops
+  rules:                     # @ci
+    - host: a.example
+`),
+    ).toEqual(['unticked ingressClassName: set by "ops"; without it, more access may be allowed']));
+
   test("keeps an anchor that other fields use", () =>
     expect(
       listFields(

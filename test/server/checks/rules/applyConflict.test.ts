@@ -289,7 +289,7 @@ data:
     checkDiagnostics(`
 //- manifest
 kind: ConfigMap
-^^^^ information first-apply Not checked … data.mode (before-first-apply). Force it once
+^^^^ information first-apply 💡 Not checked … data.mode (before-first-apply). Force it once
 data:
   mode: fast
 //- live state=ownersUnknown
@@ -325,7 +325,7 @@ test("an object without managedFields conflicts with before-first-apply", () =>
   checkDiagnostics(`
 //- manifest
 kind: ConfigMap
-^^^^ hint first-apply 💡 Apply will fail where it changes a value: the object has no managedFields yet. Force this apply, then merge the managedFields entry that it leaves
+^^^^ hint first-apply Apply will fail where it changes a value: the object has no managedFields yet. Force this apply, then merge the managedFields entry that it leaves
 data:
   mode: fast
   ^^^^ error apply-conflict 💡 no field manager is recorded for data.mode (live "slow", file "fast"). To overwrite it, apply once with --force-conflicts

@@ -16,7 +16,7 @@ const root = path.join(import.meta.dirname, "../../../..");
  */
 const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
-  "server/checks/fixes/force.ts": "afterCommand",
+  "server/checks/fixes/forcedApply.ts": "afterCommand",
   "server/cli/audit/nextCommands.ts": "it names commands of this tool, which never write to the cluster",
   "server/cli/resolve/combinedResult.ts": "it quotes a flag of resolve",
   "server/cli/resolve/recipeSteps.ts": "it names resolve, which never writes to the cluster",

@@ -117,7 +117,7 @@ function openFile(
   root: string,
   { name = "role.yaml", manager = "ci", trusted = true, ...options }: SessionChoices = {},
 ) {
-  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [], isSavedTimeoutMs: 60_000 });
+  const files = createWorkspaceFiles({ roots: [root], liveGlobs: [] });
   const apply = manager === "" ? {} : { apply: { manager, with: "server-side" } };
   const session = createUnitSession({
     settings: readSettings({ live: { files: ["live/**"] }, cluster: { connect: "off" }, ...apply }),

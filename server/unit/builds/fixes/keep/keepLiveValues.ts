@@ -17,7 +17,6 @@ import { formatShortFieldPath } from "../../../../../shared/ownership/wording/wo
 import { deducedType } from "../../../../../shared/schema/deduced.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { formatList } from "../../../../../shared/util/text.ts";
-import type { LiveField } from "../../../../checks/fixes/public.ts";
 import {
   type FieldChange,
   hasLiveValue,
@@ -60,10 +59,6 @@ export interface FieldToChange {
   /** The object's position in the build. */
   readonly objectIndex: number;
   readonly field: FieldChange;
-}
-
-export interface FieldToKeep extends FieldToChange {
-  readonly field: LiveField;
 }
 
 /**

@@ -1,0 +1,62 @@
+/** Finds the dispute and the proposal by which `fix --keep-live` keeps one live value. */
+
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { type FieldPath, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { createDispute, findDispute, findDisputeOfField } from "../../resolutions/dispute.ts";
+import type { Dispute, Proposal } from "../../resolutions/model.ts";
+import { listProposals } from "../../resolutions/proposals.ts";
+import { chooseForKeepLive } from "../../resolutions/unasked.ts";
+import { excludedField } from "../../rules/deployment/excludedField.ts";
+import { editedByHand } from "../../rules/ownership/editedByHand.ts";
+
+/** A field whose live value the manifest lacks. */
+export interface LiveField {
+  readonly path: FieldPath;
+  readonly live: Value;
+  readonly sent: Value | undefined;
+  /** The field's owners, apart from the file's applier. */
+  readonly managers: readonly ManagedFieldsEntry[];
+  /** Whether a controller owns the field, and so will change the value again. */
+  readonly isMoving: boolean;
+}
+
+export interface LiveChoice {
+  readonly dispute: Dispute;
+  readonly proposal: Proposal;
+}
+
+/** If the user has named the field, its live value replaces their own edit. */
+export function chooseLiveValue(
+  snapshot: Snapshot,
+  field: LiveField,
+  isNamed: (field: Pick<LiveField, "path">) => boolean,
+): LiveChoice | "dropsOwnEdit" | "setByCluster" {
+  const dispute = findDisputeOfLiveValue(snapshot, field);
+  const intent = isNamed(field) ? "take-theirs" : chooseForKeepLive(dispute);
+  if (intent === undefined) return "dropsOwnEdit";
+  // A dispute proposes no write for a single field that the file lacks, or for a label of a Secret.
+  const isPlainWrite = field.sent === undefined || snapshot.object.kind === "Secret";
+  const plainWrite: Proposal = { intent, writes: [{ path: field.path, value: field.live }] };
+  const [proposal = isPlainWrite ? plainWrite : undefined] = listProposals(dispute, intent);
+  if (proposal === undefined) return "setByCluster";
+  const partners = (proposal.coupled ?? []).flatMap((path) => findDisputeOfField(snapshot, path) ?? []);
+  return partners.every((partner) => isNamed(partner.field) || chooseForKeepLive(partner) === intent)
+    ? { dispute, proposal }
+    : "dropsOwnEdit";
+}
+
+/** A value that the apply would not change has no finding, and so gets a dispute of its own. */
+function findDisputeOfLiveValue(snapshot: Snapshot, { path, sent, managers }: LiveField): Dispute {
+  const replaced = findExclusiveFieldPairs(snapshot).find(({ stays }) => pathsOverlap(stays, path));
+  const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
+  const field = { path, live, sent, managers, certainty: { kind: "certain" } } as const;
+  return (
+    findDisputeOfField(snapshot, path) ??
+    (replaced && findDispute(snapshot, { code: excludedField.code, path: replaced.path })) ??
+    createDispute({ snapshot, code: editedByHand.code, kind: "overwrite", field, leftovers: [] })
+  );
+}

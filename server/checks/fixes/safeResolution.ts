@@ -1,0 +1,24 @@
+/** Gives a dispute's safe proposal the form of a quick fix, so that "Fix all" can combine it with the others. */
+
+import { findDispute } from "../resolutions/dispute.ts";
+import { findSafeProposal } from "../resolutions/unasked.ts";
+import { buildLiveValueEdits, toWrittenPath } from "../resolutions/writeLiveValue.ts";
+import type { FindingToFix, IdentifiedProposal } from "./fix.ts";
+import { useLiveValue } from "./useLiveValue.ts";
+
+export const leaveFieldId = "drop-field";
+
+export function proposeSafeResolution(target: FindingToFix): readonly IdentifiedProposal[] {
+  const { snapshot } = target;
+  const dispute = findDispute(snapshot, target);
+  const proposal = dispute && findSafeProposal(dispute);
+  if (dispute === undefined || proposal === undefined) return [];
+  const fix = { preferred: true, isSkippedOnSave: !proposal.isSafeOnSave };
+  const [write] = proposal.writes ?? [];
+  if (write !== undefined) {
+    const edits = buildLiveValueEdits(snapshot, { path: write.path, live: write.value });
+    return edits?.length ? [{ ...fix, id: useLiveValue.id, title: "Use the live spelling", edits }] : [];
+  }
+  const fieldRemovals = [{ path: toWrittenPath(snapshot, dispute.field.path) }];
+  return [{ ...fix, id: leaveFieldId, title: "Leave the field to its owner", fieldRemovals }];
+}

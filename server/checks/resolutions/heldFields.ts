@@ -1,0 +1,22 @@
+/** Finds the live fields that the user removed from the file, and that another managedFields entry keeps in the object. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import { isAnonymous } from "../rules/retirement/planRetirement.ts";
+
+/**
+ * The fields of the `keeps-field` finding at `path` that only anonymous entries keep, such as that of a restore. A field
+ * that a running manager keeps has been left to it, so there is nothing to resolve.
+ */
+export function listAnonymouslyHeldFields(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
+  const fields = findAncestorGroup(snapshot, findDroppedExceptRekeyed(snapshot).keptByOtherOwners, path);
+  return fields.flatMap(({ remainingOwners, ...field }): Leftover | [] => {
+    const [owner, ...otherHolders] = remainingOwners;
+    return owner !== undefined && remainingOwners.every((entry) => isAnonymous(snapshot, entry))
+      ? { ...field, role: "deployer", owner, otherHolders, fate: "stays" }
+      : [];
+  });
+}

@@ -1,0 +1,89 @@
+/**
+ * Decides which resolution a command makes without asking: "Fix all" and `fix`, `fix --unowned`, and `fix --keep-live`.
+ * Invariant: none of them may lose an edit of the user's, unless the user named the field.
+ */
+
+import { isCollection } from "../../../shared/fieldpath/value.ts";
+import { type Intent, labelIntent } from "../../../shared/intents.ts";
+import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { findContestedField } from "../../../shared/ownership/prediction/predict.ts";
+import { dropsOwnEdit, onlyAddsTo } from "./dispute.ts";
+import { findFlippingField } from "./flippingField.ts";
+import { getInitialReplicas } from "./leaveField.ts";
+import type { Dispute, Proposal } from "./model.ts";
+import { listProposals } from "./proposals.ts";
+import {
+  isSpecificToLiveObject,
+  mayDropOwnEdit,
+  mayWidenAccess,
+  recommendIntent,
+  sendsLiveValue,
+} from "./recommendation.ts";
+
+/** A recommended proposal that only edits the file, which then still creates a working object on an empty cluster. */
+export interface SafeProposal extends Proposal {
+  /** False if that object differs at first, so that only an explicit "Fix all" or `fix` may make the edit. */
+  readonly isSafeOnSave: boolean;
+}
+
+/** The safe proposals remove an injected field or autoscaled replicas, or use the live spelling of an equal value. */
+export function findSafeProposal(dispute: Dispute): SafeProposal | undefined {
+  const intent = findRecommendation(dispute);
+  const [proposal] = intent === undefined ? [] : listProposals(dispute, intent);
+  if (proposal === undefined || (proposal.liveChange ?? proposal.options) !== undefined) return undefined;
+  if (proposal.leaving !== "removal") {
+    const isRespelling = intent === "take-theirs" && proposal.writes?.length === 1 && sendsLiveValue(dispute);
+    return isRespelling && !isSpecificToLiveObject(dispute) ? { ...proposal, isSafeOnSave: true } : undefined;
+  }
+  const { snapshot, field } = dispute;
+  const { path, managers } = field;
+  // The next apply would reset a field whose owner keeps changing, if the file's applier owns it at the moment.
+  if (findContestedField(snapshot, path) === undefined && findFlippingField(snapshot, path) !== undefined)
+    return undefined;
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return { ...proposal, isSafeOnSave: true };
+  const isAutoscaled = !proposal.resetsOnce && getInitialReplicas(snapshot, field) !== undefined;
+  return isAutoscaled ? { ...proposal, isSafeOnSave: false } : undefined;
+}
+
+/** Why only the user may choose `leave`, phrased to follow the field's name. Undefined if a command may choose it. */
+export function explainNotLeaving(dispute: Dispute): string | undefined {
+  const recommended = findRecommendation(dispute);
+  if (recommended === "leave") return undefined;
+  if (recommended !== undefined) return `"${labelIntent(recommended)}" is recommended instead`;
+  if (mayLoseOwnEdit(dispute, "leave"))
+    return `your own edit of it ${dispute.authorship.hasOwnEdit ? "would" : "may"} go too`;
+  return mayWidenAccess(dispute, "leave") ? "without it, more access may be allowed" : undefined;
+}
+
+/**
+ * The intent of `fix --unowned`. Running that command implies two choices: a field that `isUnowned` is left to its
+ * manager, and the items that a program added to the file's lists are kept.
+ */
+export function chooseForUnowned(dispute: Dispute, isUnowned: boolean): Intent | undefined {
+  if (isUnowned && explainNotLeaving(dispute) === undefined) return "leave";
+  const { kind, field, authorship, habit } = dispute;
+  if (kind !== "conflict") return undefined;
+  const recommended = findRecommendation(dispute);
+  if (recommended === "merge" || recommended === "take-theirs") return recommended;
+  if (authorship.changedBy !== "unknown" || authorship.hasOwnEdit || habit === "hand") return undefined;
+  return (["merge", "take-theirs"] as const).find((intent) => {
+    const value = listProposals(dispute, intent)[0]?.writes?.[0]?.value;
+    return isCollection(value) && onlyAddsTo(field.sent, value) && !mayWidenAccess(dispute, intent);
+  });
+}
+
+/** The intent of `fix --keep-live`. Undefined if none is known to keep the user's edit as well. */
+export function chooseForKeepLive(dispute: Dispute): Intent | undefined {
+  if (!mayLoseOwnEdit(dispute, "take-theirs")) return "take-theirs";
+  return findRecommendation(dispute) === "merge" ? "merge" : undefined;
+}
+
+/** Whether `resolve` says that the intent drops an edit, or recommends nothing because a commit may not be applied yet. */
+function mayLoseOwnEdit(dispute: Dispute, intent: Intent): boolean {
+  if (findRecommendation(dispute) === intent) return false;
+  return dropsOwnEdit(dispute, intent, false) || (!dispute.authorship.hasOwnEdit && mayDropOwnEdit(dispute));
+}
+
+function findRecommendation(dispute: Dispute): Intent | undefined {
+  return recommendIntent(dispute, (intent) => listProposals(dispute, intent).length > 0);
+}
