@@ -10,16 +10,32 @@ import { notify } from "../plainText.ts";
 
 /** Edits all files in one undo step. Returns false, and tells the user why, if nothing was edited. */
 export async function editFiles(files: readonly EditedFile[]): Promise<boolean> {
-  for (const { uri, text } of files) {
-    if ((await openDocument(uri)).getText() === text) continue;
-    void notify("A file has changed since it was read, so nothing was written. Try again.");
-    return false;
+  const newFiles: EditedFile[] = [];
+  for (const file of files) {
+    if (await isNewFile(file)) newFiles.push(file);
+    else if ((await openDocument(file.uri)).getText() !== file.text) {
+      void notify("A file has changed since it was read, so nothing was written. Try again.");
+      return false;
+    }
   }
   const [file, secondFile] = files;
   if (file === undefined) return true;
-  const isEdited = await (secondFile === undefined ? editInEditor(file) : editWorkspace(files));
+  const isEdited = await (files.length + newFiles.length === 1 ? editInEditor(file) : editWorkspace(files, newFiles));
   if (!isEdited) void notify(secondFile === undefined ? "This file is read-only." : "The files could not be edited.");
   return isEdited;
+}
+
+/** Whether the edits create their file. They then apply to an empty text. */
+export async function isNewFile({ uri, text }: EditedFile): Promise<boolean> {
+  if (text !== "" || findDocument(uri) !== undefined) return false;
+  return vscode.workspace.fs.stat(vscode.Uri.parse(uri)).then(
+    () => false,
+    () => true,
+  );
+}
+
+export function getNewFileText({ edits }: EditedFile): string {
+  return edits.map(({ newText }) => newText).join("");
 }
 
 /** Edits through the file's visible editor if it has one, since a workspace edit would bypass read-only protection. */
@@ -34,9 +50,12 @@ async function editInEditor(file: EditedFile): Promise<boolean> {
   return document.version !== version;
 }
 
-async function editWorkspace(files: readonly EditedFile[]): Promise<boolean> {
+async function editWorkspace(files: readonly EditedFile[], newFiles: readonly EditedFile[] = []): Promise<boolean> {
   const workspaceEdit = new vscode.WorkspaceEdit();
-  for (const { uri, edits } of files) {
+  // A file that is created with its content keeps its line ends, which a script needs.
+  for (const file of newFiles)
+    workspaceEdit.createFile(vscode.Uri.parse(file.uri), { contents: Buffer.from(getNewFileText(file)) });
+  for (const { uri, edits } of files.filter((file) => !newFiles.includes(file))) {
     for (const { range, newText } of edits) workspaceEdit.replace(vscode.Uri.parse(uri), toRange(range), newText);
   }
   return vscode.workspace.applyEdit(workspaceEdit);

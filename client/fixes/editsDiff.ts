@@ -7,7 +7,7 @@ import type { EditedFile } from "../../shared/protocol/review.ts";
 import { toRange } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { createReadOnlyTextProvider } from "../readOnlyTexts.ts";
-import { openDocument } from "./editedFiles.ts";
+import { getNewFileText, isNewFile, openDocument } from "./editedFiles.ts";
 
 /** The URI scheme of the diff's edited side. The menus in package.json refer to it. */
 const scheme = "field-ownership-fixed";
@@ -47,10 +47,13 @@ export function createEditsDiff(host: FeatureHost): EditsDiff {
       if (!isShown) await close();
       const sides: (readonly [original: vscode.Uri, edited: vscode.Uri])[] = [];
       for (const file of files) {
-        const document = await openDocument(file.uri);
-        const editedUri = document.uri.with({ scheme, query: document.uri.scheme });
-        textProvider.setText(editedUri, applyToText(document, file));
-        sides.push([document.uri, editedUri]);
+        const document = (await isNewFile(file)) ? undefined : await openDocument(file.uri);
+        const uri = document?.uri ?? vscode.Uri.parse(file.uri);
+        const editedUri = uri.with({ scheme, query: uri.scheme });
+        const originalUri = document?.uri ?? editedUri.with({ query: "new" });
+        if (document === undefined) textProvider.setText(originalUri, "");
+        textProvider.setText(editedUri, document === undefined ? getNewFileText(file) : applyToText(document, file));
+        sides.push([originalUri, editedUri]);
       }
       if (isShown || sides.length === 0) return;
       shownTitle = composeTitle(title, files);

@@ -1,6 +1,7 @@
 /** Merges, prints and writes the file changes that plans propose. */
 
 import fs from "node:fs";
+import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
@@ -101,7 +102,8 @@ interface WriteProblem {
 
 interface Replacement {
   readonly file: string;
-  readonly originalBytes: Buffer;
+  /** Absent for a new file. */
+  readonly originalBytes?: Buffer;
   readonly editedBytes: Buffer;
 }
 
@@ -112,6 +114,10 @@ export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<rea
   const replacementsByRealPath = new Map<string, Replacement>();
   for (const { file, text, edits } of rewrites) {
     try {
+      if (text === "" && fs.lstatSync(file, { throwIfNoEntry: false }) === undefined) {
+        replacementsByRealPath.set(file, { file, editedBytes: Buffer.from(applyEdits(text, edits)) });
+        continue;
+      }
       const originalBytes = await readRegularFile(file, maxFileBytes.rewrite);
       const encode = (content: string): Buffer => encodeLikeOriginal(originalBytes, content.replace(/^\ufeff/, ""));
       const editedBytes = encode(applyEdits(text, edits));
@@ -151,14 +157,19 @@ function replaceFiles(replacements: readonly Replacement[]): readonly WriteProbl
     }
   };
   // The originals are staged too, so that a rollback works on a full disk.
-  const swaps: { readonly file: string; readonly edited: StagedFile; readonly original: StagedFile }[] = [];
+  const swaps: { readonly file: string; readonly edited: StagedFile; readonly original: Pick<StagedFile, "commit"> }[] =
+    [];
   const stage = (file: string, content: Buffer): StagedFile => {
     const stagedFile = stageFile(file, content);
     stagedFiles.push(stagedFile);
     return stagedFile;
   };
   for (const { file, originalBytes, editedBytes } of replacements)
-    attempt(file, () => swaps.push({ file, edited: stage(file, editedBytes), original: stage(file, originalBytes) }));
+    attempt(file, () => {
+      if (originalBytes === undefined) fs.mkdirSync(path.dirname(file), { recursive: true });
+      const original = originalBytes === undefined ? { commit: () => fs.rmSync(file) } : stage(file, originalBytes);
+      swaps.push({ file, edited: stage(file, editedBytes), original });
+    });
   if (problems.length === 0) {
     const failedIndex = swaps.findIndex(({ file, edited }) => !attempt(file, edited.commit));
     for (const { file, original } of swaps.slice(0, Math.max(failedIndex, 0)))

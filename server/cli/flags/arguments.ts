@@ -109,6 +109,8 @@ export interface ChartFlags {
    */
   readonly detectsTool?: boolean;
   readonly values: readonly string[];
+  /** The folder of the post-renderer that the flags pass. */
+  readonly postRenderer?: string | undefined;
   /** The release name; undefined to infer it. */
   readonly release: string | undefined;
   /** `--set` and similar flags with their values, passed through to Helm. */

@@ -4,7 +4,13 @@ import { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import type { ChartFlags, CheckOptions, ClusterFlags } from "./arguments.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
-import { hiddenHelmFlags, listPassedDownloadFlags, listRefusableFlags, readReleaseOptions } from "./helmFlags.ts";
+import {
+  hiddenHelmFlags,
+  listPassedDownloadFlags,
+  listRefusableFlags,
+  readPostRendererFolder,
+  readReleaseOptions,
+} from "./helmFlags.ts";
 
 /** The `--set` flags, which are passed to `helm template` unchanged. */
 const helmSetFlags: readonly CliFlag[] = [
@@ -103,6 +109,7 @@ function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
     folder: repository === undefined ? chart : `${repository}/${chart}`,
     options: readReleaseOptions(parsedFlags),
     values: parsedFlags.list("values"),
+    postRenderer: readPostRendererFolder(parsedFlags),
     ...(downloadFlags.length > 0 && { downloadFlags }),
     release: parsedFlags.getString("release"),
     passed: helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`)),

@@ -2,6 +2,8 @@
  * Declares the remaining flags of `helm upgrade`, so that a pipeline can pass the same arguments to this program as to
  * Helm. The help does not list these flags.
  */
+import { findFolderOfPostRenderer } from "../../io/files/public.ts";
+import { postRendererProgram } from "../../repository/deployers/public.ts";
 import type { Release } from "../../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
@@ -93,9 +95,19 @@ export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipS
   readonly fileValuePaths: readonly (readonly string[])[];
 };
 
-export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
-  if (parsedFlags.getString("post-renderer") !== undefined)
+/** Returns the folder of the post-renderer, which must be one that `resolve` writes. */
+export function readPostRendererFolder(parsedFlags: ParsedFlags): string | undefined {
+  const program = parsedFlags.getString("post-renderer");
+  if (program === undefined) return undefined;
+  const [script, otherArgument] = parsedFlags.list("post-renderer-args");
+  const mayBeOurs = program === postRendererProgram && script !== undefined && otherArgument === undefined;
+  const folder = mayBeOurs ? findFolderOfPostRenderer(script) : undefined;
+  if (folder === undefined)
     throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
+  return folder;
+}
+
+export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
   const [connectionFlag] = listPassedFlags(parsedFlags, connectionFlags);
   if (connectionFlag !== undefined && ["base", "live"].every((name) => parsedFlags.getString(name) === undefined))
     throw new UsageError(

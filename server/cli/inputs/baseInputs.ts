@@ -85,6 +85,8 @@ export async function openBase(
       ...chart,
       folder: pathExistsSync(path.resolve(cwd, chart.folder)) ? toBasePath(chart.folder) : chart.folder,
       values: listExistingValues(toBasePaths(chart.values)),
+      // The change may be the one that adds the post-renderer.
+      postRenderer: chart.postRenderer && [toBasePath(chart.postRenderer)].find((folder) => pathExistsSync(folder)),
     },
   };
   // Read errors in the base are not reported: such an input is either new in the change, or was unreadable before.

@@ -64,6 +64,8 @@ export async function resolveReleaseFromFlags(
     namespace,
     values: [...(valuesFiles.length > 0 ? valuesFiles : (configuredRelease?.values ?? [])), ...fileValues],
     flags: flags.passed,
+    postRenderer: flags.postRenderer === undefined ? null : path.resolve(cwd, flags.postRenderer),
+    workingFolder: cwd,
     ...(configuredRelease && { rules: configuredRelease.rules }),
     ...(flags.valuesPolicy && { valuesPolicy: flags.valuesPolicy }),
   };

@@ -129,6 +129,8 @@ const repeatableFlags: readonly string[] = [
   "release",
   "values",
   "chart-version",
+  "post-renderer",
+  "post-renderer-args",
   "helmfile",
   "namespace",
   "context",

@@ -12,6 +12,7 @@ import { isLfsPointer } from "../../../shared/manifest/gitLfs.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import {
+  choosePostRendererFolder,
   findStats,
   isWithin,
   joinWithin,
@@ -196,8 +197,10 @@ export function listUnitPaths({ source, declaration, declaredAt }: ApplyUnit, ro
   if (declaration !== undefined) return listDeclaredPaths(declaration);
   if (source.kind === "kustomization") return [source.folder];
   if (source.kind === "files") return source.files;
-  if (source.kind === "chart")
-    return [source.release.chart, ...source.release.values.filter((values) => typeof values === "string")];
+  if (source.kind === "chart") {
+    const { chart, values, postRenderer = choosePostRendererFolder(source.release) } = source.release;
+    return [chart, ...values, postRenderer].filter((input) => typeof input === "string");
+  }
   return [path.basename(declaredAt.file) === "Chart.yaml" ? path.dirname(declaredAt.file) : declaredAt.file];
 }
 

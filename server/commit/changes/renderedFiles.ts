@@ -1,6 +1,6 @@
 /** Decides which of the files that a build has loaded can affect its rendered objects. */
 import path from "node:path";
-import { toSlashes } from "../../io/files/public.ts";
+import { isWithin, toSlashes } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 
 const chartPartPattern =
@@ -15,7 +15,8 @@ export function isRenderedFrom({ release, rendering, deployerInputs }: RenderedU
     release === undefined ||
     !path.isAbsolute(release.chart) ||
     release.values.includes(file) ||
-    deployerInputs?.has(file)
+    deployerInputs?.has(file) ||
+    (rendering.postRenderer?.state === "used" && isWithin(file, rendering.postRenderer.folder))
   )
     return true;
   const name = toSlashes(path.relative(release.chart, file));

@@ -17,7 +17,8 @@ import {
   toKubectlObjectTarget,
   toPatchCommand,
 } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import { findMigrationAdvice } from "../../repository/deployers/public.ts";
+import { getPostRendererFiles } from "../../io/files/public.ts";
+import { findMigrationAdvice, listPostRendererFlags } from "../../repository/deployers/public.ts";
 import type { RenderedHelmRelease } from "../../unit/types/public.ts";
 import { type PatchFile, toPatchFile } from "./patchFiles.ts";
 import { writeScript } from "./scripts.ts";
@@ -31,7 +32,10 @@ interface ChartSource {
   readonly omitsArguments: boolean;
 }
 
-export function toMigratedChartSource({ chart, values, flags }: RenderedHelmRelease, folder: string): ChartSource {
+export function toMigratedChartSource(
+  { chart, values, flags, postRenderer }: RenderedHelmRelease,
+  folder: string,
+): ChartSource {
   const valuesFiles = values
     .filter((source) => typeof source === "string")
     .filter((file) => path.isAbsolute(file) && !/^\/dev\/(?:stdin$|fd\/)/.test(file));
@@ -43,6 +47,7 @@ export function toMigratedChartSource({ chart, values, flags }: RenderedHelmRele
     chart: [
       chartPath.startsWith(".") ? chartPath : `./${chartPath}`,
       ...valuesFiles.map((file) => `--values=${toRelativePath(file)}`),
+      ...(postRenderer ? listPostRendererFlags(toRelativePath(getPostRendererFiles(postRenderer).script)) : []),
     ],
     omitsArguments,
   };

@@ -209,10 +209,9 @@ function moveUnit(unit: ApplyUnit, move: (file: string) => string): ApplyUnit {
   if (source.kind === "kustomization") return { ...movedUnit, source: { ...source, folder: move(source.folder) } };
   if (source.kind !== "chart") return movedUnit;
   const values = source.release.values.map((entry) => (typeof entry === "string" ? move(entry) : entry));
-  return {
-    ...movedUnit,
-    source: { ...source, release: { ...source.release, chart: move(source.release.chart), values } },
-  };
+  const { chart, postRenderer } = source.release;
+  const paths = { chart: move(chart), values, ...(postRenderer && { postRenderer: move(postRenderer) }) };
+  return { ...movedUnit, source: { ...source, release: { ...source.release, ...paths } } };
 }
 
 /** Finds a unit of another revision by its ID. One that only a build declares is found through its parent. */

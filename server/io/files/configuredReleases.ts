@@ -4,6 +4,7 @@ import { getGlobBaseFolder } from "../../../shared/manifest/glob.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { PathRule } from "../../../shared/manifest/pathRules.ts";
 import { isWithin } from "./findFiles.ts";
+import { choosePostRendererFolder } from "./postRendererFolder.ts";
 import { pathExistsSync } from "./regularFile.ts";
 
 export interface ReleaseEntry {
@@ -84,15 +85,17 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
 }
 
 /**
- * Selects the releases that a file affects. A values file affects the releases that list it; any other file of a chart
- * affects all releases of that chart.
+ * Selects the releases that a file affects. A values file affects the releases that list it, and a post-renderer its own;
+ * any other file of a chart affects all releases of that chart.
  */
-export function selectReleasesUsingFile<T extends Pick<ReleaseEntry, "chart" | "values">>(
+export function selectReleasesUsingFile<T extends Pick<ReleaseEntry, "name" | "chart" | "values">>(
   releases: readonly T[],
   file: string,
 ): readonly T[] {
-  return releases.filter(({ chart, values }) => {
+  return releases.filter(({ name, chart, values }) => {
     if (values.includes(file)) return true;
+    const postRenderer = file.includes("post-renderer") ? choosePostRendererFolder({ name, chart, values }) : undefined;
+    if (postRenderer !== undefined && isWithin(file, postRenderer)) return true;
     if (chart === "" || !isWithin(file, chart)) return false;
     const pathInChart = path.relative(chart, file).replaceAll("\\", "/");
     if (pathInChart === "values.yaml" || /^(?:templates|charts|crds)\//.test(pathInChart)) return true;

@@ -75,6 +75,12 @@ export type { UnindexedPath } from "./index/unindexedPaths.ts";
 export { isInputName, manifestExtensions } from "./inputNames.ts";
 export { type Mount, startsWithFolder, toMountPath, toWorkingTreePath } from "./mounts.ts";
 export { joinName } from "./paths.ts";
+export {
+  choosePostRendererFolder,
+  findFolderOfPostRenderer,
+  getPostRendererFiles,
+  type PostRendererFiles,
+} from "./postRendererFolder.ts";
 export { findProgramOutsideRoots, removeWorkspaceFromPath } from "./programs/findProgram.ts";
 export {
   findTool,

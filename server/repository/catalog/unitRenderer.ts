@@ -20,6 +20,7 @@ import { createLocalRevisions, recordStaleSources } from "../../io/remoteSources
 import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
+import { withPostRenderer } from "../deployers/helm/postRenderer.ts";
 import { checkIgnoreEntries, listEntryLines } from "../deployers/ignoreEntries.ts";
 import { fieldAt } from "../deployers/locatedFields.ts";
 import { findDeployer, unitDiscoveries } from "../deployers/registry.ts";
@@ -32,13 +33,14 @@ import {
   locateGeneratedText,
   parseLocatedDocuments,
 } from "../render/locatedValues.ts";
-import { RenderError } from "../render/model.ts";
+import { RenderError, type Rendering } from "../render/model.ts";
 import { addRenderOmissions, describeUnexpectedError, throwRenderError, withoutCertainty } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
 import { listProviders } from "./builtInputs.ts";
 import { listRenderedDeployerObjects, type RenderedDeployerObject } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
 import type { UnitCatalog, UnitRenderContext } from "./model.ts";
+import { findReleasePostRenderer } from "./postRenderers.ts";
 import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
 import { listRequiredObjects } from "./requiredObjects.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
@@ -118,16 +120,45 @@ export function createUnitRenderer(
       namespace: targetNamespace ?? request.namespace ?? files.getRules(entryFile)?.namespace ?? "default",
       ...(deployer && { deployer }),
     };
-    return {
-      release,
-      rendering: await helmRenderer.render(release, {
-        ...buildRenderOptions(unit, context),
+    const top = rootFolder ?? findRepositoryRoot(path.dirname(entryFile));
+    const options = { ...buildRenderOptions(unit, context), top };
+    const postRenderer = await findReleasePostRenderer(unit, request, options);
+    const rendering = await helmRenderer.render(
+      postRenderer?.state === "used" ? { ...release, refusesDuplicateKeys: true } : release,
+      {
+        ...options,
         isHelmCommand: isHelmCliRelease && getToolProfile(unit).charts.isStandaloneRelease === true,
         hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
         readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
-        top: rootFolder ?? findRepositoryRoot(path.dirname(entryFile)),
+      },
+    );
+    if (postRenderer === undefined) return { release, rendering };
+    const notes = [...(rendering.notes ?? []), ...postRenderer.notes];
+    return {
+      release: postRenderer.state === "used" ? { ...release, postRenderer: postRenderer.folder } : release,
+      rendering: await withPostRenderer({ ...rendering, ...(notes.length > 0 && { notes }) }, postRenderer, {
+        repository: { top: postRenderer.root },
+        buildKustomization: async (source, overrides, generated) => {
+          const built = await buildKustomization(unit, context, source, overrides, generated);
+          return built.refusal === undefined ? built : throwRenderError(built.refusal);
+        },
       }),
     };
+  }
+
+  function buildKustomization(
+    unit: ApplyUnit,
+    context: UnitRenderContext,
+    ...[{ folder, top }, overrides, generated]: Parameters<UnitWorkspace["buildKustomization"]>
+  ): Promise<Rendering> {
+    return kustomizeRenderer.render(folder, {
+      ...buildRenderOptions(unit, context),
+      top,
+      overrides,
+      loadsOutsideRoot: overrides.loadsOutsideRoot === true,
+      cacheKey: unit.id,
+      ...(generated && { open: generated, trace: "fields" }),
+    });
   }
 
   async function renderDeclaredUnit(
@@ -162,16 +193,7 @@ export function createUnitRenderer(
             { ...context, ...(record.isPinned && { sources: record.revisions }), gitSource: record.gitSource },
             repository.top,
           ),
-        buildKustomization: ({ folder, top }, overrides, generated) =>
-          kustomizeRenderer.render(folder, {
-            ...buildRenderOptions(unit, context),
-            top,
-            gitSource: record.gitSource,
-            overrides,
-            loadsOutsideRoot: overrides.loadsOutsideRoot === true,
-            cacheKey: unit.id,
-            ...(generated && { open: generated, trace: "fields" }),
-          }),
+        buildKustomization: (...args) => buildKustomization(unit, { ...context, gitSource: record.gitSource }, ...args),
       });
     const isDeclaringObject = (builtObject: RenderedDeployerObject): boolean =>
       builtObject.file === file && builtObject.key === key;

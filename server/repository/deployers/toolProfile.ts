@@ -71,6 +71,8 @@ export interface ChartHandling {
   readonly overwritesCrds?: true;
   /** How to change what a chart renders without editing it. Completes "set it …". */
   readonly patchAdvice?: string;
+  /** How the tool is given a post-renderer: by Helm's flags, or by a setting of the release's entry. */
+  readonly postRendererOption?: "flags" | "setting";
 }
 
 /** What a tool's controller leaves in the cluster besides the manifests. */

@@ -23,14 +23,14 @@ const profilesByTool: Readonly<Record<ApplyUnit["tool"], ToolProfile>> = {
     isAssumed: false,
     keepsInventory: true,
     folders: {},
-    charts: { storesRelease: true, isStandaloneRelease: true, reusesStoredValues: true },
+    charts: { storesRelease: true, isStandaloneRelease: true, reusesStoredValues: true, postRendererOption: "flags" },
   },
   helmfile: {
     displayName: "helmfile",
     isAssumed: false,
     keepsInventory: true,
     folders: {},
-    charts: { storesRelease: true },
+    charts: { storesRelease: true, postRendererOption: "setting" },
   },
   flux: {
     displayName: "Flux",

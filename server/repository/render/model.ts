@@ -88,6 +88,11 @@ export interface Rendering {
   readonly droppedValues?: readonly string[];
   /** Set if the release does not fit into the Secret in which Helm stores it. */
   readonly oversizedRelease?: OversizedRelease;
+  /**
+   * The folder for the post-renderer that `resolve` writes. `absent`: it has none yet. `used`: its patches are applied to
+   * `objects`. `unused`: it has one, which the upgrade does not pass.
+   */
+  readonly postRenderer?: { readonly folder: string; readonly state: "absent" | "used" | "unused" };
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
 }

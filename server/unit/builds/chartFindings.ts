@@ -31,6 +31,7 @@ import {
 import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
 import type { UnitBuild } from "./builds.ts";
+import { canPatchAfterRendering, namePatchesFile } from "./fixes/postRendererEdits.ts";
 import { toTargetObject } from "./fixes/targets.ts";
 
 /** A finding of a rendered object, with the source of its field. */
@@ -119,7 +120,7 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
 export function describeChartEdits(traced: TracedFinding): AdviceContext {
   const { build, object, snapshot, finding } = traced;
   if (!isSetByRemoteOrPackedChart(traced)) return {};
-  const patchMethod = describeHowToPatchChart(build, object);
+  const patchMethod = describeHowToResolveByPatch(build, object);
   const valuesText = "set it in your values";
   if (!isHardCodedInChart(traced)) return { writing: valuesText };
   // Charts often extend a list or map from a value that is empty by default, such as `extraArgs`, which tracing cannot
@@ -244,10 +245,17 @@ function adviseOnHardCodedField(traced: TracedFinding): Advice | undefined {
 }
 
 /**
- * Says how the unit's tool can patch a chart's output. Helm's --post-renderer is never advised: it is not modelled, so
- * the finding would stay.
+ * Says where the user can patch a chart's output. For Helm and helmfile, that needs the post-renderer that `resolve`
+ * writes, since no other is modelled.
  */
-export function describeHowToPatchChart({ unit }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
+function describeHowToPatchChart({ unit, rendering }: UnitBuild, { chartEntry }: RenderedObject): string | undefined {
   if (chartEntry !== undefined) return "with a patch in the kustomization";
+  if (rendering.postRenderer?.state === "used") return `with a patch in ${namePatchesFile(rendering.postRenderer)}`;
   return getToolProfile(unit).charts.patchAdvice;
+}
+
+/** Like `describeHowToPatchChart`, for a contested field, whose resolution can also create a post-renderer. */
+export function describeHowToResolveByPatch(build: UnitBuild, object: RenderedObject): string | undefined {
+  const newPostRenderer = canPatchAfterRendering(build) ? "with the post-renderer that resolve writes" : undefined;
+  return describeHowToPatchChart(build, object) ?? newPostRenderer;
 }

@@ -34,7 +34,7 @@ import type { UnitBuild } from "./builds.ts";
 import type { TracedFinding } from "./chartFindings.ts";
 import {
   describeChartEdits,
-  describeHowToPatchChart,
+  describeHowToResolveByPatch,
   isChartNoise,
   isHardCodedInChart,
   rewordChartFinding,
@@ -380,7 +380,7 @@ function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, 
   if (build.release === undefined && object.chartEntry === undefined)
     return writtenBy === undefined ? "remove the field with a patch" : "remove the field where it is used";
   if (object.sources.get("")?.isDeclaration !== true) return "remove the field from the template";
-  const patchMethod = describeHowToPatchChart(build, object);
+  const patchMethod = describeHowToResolveByPatch(build, object);
   return patchMethod === undefined
     ? "set a chart value that switches the field off"
     : `remove the field ${patchMethod}`;

@@ -31,6 +31,8 @@ export type UnitEffect =
       readonly objects: readonly RolledBackObject[];
       readonly dataKinds?: DataKindSettings | undefined;
     }
+  /** Installs a Helm plugin on the user's machine, and writes nothing to the cluster. */
+  | { readonly kind: "installPlugin" }
   /** Renames API versions in Helm's stored release, and writes no object. */
   | { readonly kind: "rewriteStoredRelease" };
 

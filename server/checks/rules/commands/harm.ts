@@ -47,6 +47,7 @@ export function findCommandHarm(effect: CommandEffect, snapshot: Snapshot | unde
       return findCrdApplyHarm(effect.crds);
     case "rollBackRelease":
       return findRollbackHarm(effect.objects, { dataKinds: effect.dataKinds });
+    case "installPlugin":
     case "rewriteStoredRelease":
       return undefined;
   }

@@ -22,9 +22,10 @@ import { toOciChartSource, toRemoteChart, toRemoteChartSource } from "../chartVa
 import { toControllerObject } from "../deployer.ts";
 import type { UnitDiscovery, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, isKind, itemsAt, setFields } from "../locatedFields.ts";
+import { runPostRenderer } from "../postRender.ts";
 import { refuseUnknownOptions } from "../uncertainty.ts";
 import { listFluxOwnerLabels } from "./appliedState.ts";
-import { listCommonMetadataEdits, runPostRenderer } from "./postRender.ts";
+import { listCommonMetadataEdits } from "./commonMetadata.ts";
 import { composeReleaseName } from "./releaseName.ts";
 import { readReleaseValues } from "./releaseValues.ts";
 import { renderWithSecretValues } from "./secretValues.ts";

@@ -6,8 +6,9 @@ import path from "node:path";
 import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
 import { kustomizationNames } from "../../../../shared/manifest/kustomizationNames.ts";
-import { type DeclaredApply, type Repository, toSlashes } from "../../../io/files/public.ts";
+import { type DeclaredApply, getPostRendererFiles, type Repository, toSlashes } from "../../../io/files/public.ts";
 import type { UnitDiscovery } from "../discovery.ts";
+import { findOwnPostRendererFolder } from "./postRenderer.ts";
 import { renderRelease } from "./release.ts";
 import { expandReleasePlaceholders, findLocalChart, helmfileBuildAdvice } from "./state.ts";
 
@@ -122,11 +123,13 @@ async function declareRelease(
   const valuesFiles = stringsAt(release, "values").map((name) =>
     path.resolve(baseFolder, expandReleasePlaceholders(name, release)),
   );
+  const postRenderer = findOwnPostRendererFolder(release, baseFolder);
+  const postRendererFiles = postRenderer === undefined ? [] : Object.values(getPostRendererFiles(postRenderer));
   return {
     tool: "helmfile",
     name: String(valueAt(release, "name") ?? ""),
     value: release,
-    sources: [{ folder, readMode: "chart", inputs: [...valuesFiles, ...baseFiles] }],
+    sources: [{ folder, readMode: "chart", inputs: [...valuesFiles, ...baseFiles, ...postRendererFiles] }],
     changes: "fields",
   };
 }

@@ -5,7 +5,7 @@ import { listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../sh
 import type { ApplyDeclaration } from "../../../io/files/public.ts";
 import { isVersionInRange } from "../../../io/remoteSources/public.ts";
 import type { Release, ValuesSource } from "../../render/helm/release.ts";
-import type { LocatedValue } from "../../render/locatedValues.ts";
+import { type LocatedValue, locateKey } from "../../render/locatedValues.ts";
 import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import {
   convertSetParameter,
@@ -19,6 +19,7 @@ import {
 import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
 import { fieldAt, itemsAt, parseLocatedObjects } from "../locatedFields.ts";
 import { findMatchingStringPaths, markUnknownStrings, refuseUnknownOptions } from "../uncertainty.ts";
+import { readPostRenderer } from "./postRenderer.ts";
 import {
   expandReleasePlaceholders,
   findLocalChart,
@@ -54,7 +55,7 @@ const knownCommonOptions: readonly string[] = [
     "diffArgs",
   ],
   ...["insecureSkipTLSVerify", "plainHttp", "syncReleaseLabels", "trackMode", "recreatePods", "helmStuckGrace"],
-  ...["takeOwnership", "forceConflicts", "serverSide"],
+  ...["takeOwnership", "forceConflicts", "serverSide", "postRenderer", "postRendererArgs"],
 ];
 const knownHelmDefaultsOptions: readonly string[] = [...knownCommonOptions, "skipCRDs"];
 const knownReleaseOptions: readonly string[] = [
@@ -131,6 +132,7 @@ export async function renderRelease(
     return { rendering: { objects: [], files: new Map() } };
   const getOption = (key: string): Value | undefined =>
     valueAt(value, key) ?? valueAt(settings, "helmDefaults", key) ?? valueAt(settings, key);
+  const nameField = fieldAt(writtenEntry, "name");
   const parameters = ["set", "setString"].flatMap((key) =>
     itemsAt(releaseEntry, key).map((item) => readSetParameter(item, key === "setString", value, workspace)),
   );
@@ -151,6 +153,9 @@ export async function renderRelease(
       ...parameters.flatMap((item) => item.values),
     ],
     flags: parameters.flatMap(({ flags }) => flags),
+    postRenderer: readPostRenderer(releaseEntry, state),
+    workingFolder: state.folder,
+    ...(nameField && !state.isBuildOutput && { entry: locateKey(nameField) }),
     skipsCrds: valueAt(settings, "helmDefaults", "skipCRDs") === true,
     skipSchemaValidation: getOption("skipSchemaValidation") === true,
     upgradeFlags: {

@@ -344,7 +344,8 @@ function throwIfDuplicateKey(objects: readonly HelmObject[], inputs: HelmInputs)
     const start = templateFile === undefined ? -1 : getChartFileText(templateFile).indexOf(`${duplicate.name}:`);
     const { file, value } = createTemplateSourceLocator(inputs)(template).locateLine();
     const range = start < 0 || file !== templateFile?.file ? value : { start, end: start + duplicate.name.length };
-    const message = `${template} renders the key ${duplicate.name} twice, which Flux's post-rendering refuses`;
+    const refuser = inputs.release.deployer === undefined ? "kustomize in a post-renderer" : "Flux's post-rendering";
+    const message = `${template} renders the key ${duplicate.name} twice, which ${refuser} refuses`;
     const nextStep = "Remove one of the two from the template or from the values";
     throw new RenderError("failed", message, { file, range }, { nextStep, failure: {} });
   }

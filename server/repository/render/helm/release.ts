@@ -53,6 +53,15 @@ export interface Release {
   readonly skipsHooksOn?: readonly ("install" | "upgrade")[];
   /** The output passes through a post-renderer that refuses duplicate keys, as Flux's always does. */
   readonly refusesDuplicateKeys?: boolean;
+  /**
+   * The folder of the post-renderer that the upgrade passes, or null if it passes none. Absent if the upgrade's flags are
+   * not known, as in the editor.
+   */
+  readonly postRenderer?: string | null;
+  /** The folder in which Helm runs, if that is known. */
+  readonly workingFolder?: string;
+  /** The release's entry in a helmfile that the user can edit. */
+  readonly entry?: FileRange;
   readonly skipSchemaValidation?: boolean;
   /** The chart's own values.yaml is ignored, as with Flux's `valuesFiles`. */
   readonly replacesDefaults?: boolean;

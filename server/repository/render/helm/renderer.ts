@@ -260,7 +260,7 @@ const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content, has
  * hold offsets.
  */
 function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): string {
-  const { deployer: _deployer, values, ...settings } = release;
+  const { deployer: _deployer, entry: _entry, values, ...settings } = release;
   const valuesWithPositions = values.map((source) =>
     typeof source !== "string" && "part" in source ? [...mapFieldSourcesAsWritten(source.part)] : source,
   );

@@ -42,7 +42,7 @@ import {
 } from "./targets.ts";
 
 type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
-type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
+export type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
 /**
  * Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this
@@ -90,6 +90,19 @@ export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts
   if (overlay === undefined) return undefined;
   const { target } = selectObject(fix, overlay);
   return appendPatch(overlay, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts);
+}
+
+/** Writes the changes into the one JSON patch that a post-renderer's kustomization has for the object. */
+export function writeJsonPatch(
+  fix: OverlayChanges,
+  kustomization: LocatedYamlValue,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const target = toPatchTarget(fix.build, fix.object, fix.snapshot, undefined);
+  return (
+    extendJsonPatch(fix, kustomization, { header: fix.object.value, target, needsTarget: true }, texts) ??
+    appendPatch(kustomization, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts)
+  );
 }
 
 /** How a patch selects the object. */

@@ -35,6 +35,7 @@ import type { FileEdits } from "../../types/fileEdits.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import type { EditedObjects } from "./editedObjects.ts";
 import { readEditedObjects } from "./editedObjects.ts";
+import { addPostRendererSteps } from "./postRendererSteps.ts";
 import { nameReachedObjects } from "./reachedObjects.ts";
 import type { Choice, UnitDispute, UnitObject } from "./unitObjects.ts";
 import { decidesToo, getSnapshot, listDisputes } from "./unitObjects.ts";
@@ -107,18 +108,19 @@ export async function tryChoices(
     commands.set(object.located.summary.id, result.commands);
   }
   const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
+  const preview: Preview = {
+    files: written.files,
+    editTexts: written.choices.flatMap(({ editText }) => editText ?? []),
+    lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
+    publicTexts: written.choices.flatMap(listPublicTexts),
+    commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
+    options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),
+    effects: [...results.map(({ effects }) => effects), ...edited.created].filter(
+      ({ consequences }) => consequences.length > 0,
+    ),
+  };
   return {
-    preview: {
-      files: written.files,
-      editTexts: written.choices.flatMap(({ editText }) => editText ?? []),
-      lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
-      publicTexts: written.choices.flatMap(listPublicTexts),
-      commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
-      options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),
-      effects: [...results.map(({ effects }) => effects), ...edited.created].filter(
-        ({ consequences }) => consequences.length > 0,
-      ),
-    },
+    preview: addPostRendererSteps(preview, unitObjects),
     choices: results.flatMap((result) => result.choices),
     isAccepted: results.every(({ isAccepted }) => isAccepted),
     destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),

@@ -19,6 +19,7 @@ import { listBuildSnapshots, nameNotableEffects } from "../../builds/fixes/chart
 import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { leaveFieldByLookup, leaveFieldToOwner } from "../../builds/fixes/leave/leaveField.ts";
+import { describePatchPlace } from "../../builds/fixes/postRendererEdits.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -153,6 +154,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
           earlierTexts,
           mayEditSharedFiles: isReviewed,
           mayMoveFlags: isReviewed,
+          mayPostRender: true,
         },
         targets,
       ));
@@ -161,8 +163,9 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const refusal = results.find((result) => "reason" in result);
   if (refusal !== undefined) return { failure: refusal.reason };
   const sideEffects = nameNotableEffects(results.flatMap((result) => ("reason" in result ? [] : result.sideEffects)));
-  if (sideEffects.length === 0) return { proposal, editText: describeEdit(choice), texts, textsBefore };
-  const editText = `${describeEdit(choice)} (the edit also changes ${formatList(sideEffects)})`;
+  const description = describeEdit(choice) + describePatchPlace(build, texts);
+  if (sideEffects.length === 0) return { proposal, editText: description, texts, textsBefore };
+  const editText = `${description} (the edit also changes ${formatList(sideEffects)})`;
   const movesFlags = results.some((result) => "movesFlags" in result);
   return {
     proposal: movesFlags ? withMovedFlags(choice) : proposal,
@@ -190,6 +193,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     field,
     new Map([...collectUnrenderedTexts(object.scope.context, unit), ...earlierTexts]),
     listBuildSnapshots(object.scope.context.analysis, object.scope.build),
+    { mayPostRender: true },
   );
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, removalPlace, drawback, otherUnitNames, sideEffects } = result;

@@ -27,7 +27,7 @@ import {
 } from "../../../../checks/resolutions/public.ts";
 import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
-import { hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/public.ts";
+import { findFieldSource, hasFieldSetInFile, type RenderedObject } from "../../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../../analysis/analysis.ts";
 import type { OpenFile } from "../../../openFiles/openFile.ts";
 import type { UnitBuild } from "../../builds.ts";
@@ -45,6 +45,7 @@ import { computeSourceFileEdits } from "../inPlace.ts";
 import type { CandidateTexts } from "../leave/candidate.ts";
 import { findSameObject, hasNewProblem, searchLeavingEdit } from "../leave/search.ts";
 import { writeOverlayJsonPatch, writeOverlayPatch } from "../overlayPatch.ts";
+import { explainFailedPatch, mentionUnusedPostRenderer, writePostRendererPatch } from "../postRendererEdits.ts";
 import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
 import { buildOverlayOrValuesEdit } from "../sourceFixes.ts";
 import { locateReleaseValues } from "../valuesLocation.ts";
@@ -87,6 +88,8 @@ export interface KeepScope {
   readonly earlierTexts: CandidateTexts;
   /** Whether a chart may print the wanted flags in another order. The list then still differs from the live one. */
   readonly mayMoveFlags?: boolean;
+  /** Whether a post-renderer may be written. The caller must then tell the user its flags. */
+  readonly mayPostRender?: boolean;
 }
 
 /** A change, with the object as the unit renders it so far and as it is to render it. */
@@ -142,7 +145,10 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
         return { reason: unit.rendering.refusal?.message ?? "the object is no longer rendered" };
       const fixedObject = withLiveValue(object.value, field, snapshot.kind.type, getUpToDateLiveObject(snapshot.live));
       if (equalValues(fixedObject, object.value)) continue;
-      const edit = await searchOwnOrSharedEdit(scope, { ...target, field, unit, object, fixedObject }, editedTexts);
+      const change = { ...target, field, unit, object, fixedObject };
+      const found = await searchOwnOrSharedEdit(scope, change, editedTexts);
+      const edit =
+        "reason" in found && scope.mayPostRender ? await searchPatch(scope, change, editedTexts, found) : found;
       if ("reason" in edit) return edit;
       editedTexts = new Map([...editedTexts, ...edit.texts]);
       const { sideEffects, movesFlags } = edit;
@@ -189,6 +195,29 @@ async function searchOwnOrSharedEdit(
   return "reason" in edit
     ? edit
     : { ...edit, sideEffects: [...listOtherUsers(scope, edit).map((name) => ({ name })), ...edit.sideEffects] };
+}
+
+/** Tries a patch in the release's post-renderer, once the search for another edit has ended in `failure`. */
+async function searchPatch(
+  scope: KeepScope,
+  change: PendingChange,
+  texts: CandidateTexts,
+  failure: { readonly reason: string },
+): Promise<VerifiedEdit | { readonly reason: string }> {
+  const { unit, object, snapshot, field, fixedObject } = change;
+  const isRemoval = field.live === undefined;
+  // A patch would hide a value that the user can set, once the release has a values file.
+  const needsValuesFile =
+    unit.release !== undefined &&
+    locateReleaseValues(unit, unit.release) === undefined &&
+    findFieldSource(object, field.path, snapshot.kind.type)?.chartValue !== undefined;
+  if (needsValuesFile || (snapshot.object.hasMaskedValues && !isRemoval)) return failure;
+  const changes = isRemoval ? listExactRemoval(change) : listValueChanges(object.value, fixedObject, []);
+  const patch = writePostRendererPatch({ build: unit, object, snapshot, fixedObject, changes });
+  if (patch === undefined) return { reason: mentionUnusedPostRenderer(unit, failure.reason) };
+  const edit = await searchEdit(scope, change, texts, [{ texts: patch.texts, isGuess: false }]);
+  if (!("reason" in edit)) return edit;
+  return { reason: `${explainFailedPatch(await render(scope, texts, patch.texts))}, and ${failure.reason}` };
 }
 
 /** Names the other units that use a file which the edit changes. */

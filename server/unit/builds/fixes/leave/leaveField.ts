@@ -31,7 +31,7 @@ import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
 import type { CandidateTexts } from "./candidate.ts";
 import { searchLookupEdit } from "./lookupEdits.ts";
-import { type FoundEdit, findSameObject, type SearchResult, searchLeavingEdit } from "./search.ts";
+import { type FoundEdit, findSameObject, type SearchRequest, type SearchResult, searchLeavingEdit } from "./search.ts";
 
 export interface FieldLeaving extends FoundEdit {
   /** The command to run before the next apply. */
@@ -61,6 +61,7 @@ export async function leaveFieldToOwner(
   field: FieldToLeave,
   earlierTexts: CandidateTexts,
   unitSnapshots: readonly Snapshot[],
+  { mayPostRender = false }: Pick<SearchRequest, "mayPostRender"> = {},
 ): Promise<LeavingResult> {
   const { path, managers } = field;
   const { command, resetValue, reasonToKeep } = predictRemoval(snapshot, field);
@@ -73,11 +74,12 @@ export async function leaveFieldToOwner(
     samePaths,
     reasonToKeep,
     unitSnapshots,
+    mayPostRender,
     isLeftToo: (other: Snapshot, otherPath: FieldPath) => isLeftToo(snapshot, field, other, otherPath),
   };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
-  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep]);
+  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, mayPostRender]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
   if ("reason" in edit) return { reason: mentionGeneratedFiles(unit, snapshot, edit.reason) };
   const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));

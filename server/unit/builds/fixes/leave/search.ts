@@ -5,7 +5,8 @@
  */
 
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
-import { equalPaths, type FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
+import { equalPaths, type FieldPath, pathsOverlap } from "../../../../../shared/fieldpath/pathElement.ts";
 import { asMap, isMap, type Value, valueAt } from "../../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
@@ -21,6 +22,7 @@ import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
 import { type AffectedField, findChartSideEffects, nameNotableEffects } from "../chartSideEffects.ts";
+import { explainFailedPatch, mentionUnusedPostRenderer, writePostRendererPatch } from "../postRendererEdits.ts";
 import { findSameValue, printObjectIdentity } from "../sameObject.ts";
 import { renderDraft } from "../valueSlots.ts";
 import { type CandidateEdit, type CandidateTexts, describeRemoval, type RenderedField } from "./candidate.ts";
@@ -44,6 +46,8 @@ export interface SearchRequest extends Pick<RenderedField, "snapshot" | "path"> 
   readonly unitSnapshots: readonly Snapshot[];
   /** Whether a field of one of those objects is contested in the same way, so that it may go too. */
   readonly isLeftToo?: (snapshot: Snapshot, path: FieldPath) => boolean;
+  /** Whether a post-renderer may be written. The caller must then tell the user its flags. */
+  readonly mayPostRender?: boolean;
 }
 
 export interface FoundEdit extends CandidateEdit {
@@ -127,6 +131,9 @@ export async function searchLeavingEdit(
         : withoutDeadValues(knownUnit, field, candidate, edited, earlierTexts);
   }
   if (editWithSideEffects !== undefined) return editWithSideEffects;
+  const mayPostRender = request.mayPostRender === true && request.reasonToKeep === undefined;
+  const patch = mayPostRender ? await tryPostRendererPatch(knownUnit, field, earlierTexts) : undefined;
+  if (patch !== undefined && !("reason" in patch)) return patch;
   const isChart = unit.release !== undefined;
   const defaultReason = isChart
     ? "no value of the chart is known to remove it"
@@ -135,7 +142,39 @@ export async function searchLeavingEdit(
     isChart && isWebhookFailurePolicy(field.snapshot, field.path)
       ? ", so the chart must render it on install only"
       : "";
-  return { reason: request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason };
+  const reason = request.reasonToKeep ?? sideEffectReason ?? defaultReason + chartReason;
+  if (patch !== undefined) return { reason: `${reason}, and ${patch.reason}` };
+  return { reason: mayPostRender ? mentionUnusedPostRenderer(unit, reason) : reason };
+}
+
+/** Undefined if the release cannot be patched. */
+async function tryPostRendererPatch(
+  knownUnit: RenderedUnit,
+  field: RenderedField,
+  earlierTexts: CandidateTexts,
+): Promise<SearchResult | undefined> {
+  const { unit, object, snapshot, keys, path } = field;
+  const patch = writePostRendererPatch({
+    build: unit,
+    object,
+    snapshot,
+    fixedObject: withoutFields(object.value, [path], snapshot.kind.type),
+    changes: [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }],
+  });
+  if (patch === undefined) return undefined;
+  const { texts, name } = patch;
+  const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects" });
+  if (hasNewProblem(unit, edited) || !lacksField(field, edited)) return { reason: explainFailedPatch(edited) };
+  const { names, obstacle } = findChartSideEffects(
+    unit,
+    edited,
+    [snapshot],
+    (changed) => changed.object === object && pathsOverlap(changed.path, path),
+  );
+  if (obstacle !== undefined) return { reason: `a post-renderer would also ${obstacle}` };
+  const otherUnitNames = knownUnit.listOtherUnitNamesUsing([...texts.keys()][0] ?? "");
+  const instruction = `remove it with a patch in ${name}`;
+  return { instruction, texts, textsBefore: unit.rendering.files, otherUnitNames, sideEffects: names };
 }
 
 function isRemovedByEarlierEdit(unit: RenderedUnit, { snapshot, reasonToKeep }: SearchRequest): boolean {

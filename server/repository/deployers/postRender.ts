@@ -1,21 +1,16 @@
 /**
- * The patches and metadata that Flux adds to what it renders. Counterpart in Go: helm-controller's internal/postrender.
+ * Applies kustomize patches to what a deployer has rendered, for Flux and for a release's post-renderer. Counterpart in
+ * Go: helm-controller's internal/postrender.
  */
 import path from "node:path";
-import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { createInMemoryManifestFile } from "../../render/kustomize/generatedFile.ts";
-import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
-import {
-  assembleLocatedMap,
-  getFields,
-  type LocatedValue,
-  listFieldsAt,
-  locateGeneratedText,
-} from "../../render/locatedValues.ts";
-import type { Rendering } from "../../render/model.ts";
-import type { UnitWorkspace } from "../discovery.ts";
-import { appendToListField, mergeImage, mergeListFieldByName } from "../kustomizationEdits.ts";
-import { type FieldEdit, itemsAt } from "../locatedFields.ts";
+import { printJson } from "../../../shared/fieldpath/json.ts";
+import { createInMemoryManifestFile } from "../render/kustomize/generatedFile.ts";
+import type { KustomizationFields } from "../render/kustomize/layerModel.ts";
+import { assembleLocatedMap, getFields, type LocatedValue, locateGeneratedText } from "../render/locatedValues.ts";
+import type { Rendering } from "../render/model.ts";
+import type { UnitWorkspace } from "./discovery.ts";
+import { appendToListField, mergeImage, mergeListFieldByName } from "./kustomizationEdits.ts";
+import { itemsAt } from "./locatedFields.ts";
 
 /**
  * Adds the patches and images of `options`, a Kustomization's spec or a post-renderer, to a kustomization. Flux's beta
@@ -42,20 +37,15 @@ export function addPatchesAndImages(fields: KustomizationFields, options: Locate
   ]);
 }
 
-export function listCommonMetadataEdits(spec: LocatedValue): readonly FieldEdit[] {
-  return ["labels", "annotations"].flatMap((name) =>
-    [...listFieldsAt(spec, "commonMetadata", name)].map(([key, part]) => ({
-      path: ["metadata", name, key],
-      newValue: part,
-    })),
-  );
+export interface PostRenderWorkspace extends Pick<UnitWorkspace, "buildKustomization"> {
+  readonly repository: { readonly top: string };
 }
 
 /** Runs a kustomize post-renderer over a chart's objects. Unchanged fields keep their source locations. */
 export async function runPostRenderer(
   rendering: Rendering,
   options: LocatedValue,
-  workspace: UnitWorkspace,
+  workspace: PostRenderWorkspace,
 ): Promise<Rendering> {
   if (rendering.objects.length === 0) return rendering;
   const { top } = workspace.repository;
