@@ -1,0 +1,259 @@
+/**
+ * `resolve` writes a post-renderer for a field that no value of a packed chart can change. The real Helm 3 and 4 then
+ * keep the field over two upgrades, and `check` follows them.
+ */
+import { randomUUID } from "node:crypto";
+import { existsSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, inject, onTestFinished, test } from "vitest";
+import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import { openSession } from "../../server/editor/session/openSession.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import { cli } from "../support/cli.ts";
+import { folderWith } from "../support/folder.ts";
+import { createSourceEnvironment } from "../support/remoteSources.ts";
+import { runProgram } from "./runProgram.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const timeout = 240_000;
+
+const printHook = (name: string, event: string): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n  annotations: {helm.sh/hook: ${event}}\ndata: {revision: "{{ .Release.Revision }}"}\n`;
+
+const templates: Readonly<Record<string, string>> = {
+  "secret.yaml":
+    'apiVersion: v1\nkind: Secret\nmetadata:\n  name: serving\ndata:\n  server.crt: ""\n  server.key: ""\n',
+  "settings.yaml":
+    "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  mode: fixed\n  level: info\n",
+  "hook.yaml": printHook("migration", "pre-upgrade"),
+  "worker.yaml": `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: worker
+spec:
+  replicas: 2
+  selector:
+    matchLabels: {app: worker}
+  template:
+    metadata:
+      labels: {app: worker}
+    spec:
+      containers:
+        - name: app
+          image: example.test/queue:1.0
+`,
+};
+
+const folder = "queue-prod-post-renderer";
+const flags = `--post-renderer=sh --post-renderer-args=${folder}/post-render.sh`;
+const fillCertificate = `kubectl patch secret serving --field-manager queue -p '{"data":{"server.crt":"Y2VydA==","server.key":"a2V5"}}'`;
+const editSetting = (key: string, value: string): string =>
+  `kubectl patch configmap settings --field-manager kubectl-edit -p '{"data":{"${key}":"${value}"}}'`;
+const readSetting = (key: string): string => `kubectl get configmap settings -o jsonpath={.data.${key}}`;
+const commit = "git add -A && git -c user.name=test -c user.email=test@example.test commit -qm change";
+
+async function installRelease(helm: "helm3" | "helm4", extraTemplates: typeof templates = {}) {
+  const { root, write } = folderWith({
+    "prod.yaml": "{}\n",
+    "queue/Chart.yaml": "apiVersion: v2\nname: queue\nversion: 1.0.0\n",
+  });
+  for (const [name, text] of Object.entries({ ...templates, ...extraTemplates }))
+    write(`queue/templates/${name}`, text);
+  const namespace = `patched-${randomUUID().slice(0, 8)}`;
+  const home = folderWith({ kubeconfig: readFileSync(cluster.kubeconfig, "utf8") }).root;
+  const kubeconfig = path.join(home, "kubeconfig");
+  symlinkSync(path.join(inject("deployers"), helm), path.join(home, "helm"));
+  symlinkSync(cluster.kubectlPath, path.join(home, "kubectl"));
+  const environment = { HOME: home, KUBECONFIG: kubeconfig, PATH: `${home}${path.delimiter}${process.env.PATH}` };
+  async function shell(line: string): Promise<string> {
+    const { code, stdout, stderr } = await runProgram("sh", ["-c", line], { folder: root, environment });
+    if (code !== 0) throw new Error(`${line}: ${stderr}`);
+    return stdout;
+  }
+  const upgrade = (options: string): Promise<string> =>
+    shell(`helm upgrade --install queue queue-1.0.0.tgz -f prod.yaml --create-namespace ${options}`);
+  await shell(`kubectl config set-context --current --namespace ${namespace} && helm package queue && rm -r queue`);
+  await shell(`git init -q -b main && ${commit}`);
+  await upgrade("");
+  const variables = {
+    ...createSourceEnvironment(path.join(home, "helm")),
+    KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+  };
+  const run = (line: string) =>
+    cli(`${line} --kubeconfig ${kubeconfig}`, { cwd: root, client: createCluster(), variables });
+  return {
+    ...{ root, namespace, kubeconfig, variables, write, shell, upgrade, run },
+    read: (file: string): string => readFileSync(path.join(root, file), "utf8"),
+    runOnChart: (line: string) => run(`${line} --helm queue-1.0.0.tgz --release queue --values prod.yaml`),
+    /** Runs the commands of a `resolve` as they are printed, and returns the flags that it asks for. */
+    async followSteps(output: string): Promise<string> {
+      for (const [, line = ""] of output.matchAll(/^ {2}\d\. .*, run: (.*)$/gm)) await shell(line);
+      return /with (--post-renderer\S+ \S+) from now on/.exec(output)?.[1] ?? "";
+    },
+  };
+}
+
+const clean = { code: 0, stdout: expect.not.stringMatching(/error|warning|not checked/) };
+
+test("Helm 4 leaves a Secret's keys to its controller", { timeout }, async () => {
+  const { shell, upgrade, runOnChart, followSteps, namespace } = await installRelease("helm4");
+  await shell(fillCertificate);
+  await expect(upgrade("")).rejects.toThrow("conflict");
+  const { code, stdout } = await runOnChart("resolve --choose-all queue=leave --write");
+  expect(code, stdout).toBe(0);
+  expect(stdout).not.toContain("Y2VydA==");
+  expect(await followSteps(stdout)).toBe(flags);
+  // The plugin is installed by now, as it is for a second release.
+  await followSteps(stdout);
+  expect(await runOnChart(`check ${flags}`)).toMatchObject(clean);
+  await upgrade(flags);
+  const readCertificate = "kubectl get secret serving -o jsonpath={.data}";
+  expect(await shell(readCertificate)).toContain("Y2VydA==");
+  await shell(fillCertificate.replace("Y2VydA==", "bmV3"));
+  await upgrade(flags);
+  expect(await shell(readCertificate)).toContain("bmV3");
+  expect(await runOnChart(`check ${flags}`)).toMatchObject(clean);
+  expect(await shell("kubectl get configmap migration -o jsonpath={.data.revision}")).toBe("4");
+  expect(await shell("helm get manifest queue")).toContain("# Source: queue/templates/secret.yaml");
+
+  const withoutFlags = await runOnChart("check");
+  expect(withoutFlags.code).toBe(1);
+  expect(withoutFlags.stdout + withoutFlags.stderr).toContain(`since the upgrade lacks ${flags}`);
+  await expect(upgrade("")).rejects.toThrow("conflict");
+
+  await upgrade(`${flags} -n ${namespace}-new`);
+  expect(await shell(`kubectl get secret/serving deploy/worker -n ${namespace}-new -o name`)).toContain("worker");
+});
+
+describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
+  test("keeps edits by hand, and later choices extend the patch", { timeout }, async () => {
+    const { shell, upgrade, runOnChart, followSteps, read, namespace } = await installRelease(helm);
+    await shell(`${editSetting("mode", "other")} && kubectl set image deploy/worker app=example.test/queue:1.1`);
+    const first = await runOnChart("resolve --choose mode=take-theirs --choose image=take-theirs --write");
+    expect(first.code, first.stdout + first.stderr).toBe(0);
+    expect(first.stdout.includes("helm plugin install")).toBe(helm === "helm4");
+    expect(await followSteps(first.stdout)).toBe(flags);
+    await upgrade(flags);
+    await shell(`${commit} && ${editSetting("level", "debug")}`);
+
+    if (helm === "helm4") expect((await runOnChart(`check ${flags}`)).stdout).toMatch(/resolve .*--post-renderer sh/);
+    const second = await runOnChart(`resolve --choose level=take-theirs --write ${flags}`);
+    expect(second.stdout).toContain(`Changed ${folder}/patches.yaml\n`);
+    expect(second.stdout).not.toContain("plugin");
+    expect(
+      read(`${folder}/patches.yaml`)
+        .match(/kind: \w+/g)
+        ?.sort(),
+    ).toEqual(["kind: ConfigMap", "kind: Deployment"]);
+    expect((await runOnChart(`diff --base main ${flags}`)).stdout).toMatch(/^\+ +level: debug$/m);
+    await upgrade(flags);
+    expect(await shell(`${readSetting("mode")} && ${readSetting("level")}`)).toBe("otherdebug");
+    expect(await shell("kubectl get deploy/worker -o jsonpath={..image}")).toBe("example.test/queue:1.1");
+    expect(await runOnChart(`check ${flags}`)).toMatchObject(clean);
+
+    await upgrade(`${flags} -n ${namespace}-new`);
+    expect(await shell(`${readSetting("mode")} -n ${namespace}-new`)).toBe("other");
+  });
+});
+
+test("Helm 3 deletes a field that a patch removes, which is refused or announced", { timeout }, async () => {
+  const { shell, upgrade, runOnChart, followSteps } = await installRelease("helm3");
+  await shell(fillCertificate);
+  const refused = await runOnChart("resolve --choose server.key=leave");
+  expect(refused.stderr).toContain("Helm 3 would delete it from the cluster");
+
+  const scale = (count: number): Promise<string> =>
+    shell(
+      `kubectl patch deploy worker --subresource scale --field-manager kube-controller-manager -p '{"spec":{"replicas":${count}}}'`,
+    );
+  const readReplicas = "kubectl get deploy worker -o jsonpath={.spec.replicas}";
+  await scale(5);
+  const { stdout } = await runOnChart("resolve --choose replicas=leave --write");
+  expect(stdout).toMatch(/replicas.* 5 .* 1\b/);
+  await upgrade(await followSteps(stdout));
+  expect(await shell(readReplicas)).toBe("1");
+  await scale(6);
+  await upgrade(flags);
+  expect(await shell(readReplicas)).toBe("6");
+});
+
+test("an edited script is not run, and leaves the release unchecked", { timeout }, async () => {
+  const { root, shell, runOnChart, read, write } = await installRelease("helm4");
+  await shell(editSetting("mode", "other"));
+  await runOnChart("resolve --choose mode=take-theirs --write");
+  write(`${folder}/post-render.sh`, `${read(`${folder}/post-render.sh`)}touch "${root}/ran"\n`);
+  const { stdout, stderr } = await runOnChart(`check ${flags}`);
+  expect(stdout + stderr).toMatch(/not checked.*post-render.sh is not the one that resolve writes/s);
+  expect(existsSync(path.join(root, "ran"))).toBe(false);
+  // The user's files are not overwritten.
+  expect((await runOnChart("resolve --choose mode=take-theirs --write")).code).toBe(2);
+});
+
+test("no post-renderer is offered where kustomize would refuse the hooks", { timeout }, async () => {
+  const { shell, runOnChart } = await installRelease("helm4", { "cleanup.yaml": printHook("migration", "pre-delete") });
+  await shell(editSetting("mode", "other"));
+  expect((await runOnChart("resolve --choose mode=take-theirs")).stderr).toContain(
+    "a post-renderer fails: the chart renders ConfigMap migration twice",
+  );
+});
+
+test("a patch does not hide what --set gives", { timeout }, async () => {
+  const { shell, upgrade, runOnChart } = await installRelease("helm4", {
+    "settings.yaml":
+      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  mode: {{ .Values.mode }}x\n",
+  });
+  await upgrade("--set mode=first");
+  await shell(editSetting("mode", "other"));
+  expect((await runOnChart("resolve --choose mode=take-theirs --set mode=first")).stderr).toContain("your --set flags");
+});
+
+test("a helmfile gets the setting", { timeout }, async () => {
+  const { shell, upgrade, run, followSteps, read, write, namespace } = await installRelease("helm4");
+  const helmfile = `releases:\n  - name: queue\n    namespace: ${namespace}\n    chart: ./queue-1.0.0.tgz\n    values: [prod.yaml]\n`;
+  write("helmfile.yaml", helmfile);
+  await shell(`${commit} && ${fillCertificate}`);
+  const { code, stdout } = await run("resolve --helmfile helmfile.yaml --choose-all queue=leave --write");
+  expect(code, stdout).toBe(0);
+  expect(await followSteps(stdout)).toBe("");
+  expect(read("helmfile.yaml")).toBe(
+    `${helmfile}    postRenderer: sh\n    postRendererArgs:\n      - ${folder}/post-render.sh\n`,
+  );
+  await upgrade(flags);
+  await shell(commit);
+  expect(await run("check -R -f .")).toMatchObject(clean);
+  write(`${folder}/patches.yaml`, read(`${folder}/patches.yaml`).replace("/data/server.key", "/data/missing"));
+  expect(await run("check --base main -R -f .")).toMatchObject({ code: 1, stdout: expect.stringContaining("missing") });
+});
+
+test("the editor applies the post-renderer beside a release's values", { timeout }, async () => {
+  const { root, shell, runOnChart, write, namespace, kubeconfig, variables } = await installRelease("helm4");
+  write(
+    ".field-ownership.yaml",
+    `paths:\n- {path: prod.yaml, chart: ./queue-1.0.0.tgz, release: queue, namespace: ${namespace}}\n`,
+  );
+  async function listErrors(): Promise<readonly string[]> {
+    const session = openSession({
+      settings: readSettings({ cluster: { connect: "auto", kubeconfig } }),
+      disk: { roots: [root], liveGlobs: [] },
+      catalog: { env: variables },
+      cluster: async () => createCluster(),
+      ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+    });
+    onTestFinished(() => session.dispose());
+    const file = path.join(root, "prod.yaml");
+    session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
+    session.setVisible([file]);
+    await session.getDiagnostics(file);
+    await session.waitForLiveReads(file);
+    const findings = await session.getDiagnostics(file);
+    return findings.filter(({ severity }) => severity === "error").map(({ message }) => message);
+  }
+  await shell(editSetting("mode", "other"));
+  const errors = await listErrors();
+  expect(errors).toEqual([expect.stringContaining("set it with the post-renderer that resolve writes")]);
+  await runOnChart("resolve --choose mode=take-theirs --write");
+  expect(await listErrors()).toEqual([]);
+  rmSync(path.join(root, folder), { recursive: true });
+  expect(await listErrors()).toEqual(errors);
+});
