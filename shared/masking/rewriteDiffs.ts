@@ -1,4 +1,5 @@
 /** Redacts the diff of an edited file like a code frame, but shows the values that the edit is known to write. */
+import { isPublicPostRendererLine } from "../manifest/postRendererTexts.ts";
 import { type FindingRange, redactForCodeFrames } from "./codeFrames.ts";
 import { redactSecrets } from "./redactSource.ts";
 
@@ -18,6 +19,7 @@ export function createDiffLineRedactor(
   );
   const otherLines = new Set(otherContent.split(/\r?\n/));
   return (line, originalLine) => {
+    if (isPublicPostRendererLine(content, originalLine)) return originalLine;
     const isShowable = !otherLines.has(originalLine) && linesWithoutSecrets[line]?.trim() === originalLine.trim();
     const publicLine = isShowable ? showPublicValues(originalLine, otherContent, publicTexts) : undefined;
     if (publicLine !== undefined && (publicLine === originalLine || redactedLines[line] !== originalLine))

@@ -55,7 +55,7 @@ const commit = "git add -A && git -c user.name=test -c user.email=test@example.t
 
 async function installRelease(helm: "helm3" | "helm4", extraTemplates: typeof templates = {}) {
   const { root, write } = folderWith({
-    "prod.yaml": "{}\n",
+    "prod.yaml": "team: books\n",
     "queue/Chart.yaml": "apiVersion: v2\nname: queue\nversion: 1.0.0\n",
   });
   for (const [name, text] of Object.entries({ ...templates, ...extraTemplates }))

@@ -2,8 +2,9 @@
  * Declares the remaining flags of `helm upgrade`, so that a pipeline can pass the same arguments to this program as to
  * Helm. The help does not list these flags.
  */
+
+import { postRendererProgram } from "../../../shared/manifest/postRendererTexts.ts";
 import { findFolderOfPostRenderer } from "../../io/files/public.ts";
-import { postRendererProgram } from "../../repository/deployers/public.ts";
 import type { Release } from "../../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 

@@ -7,6 +7,7 @@ import path from "node:path";
 import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
 import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import { listPostRendererFlags } from "../../../shared/manifest/postRendererTexts.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { helmManager } from "../../../shared/ownership/owners/managerTable.ts";
 import {
@@ -18,7 +19,7 @@ import {
   toPatchCommand,
 } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { getPostRendererFiles } from "../../io/files/public.ts";
-import { findMigrationAdvice, listPostRendererFlags } from "../../repository/deployers/public.ts";
+import { findMigrationAdvice } from "../../repository/deployers/public.ts";
 import type { RenderedHelmRelease } from "../../unit/types/public.ts";
 import { type PatchFile, toPatchFile } from "./patchFiles.ts";
 import { writeScript } from "./scripts.ts";

@@ -1,9 +1,9 @@
 /** Decides where the post-renderer of a release is, and whether the upgrade passes it. */
 import path from "node:path";
+import { listPostRendererFlags } from "../../../shared/manifest/postRendererTexts.ts";
 import { choosePostRendererFolder, getPostRendererFiles, isWithin } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import { type FoundPostRenderer, findPostRenderer } from "../deployers/helm/postRenderer.ts";
-import { listPostRendererFlags } from "../deployers/helm/postRendererTexts.ts";
 import { getToolProfile } from "../deployers/tools.ts";
 import type { RenderContext } from "../render/renderer.ts";
 

@@ -53,13 +53,6 @@ export { parsePathGlob, parseSlashMatchingGlob } from "./globs.ts";
 export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
-export {
-  emptyPostRendererPatches,
-  listPostRendererFlags,
-  postRendererPlugin,
-  postRendererProgram,
-  postRendererScript,
-} from "./helm/postRendererTexts.ts";
 export { helmfileDiscovery } from "./helmfile/discovery.ts";
 export { findDeployersHelm } from "./helmMajor.ts";
 export { readIgnoring } from "./ignoreEntries.ts";

@@ -10,6 +10,7 @@ import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { readHookEvents } from "../../../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../../../shared/manifest/model.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
+import { postRendererPlugin, postRendererScript } from "../../../../shared/manifest/postRendererTexts.ts";
 import {
   findReadRefusal,
   getPostRendererFiles,
@@ -23,7 +24,6 @@ import { RenderError, type RenderedObject, type Rendering } from "../../render/m
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../../render/refusals.ts";
 import { parseLocatedObjects } from "../locatedFields.ts";
 import { type PostRenderWorkspace, runPostRenderer } from "../postRender.ts";
-import { postRendererPlugin, postRendererScript } from "./postRendererTexts.ts";
 
 export const otherPostRendererAdvice = "Pipe the output of helm template into check -f -";
 

@@ -1,10 +1,10 @@
 /** Reads helmfile's `postRenderer` and `postRendererArgs`. */
 import path from "node:path";
 import { listAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { postRendererProgram } from "../../../../shared/manifest/postRendererTexts.ts";
 import { findFolderOfPostRenderer } from "../../../io/files/public.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
-import { postRendererProgram } from "../helm/postRendererTexts.ts";
 import { fieldAt } from "../locatedFields.ts";
 import type { HelmfileState } from "./state.ts";
 

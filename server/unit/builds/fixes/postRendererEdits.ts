@@ -7,16 +7,16 @@ import path from "node:path";
 import { fromPlainJson, listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
-import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
-import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import {
   emptyPostRendererPatches,
-  getToolProfile,
   postRendererPlugin,
   postRendererProgram,
   postRendererScript,
-} from "../../../repository/deployers/public.ts";
+} from "../../../../shared/manifest/postRendererTexts.ts";
+import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { getToolProfile } from "../../../repository/deployers/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
 import { type OverlayChanges, writeJsonPatch } from "./overlayPatch.ts";

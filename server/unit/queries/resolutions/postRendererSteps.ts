@@ -1,10 +1,11 @@
 /** The steps that follow an edit which creates a post-renderer: Helm 4's plugin, and the flags of every later upgrade. */
 
 import path from "node:path";
+import { listPostRendererFlags, postRendererProgram } from "../../../../shared/manifest/postRendererTexts.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { composeCommandLine } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { findRepositoryRoot, getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
-import { getToolProfile, listPostRendererFlags, postRendererProgram } from "../../../repository/deployers/public.ts";
+import { getToolProfile } from "../../../repository/deployers/public.ts";
 import type { Preview } from "../../types/resolutions.ts";
 import type { UnitObject } from "./unitObjects.ts";
 

@@ -41,3 +41,16 @@ patches:
 export function listPostRendererFlags(script: string): readonly string[] {
   return [`--post-renderer=${postRendererProgram}`, `--post-renderer-args=${script}`];
 }
+
+/**
+ * Whether a line of a post-renderer's file holds nothing of the chart's or the user's values, so that a diff may show
+ * it. The values in a patch are indented further than its target and its operations.
+ */
+export function isPublicPostRendererLine(content: string, line: string): boolean {
+  if (content === postRendererScript || content === postRendererPlugin) return true;
+  if (!content.startsWith(emptyPostRendererPatches)) return false;
+  return (
+    emptyPostRendererPatches.split("\n").includes(line) ||
+    /^[ -]{0,6}(?:target:|patch: \|-?|op: \w+|path: \/\S*)$|^ {4}(?:group|kind|name|namespace): \S+$/.test(line)
+  );
+}
