@@ -43,11 +43,13 @@ export function listPostRendererFlags(script: string): readonly string[] {
 }
 
 /**
- * Whether a line of a post-renderer's file holds nothing of the chart's or the user's values, so that a diff may show
+ * Whether a line of a post-renderer, or of its setting, holds nothing of the chart's or the user's values, so that a diff may show
  * it. The values in a patch are indented further than its target and its operations.
  */
 export function isPublicPostRendererLine(content: string, line: string): boolean {
   if (content === postRendererScript || content === postRendererPlugin) return true;
+  if (/^ *(?:postRenderer: sh|postRendererArgs:|- [\w./-]{1,200}-post-renderer\/post-render\.sh)$/.test(line))
+    return true;
   if (!content.startsWith(emptyPostRendererPatches)) return false;
   return (
     emptyPostRendererPatches.split("\n").includes(line) ||

@@ -229,8 +229,13 @@ test("a helmfile gets the setting", { timeout }, async () => {
 test("the editor applies the post-renderer beside a release's values", { timeout }, async () => {
   const { root, shell, runOnChart, write, namespace, kubeconfig, variables } = await installRelease("helm4");
   write(
+    "store/Chart.yaml",
+    "apiVersion: v2\nname: store\nversion: 1.0.0\ndependencies:\n- {name: queue, version: 1.0.0}\n",
+  );
+  await shell("mkdir store/charts && cp queue-1.0.0.tgz store/charts");
+  write(
     ".field-ownership.yaml",
-    `paths:\n- {path: prod.yaml, chart: ./queue-1.0.0.tgz, release: queue, namespace: ${namespace}}\n`,
+    `paths:\n- {path: store/**, values: [prod.yaml], release: queue, namespace: ${namespace}}\n`,
   );
   async function listErrors(): Promise<readonly string[]> {
     const session = openSession({
@@ -241,7 +246,7 @@ test("the editor applies the post-renderer beside a release's values", { timeout
       ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
     });
     onTestFinished(() => session.dispose());
-    const file = path.join(root, "prod.yaml");
+    const file = path.join(root, "store/Chart.yaml");
     session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
     session.setVisible([file]);
     await session.getDiagnostics(file);

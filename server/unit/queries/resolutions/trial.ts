@@ -94,6 +94,8 @@ export async function tryChoices(
     const { action } = object.planned;
     if (choicesByObject.has(object) || edited.snapshots.has(object) || options.some(({ kind }) => kind !== "force"))
       return true;
+    // A hook is deleted and created again, which a simulated apply does not describe.
+    if (object.planned.hook !== undefined && action !== "fail") return false;
     return action === "fail"
       ? coversWholeApply || options.length > 0
       : coversWholeApply && (action === "update" || action === "replace");
