@@ -46,6 +46,11 @@ function addsLookup({ resolution }: Choice): boolean {
   return resolution.steps.some((step) => step.kind === "edit" && step.addsLookup);
 }
 
+/** The later edit would have to go into the patch, since that overrides the chart. */
+function addsPostRendererPatch({ resolution }: Choice): boolean {
+  return resolution.steps.some((step) => step.kind === "edit" && step.file.endsWith("-post-renderer/patches.yaml"));
+}
+
 async function isReportedByCheck(site: Site, name: ObjectName, path: string): Promise<boolean> {
   const { stdout } = await runProduct(site, "check");
   const { findings = [] }: { findings?: readonly { object?: ObjectName; path?: string }[] } = JSON.parse(
@@ -73,7 +78,7 @@ export async function playLaterEdits(
   const failures: Failure[] = [];
   // `writeRendering` would replace a `lookup` by the value that it stands in for, and so undo that resolution.
   const edits = choices
-    .filter((choice) => !addsLookup(choice))
+    .filter((choice) => !addsLookup(choice) && !addsPostRendererPatch(choice))
     .flatMap((choice) => {
       const cell = chooseCell(site, choice, next.after);
       const object = findObject(rendering, choice.field.object);

@@ -55,11 +55,13 @@ export function toProgramFolder(cluster: ClusterClient, helm: "helm3" | "helm4")
   return join(cluster.folder, `bin-${helm}`);
 }
 
-export function toEnvironment({ stage: { cluster }, history }: Site): Record<string, string> {
+export function toEnvironment({ stage: { cluster }, history, id }: Site): Record<string, string> {
   const helm = history.tool === "helm4" ? "helm4" : "helm3";
   return {
     PATH: `${toProgramFolder(cluster, helm)}${delimiter}${process.env.PATH}`,
     HOME: cluster.folder,
+    // Helm links a plugin to the folder from which it is installed.
+    HELM_PLUGINS: join(cluster.folder, "plugins", id),
     KUBECONFIG: cluster.kubeconfig,
   };
 }
