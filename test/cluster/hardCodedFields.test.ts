@@ -89,7 +89,7 @@ test("a dependency is forced, or changed in a local copy", { timeout }, async ()
   await editMode("store");
   expect(await inspect(root, "store/Chart.yaml")).toMatchObject({
     messages: [
-      'Apply of store will fail: data.mode of ConfigMap store was changed in the cluster with kubectl edit (live "other", chart "fixed"). No safe edit was found to keep the live value: the chart sets it, and no chart value is known to change it. To undo that edit, apply once with --server-side=true --force-conflicts',
+      'Apply of store will fail: data.mode of ConfigMap store was changed in the cluster with kubectl edit (live "other", chart "fixed"). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, set it with the post-renderer that resolve writes',
     ],
     notes: [],
   });

@@ -42,7 +42,7 @@ export function namePatchesFile({ folder }: NonNullable<Rendering["postRenderer"
 export function describePatchPlace(unit: RenderedUnit | undefined, texts: CandidateTexts): string {
   const postRenderer = unit?.rendering.postRenderer;
   return postRenderer !== undefined && texts.has(getPostRendererFiles(postRenderer.folder).patches)
-    ? ` with a patch in ${namePatchesFile(postRenderer)}, which also overrides later versions of the chart`
+    ? ` with a patch in ${namePatchesFile(postRenderer)}, which overrides your values and later chart versions`
     : "";
 }
 
