@@ -236,15 +236,14 @@ test("a flag that the chart prints at another position is kept by one forced upg
   expect(await kubectl(readPod)).toContain('["--level=2","--verbose","--port=80"]');
 });
 
+const patchedOffer = /\[take-theirs\] .* with a patch in web-prod-post-renderer\/patches\.yaml/;
+
 test("a value that would also change the selector is refused, with that reason", async () => {
   const { kubectl, run } = await installProject({
     chart: createChart(splitImageDefaults, { image: splitImage, selector: '{version: "{{ .Values.image.tag }}"}' }),
   });
   await kubectl("set image deploy/web app=example.test/shop/app:1.1");
-  expect((await run("resolve")).stdout).toContain(
-    "take-theirs, since the edit that sets it would also make the apply of Deployment web fail or lose data",
-  );
-  expect((await run("check")).stdout).toContain("No safe edit was found to keep the live value");
+  expect((await run("resolve")).stdout).toMatch(patchedOffer);
   expect((await run("fix --keep-live image --write")).stderr).toContain("would also make the apply");
 });
 
@@ -254,7 +253,8 @@ test("a value that the chart rejects is refused with the chart's own words", asy
     chart: { ...createChart(splitImageDefaults, { image: splitImage }), "templates/NOTES.txt": guard },
   });
   await kubectl("set image deploy/web app=mirror.test/shop/app:1.0");
-  expect((await run("resolve")).stdout).toMatch(/take-theirs, since the chart rejects .*unknown registry/);
+  expect((await run("resolve")).stdout).toMatch(patchedOffer);
+  expect((await run("fix --keep-live image")).stderr).toMatch(/the chart rejects .*unknown registry/);
 });
 
 describe("a switch that leaves a field, and also renders an object", () => {
@@ -368,7 +368,9 @@ ${data}{{- end }}
   test("a live value never becomes template code", async () => {
     const { kubectl, run } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
     await kubectl(setMode("red", "{{.Release.Name}}"));
-    expect((await run("resolve")).stdout).not.toContain("[take-theirs]");
+    const { stdout } = await run("resolve --choose mode=take-theirs");
+    expect(stdout).toContain("+++ web-prod-post-renderer/patches.yaml");
+    expect(stdout).not.toContain("+++ web/");
   });
 
   test("the last keys of a block inside a condition go with their parent", async () => {

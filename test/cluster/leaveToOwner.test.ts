@@ -471,13 +471,13 @@ test.each([
     "2",
   ],
 ])(
-  "a packed chart is left as it is, and force resets the field: %s",
+  "fix leaves a packed chart as it is, and force resets the field: %s",
   { timeout: 180_000 },
   async (name, chartFiles, owner, reason, resetValue) => {
     const namespace = `leave-${name}`;
     const { root, upgrade, run } = await installPackedChart(namespace, chartFiles, owner);
     const flags = "--server-side=true --force-conflicts";
-    expect((await run("check")).stdout).toContain(reason);
+    expect((await run("check")).stdout).toContain("remove it with a patch in web-prod-post-renderer/patches.yaml");
     const [{ resolutions }] = JSON.parse((await run("check -o json")).stdout).findings;
     const force = resolutions.find(({ intent }: { intent: string }) => intent === "keep-mine");
     expect(force.recommended).toBe(false);
