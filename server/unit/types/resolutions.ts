@@ -22,6 +22,8 @@ export interface ResolutionRequest {
   readonly tries: "all" | "needed";
   /** The intent to put into the recipe. With `recommended`, the field stays open if no resolution is recommended. */
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
+  /** Set if nobody reviews the choice, as with `fix`. It then never adds a post-renderer to the deployment. */
+  readonly isUnasked?: true;
   /** Whether a unit with this many disputed fields is tried. By default each is. */
   readonly admits?: (unitId: string, disputeCount: number) => boolean;
 }

@@ -34,7 +34,7 @@ import { hasUnitToEdit, isEditedInPlace } from "../leaveFields.ts";
 import { countConflicts, hasOpenConflict } from "./openConflicts.ts";
 import type { Steps, Trial, TriedChoice } from "./trial.ts";
 import { tryChoices } from "./trial.ts";
-import type { UnitDispute, UnitObject } from "./unitObjects.ts";
+import type { Choice, UnitDispute, UnitObject } from "./unitObjects.ts";
 
 interface PassedProposal {
   readonly choice: TriedChoice;
@@ -84,7 +84,7 @@ export async function resolveDispute(
     intent !== undefined;
     intent = listNeededIntents().find(isOpenToTrial)
   ) {
-    const result = await tryIntent(objects, target, intent, earlier);
+    const result = await tryIntent(objects, { ...target, mayPostRender: !request.isUnasked }, intent, earlier);
     if ("failure" in result) failures.set(intent, result.failure);
     else passed.set(intent, result);
   }
@@ -150,7 +150,7 @@ function needsReview({ choice, trial: { preview } }: PassedProposal): boolean {
 /** Tries an intent's proposals until one passes. */
 async function tryIntent(
   objects: readonly UnitObject[],
-  target: UnitDispute,
+  target: Omit<Choice, "proposal">,
   intent: Intent,
   earlier: Steps | undefined,
 ): Promise<PassedProposal | SimulationFailure> {

@@ -35,6 +35,8 @@ export interface Choice extends Omit<UnitDispute, "finding"> {
   readonly proposal: Proposal;
   /** Set if nobody reviews the edit. It may then neither change a file of other units, nor add a need for force. */
   readonly isUnreviewed?: true;
+  /** Whether its edit may be a post-renderer, whose plugin and flags the user must then be told. */
+  readonly mayPostRender?: boolean;
 }
 
 /** Whether a choice also decides the field of another dispute. */

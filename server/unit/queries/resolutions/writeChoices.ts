@@ -154,7 +154,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
           earlierTexts,
           mayEditSharedFiles: isReviewed,
           mayMoveFlags: isReviewed,
-          mayPostRender: true,
+          mayPostRender: choice.mayPostRender === true,
         },
         targets,
       ));
@@ -193,7 +193,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     field,
     new Map([...collectUnrenderedTexts(object.scope.context, unit), ...earlierTexts]),
     listBuildSnapshots(object.scope.context.analysis, object.scope.build),
-    { mayPostRender: true },
+    choice,
   );
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, removalPlace, drawback, otherUnitNames, sideEffects } = result;

@@ -60,7 +60,12 @@ export async function chooseResolution(
       earlier,
     );
   const wanted = chooseForUnowned(target.dispute, row?.isSafeToRemove === true);
-  const resolved = await resolveDispute(unitObjects, target, { tries: "needed", choose: () => wanted }, earlier);
+  const resolved = await resolveDispute(
+    unitObjects,
+    target,
+    { tries: "needed", choose: () => wanted, isUnasked: true },
+    earlier,
+  );
   const { choice, finding } = resolved;
   const resolution = finding.dispute.resolutions.find(({ intent }) => intent === wanted);
   const isPinned = wanted === "take-theirs" && resolution?.nextApply === "contested";
