@@ -171,6 +171,7 @@ test("Helm 3 deletes a field that a patch removes, which is refused or announced
   await scale(5);
   const { stdout } = await runOnChart("resolve --choose replicas=leave --write");
   expect(stdout).toMatch(/replicas.* 5 .* 1\b/);
+  expect((await runOnChart(`diff --read-release ${flags}`)).stdout).toMatch(/^-.*replicas: 5.*\n\+.*replicas: 1/m);
   await upgrade(await followSteps(stdout));
   expect(await shell(readReplicas)).toBe("1");
   await scale(6);
@@ -261,4 +262,13 @@ test("the editor applies the post-renderer beside a release's values", { timeout
   expect(await listErrors()).toEqual([]);
   rmSync(path.join(root, folder), { recursive: true });
   expect(await listErrors()).toEqual(errors);
+});
+
+test("a terminal shows the progress of the search", { timeout }, async () => {
+  const { root, shell, kubeconfig, variables } = await installRelease("helm4");
+  await shell(fillCertificate);
+  const line = `resolve --helm queue-1.0.0.tgz --release queue --values prod.yaml --kubeconfig ${kubeconfig}`;
+  const options = { cwd: root, client: createCluster(), variables: { ...variables, TERM: "xterm" } };
+  const { stderr } = await cli(line, { ...options, stderrTerminal: true });
+  expect(stderr).toContain("Searching the chart for field 2 of 2\r\u001b[K");
 });

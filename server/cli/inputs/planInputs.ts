@@ -203,7 +203,12 @@ async function planWithSavedLiveFiles(
     });
     if (options.changedSince !== undefined)
       printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
-    const planOptions = { ...request, ...toClusterRequestOptions(options, printNote), onProgress: progress.show };
+    const planOptions = {
+      ...request,
+      ...toClusterRequestOptions(options, printNote),
+      onProgress: progress.show,
+      ...(request.resolutions && { resolutions: { ...request.resolutions, onChartSearch: progress.showChartSearch } }),
+    };
     for await (const plan of service.analyze(units, {
       ...planOptions,
       ...(subject.isReleaseGuessed && { states: true }),

@@ -1,10 +1,11 @@
-/** A progress line on stderr, only on a terminal and only for runs of several units or kinds. */
+/** A progress line on stderr, only on a terminal and only for runs of several units or kinds, or a chart's search. */
 import type { CliEnvironment } from "../model.ts";
 
 export interface ProgressLine {
   /** Covers the time until the first unit is checked, which is long in a large repository. */
   start(fileCount: number): void;
   show(done: number, total: number): void;
+  showChartSearch(position: number, fieldCount: number): void;
   showListing(doneKinds: number, totalKinds: number, objectCount: number): void;
   /** Erases the line before other output. */
   clear(): void;
@@ -26,6 +27,8 @@ export function createProgressLine({
   return {
     start: (fileCount) => print(`Finding the apply units of ${fileCount} files`, fileCount >= 50),
     show: (done, total) => print(`Checked ${done} of ${total} apply units`, total > 1),
+    showChartSearch: (position, fieldCount) =>
+      print(`Searching the chart for field ${position} of ${fieldCount}`, true),
     showListing: (doneKinds, totalKinds, objectCount) =>
       print(`Listed ${doneKinds} of ${totalKinds} kinds, ${objectCount} objects`, true),
     clear() {

@@ -24,6 +24,8 @@ export interface ResolutionRequest {
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
   /** Set if nobody reviews the choice, as with `fix`. It then never adds a post-renderer to the deployment. */
   readonly isUnasked?: true;
+  /** Is called before each search of a chart, which may take seconds. `position` starts at 1. */
+  readonly onChartSearch?: (position: number, fieldCount: number) => void;
   /** Whether a unit with this many disputed fields is tried. By default each is. */
   readonly admits?: (unitId: string, disputeCount: number) => boolean;
 }

@@ -39,5 +39,6 @@ function composeInstallation(pluginFolder: string): readonly AdvisedCommand[] {
   const installation = composeCommandLine(["helm", "plugin", "install", pluginFolder]);
   if (installation === undefined) return [];
   const line = `helm plugin list | grep -q '^${postRendererProgram}[[:space:]]' || ${installation}`;
-  return [{ line, purpose: "install Helm 4's plugin wherever you deploy", effect: { kind: "installPlugin" } }];
+  const effect = { kind: "installPlugin" } as const;
+  return [{ line, purpose: "install Helm 4's plugin wherever you deploy", effect }];
 }

@@ -60,7 +60,10 @@ async function resolveCoupledDisputes(
   request: ResolutionRequest,
 ): Promise<readonly ResolvedDispute[]> {
   const resolved: ResolvedDispute[] = [];
-  for (const target of targets) resolved.push(await resolveDispute(objects, target, request));
+  for (const target of targets) {
+    if (target.object.scope.build?.release !== undefined) request.onChartSearch?.(resolved.length + 1, targets.length);
+    resolved.push(await resolveDispute(objects, target, request));
+  }
   const couplingChoices = resolved.flatMap(({ choice }) => (choice?.proposal.coupled === undefined ? [] : choice));
   for (const [index, { target, choice }] of resolved.entries()) {
     if (choice === undefined && couplingChoices.some((other) => decidesToo(other, target)))
