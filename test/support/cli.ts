@@ -23,6 +23,7 @@ export async function cli(
     /** The whole cluster, instead of `cluster`. */
     client?: Cluster;
     terminal?: boolean;
+    stderrTerminal?: boolean;
     ask?: CliEnvironment["ask"];
     variables?: Readonly<Record<string, string>>;
   } = {},
@@ -32,6 +33,7 @@ export async function cli(
     cwd: world.cwd ?? root,
     variables: world.variables ?? {},
     isStdoutTerminal: world.terminal ?? false,
+    stderrTerminal: world.stderrTerminal ?? false,
     stdout: (text) => {
       out.stdout += text;
     },
