@@ -165,7 +165,7 @@ async function tryPostRendererPatch(
   const { texts, name } = patch;
   const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects" });
   if (hasNewProblem(unit, edited) || !lacksField(field, edited)) return { reason: explainFailedPatch(edited) };
-  const { names, obstacle } = findChartSideEffects(
+  const { sideEffects, obstacle } = findChartSideEffects(
     unit,
     edited,
     [snapshot],
@@ -173,8 +173,13 @@ async function tryPostRendererPatch(
   );
   if (obstacle !== undefined) return { reason: `a post-renderer would also ${obstacle}` };
   const otherUnitNames = knownUnit.listOtherUnitNamesUsing([...texts.keys()][0] ?? "");
-  const instruction = `remove it with a patch in ${name}`;
-  return { instruction, texts, textsBefore: unit.rendering.files, otherUnitNames, sideEffects: names };
+  return {
+    ...describeRemoval(`with a patch in ${name}`),
+    texts,
+    textsBefore: unit.rendering.files,
+    otherUnitNames,
+    sideEffects: nameNotableEffects(sideEffects),
+  };
 }
 
 function isRemovedByEarlierEdit(unit: RenderedUnit, { snapshot, reasonToKeep }: SearchRequest): boolean {
