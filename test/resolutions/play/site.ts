@@ -61,7 +61,7 @@ export function toEnvironment({ stage: { cluster }, history, id }: Site): Record
     PATH: `${toProgramFolder(cluster, helm)}${delimiter}${process.env.PATH}`,
     HOME: cluster.folder,
     // Helm links a plugin to the folder from which it is installed.
-    HELM_PLUGINS: join(cluster.folder, "plugins", id),
+    HELM_DATA_HOME: join(cluster.folder, "helm-data", id),
     KUBECONFIG: cluster.kubeconfig,
   };
 }
