@@ -150,7 +150,7 @@ function needsReview({ choice, trial: { preview } }: PassedProposal): boolean {
 /** Tries an intent's proposals until one passes. */
 async function tryIntent(
   objects: readonly UnitObject[],
-  target: Omit<Choice, "proposal">,
+  target: UnitDispute & Pick<Choice, "mayPostRender">,
   intent: Intent,
   earlier: Steps | undefined,
 ): Promise<PassedProposal | SimulationFailure> {
