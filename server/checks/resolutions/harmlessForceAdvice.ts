@@ -3,15 +3,10 @@
 import { type Advice, composeAdvice } from "../../../shared/ownership/model/finding.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import { harmlessForceEffects } from "./intentWords.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import { describeOption } from "./steps.ts";
-
-const effects: Readonly<Record<HarmlessForce, string>> = {
-  sameValue: "changes no value here",
-  includesTheirs: "overwrites nothing of theirs here",
-  ownEntry: "takes it only from that entry",
-};
 
 export function adviseHarmlessForce(dispute: Dispute, reason: HarmlessForce, canTakeOver: boolean): Advice {
   const { snapshot } = dispute;
@@ -20,7 +15,7 @@ export function adviseHarmlessForce(dispute: Dispute, reason: HarmlessForce, can
     change?.kind === "retire" ? adviseRetirement(snapshot, planRetirement(snapshot, change.entries)) : undefined;
   const compose = (option: string): string | undefined =>
     composeAdvice(
-      `Apply once with ${option}, which ${effects[reason]}`,
+      `Apply once with ${option}, which ${harmlessForceEffects[reason]}`,
       cure && `To end its later conflicts too: ${cure.advice}`,
     ).advice;
   return {

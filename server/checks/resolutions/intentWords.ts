@@ -6,7 +6,8 @@
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
 import { isFromChart } from "../rules/advice/charts.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
-import type { Dispute, Proposal } from "./model.ts";
+import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
+import { findHarmlessForce } from "./recommendation.ts";
 
 export interface IntentWords {
   /** For a lens and a menu, where the words follow the intent's label. */
@@ -45,6 +46,13 @@ const wordsByAction = {
       effect: values
         ? `Overwrites the live ${values.live} with your ${values.sent}${untilNextWrite}`
         : `Overwrites the live ${lines?.theirsQuoted ?? "value"} with yours${itemEffects}${untilNextWrite}`,
+      purpose: describePurposeOfForce(dispute),
+    },
+  }),
+  "keep-mine: already merged": (_, dispute) => ({
+    short: { hint: "force once", action: (name) => `apply ${name} once with force` },
+    long: {
+      effect: `Needs one forced apply, which ${harmlessForceEffects.includesTheirs}`,
       purpose: describePurposeOfForce(dispute),
     },
   }),
@@ -178,15 +186,15 @@ export function getIntentWords(dispute: Dispute, proposal: Proposal): IntentWord
   return wordsByAction[findAction(dispute, proposal)](getDisputeWords(dispute), dispute, proposal);
 }
 
-function findAction({ kind }: Dispute, { intent, leaving, options = [] }: Proposal): keyof typeof wordsByAction {
+function findAction(dispute: Dispute, { intent, leaving, options = [] }: Proposal): keyof typeof wordsByAction {
+  const { kind } = dispute;
   switch (intent) {
     case "keep-mine":
       if (kind === "extra" || kind === "excluded") return "keep-mine: remove from cluster";
       if (kind === "lost-item") return "keep-mine: server-side";
       if (kind === "changed-key") return "keep-mine: restore key";
-      return options.some((option) => option.kind === "field-manager")
-        ? "keep-mine: former name"
-        : "keep-mine: overwrite";
+      if (options.some((option) => option.kind === "field-manager")) return "keep-mine: former name";
+      return findHarmlessForce(dispute) === "includesTheirs" ? "keep-mine: already merged" : "keep-mine: overwrite";
     case "take-theirs":
       if (kind === "extra") return "take-theirs: add";
       return leaving === undefined ? "take-theirs: copy" : "take-theirs: unset";
@@ -199,6 +207,13 @@ function findAction({ kind }: Dispute, { intent, leaving, options = [] }: Propos
       return intent;
   }
 }
+
+/** Follows "which", after the option that forces the apply. */
+export const harmlessForceEffects: Readonly<Record<HarmlessForce, string>> = {
+  sameValue: "changes no value here",
+  includesTheirs: "overwrites nothing of theirs here",
+  ownEntry: "takes it only from that entry",
+};
 
 function describePurposeOfForce({ authorship, habit }: Dispute): string {
   if (authorship.changedBy === "me" || authorship.hasOwnEdit) return "keep your change";

@@ -169,3 +169,9 @@ test("a line that both edited is not merged", async () => {
   expect(lens.join()).not.toContain("Merge");
   expect(hover).toContain("Your edit of line 2 is dropped");
 });
+
+test("a file that has their line already does not speak of overwriting it", async () => {
+  const { lens, hover } = await show({ ...editedPool, file: createSettings(40, "0.10") }, "force once");
+  expect(lens).toContain("Keep mine (force once, recommended)…");
+  expect(hover).toContain("Needs one forced apply, which overwrites nothing of theirs here");
+});
