@@ -96,6 +96,16 @@ async function installRelease(helm: "helm3" | "helm4", extraTemplates: typeof te
 
 const clean = { code: 0, stdout: expect.not.stringMatching(/error|warning|not checked/) };
 
+test("the flags are given while another conflict is open, so forcing that keeps the keys", { timeout }, async () => {
+  const { shell, upgrade, runOnChart, followSteps } = await installRelease("helm4");
+  await shell(`${fillCertificate} && ${editSetting("mode", "edited")}`);
+  const { code, stdout } = await runOnChart("resolve --choose-all queue=leave --write");
+  expect(code, stdout).toBe(1);
+  expect(stdout).toContain("1. Choose for 1 open field");
+  await upgrade(`${await followSteps(stdout)} --force-conflicts`);
+  expect(await shell("kubectl get secret serving -o jsonpath={.data}")).toContain("Y2VydA==");
+});
+
 test("Helm 4 leaves a Secret's keys to its controller", { timeout }, async () => {
   const { shell, upgrade, runOnChart, followSteps, namespace } = await installRelease("helm4");
   await shell(fillCertificate);

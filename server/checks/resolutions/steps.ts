@@ -69,6 +69,8 @@ export interface OptionText {
   readonly arguments: readonly string[];
   /** Whether every later apply needs it too. */
   readonly isPermanent: boolean;
+  /** Set if the edits have no effect without it. It forces nothing, and so need not wait for open conflicts. */
+  readonly enablesEdits?: boolean;
 }
 
 /**

@@ -69,7 +69,8 @@ export function combineResult(run: PlanRun): CombinedResult {
 }
 
 function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly DisputedField[]): Preview {
-  return openFields.some((field) => field.plan === plan && failsApply(field)) ? { ...recipe, options: [] } : recipe;
+  const isBlocked = openFields.some((field) => field.plan === plan && failsApply(field));
+  return isBlocked ? { ...recipe, options: recipe.options.filter(({ enablesEdits }) => enablesEdits) } : recipe;
 }
 
 /** The open choices, the diff, and what the apply then changes. */

@@ -102,9 +102,9 @@ function describeNextSteps(
     steps.push(`Follow the help above for ${formatCount(leftOutFields.length, "field")} without choices`);
   if (otherErrorCount > 0)
     steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
-  const isBlocked = openFields.some(failsApply);
+  const namesApply = !openFields.some(failsApply) || preview.options.some(({ enablesEdits }) => enablesEdits);
   const remainingSteps = listRemainingSteps(preview, written?.commands ?? []);
-  return [...steps, ...remainingSteps.filter(({ kind }) => kind !== "apply" || !isBlocked).map(describeStep)];
+  return [...steps, ...remainingSteps.filter(({ kind }) => kind !== "apply" || namesApply).map(describeStep)];
 }
 
 function describeStep(step: RemainingStep): string {

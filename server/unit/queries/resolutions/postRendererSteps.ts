@@ -25,7 +25,8 @@ export function addPostRendererSteps(preview: Preview, objects: readonly UnitObj
       "./-",
     );
   const flags = listPostRendererFlags(formatPath(script));
-  const option = { text: composeCommandLine(flags) ?? "the post-renderer", arguments: flags, isPermanent: true };
+  const text = composeCommandLine(flags) ?? "the post-renderer";
+  const option = { text, arguments: flags, isPermanent: true, enablesEdits: true };
   const installation = build.rendering.helmMajor === 3 ? [] : composeInstallation(formatPath(path.dirname(plugin)));
   return {
     ...preview,
