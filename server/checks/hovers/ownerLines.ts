@@ -88,13 +88,12 @@ interface OwnerGroups {
 function groupOwners(subject: OwnerDescriptionContext, path: FieldPath): OwnerGroups {
   const { owners, ownedPath } = findFieldOwners(subject.live, path, subject.kind.type);
   const { live, kind } = subject;
-  const strategy = describeMergeStrategy(
-    typeAtPath(kind.type, ownedPath),
-    valueAtPath(live.object, ownedPath, kind.type),
-  );
+  const ownedType = typeAtPath(kind.type, ownedPath);
+  const ownedValue = valueAtPath(live.object, ownedPath, kind.type);
+  const strategy = describeMergeStrategy(ownedType, ownedValue);
   // Without a schema every list looks atomic. So call a value atomic only if a managedFields entry also owns it as a
   // whole.
-  const isAtomic = strategy?.startsWith("atomic") === true && owners.length > 0;
+  const isAtomic = isAtomicCollection(ownedType, ownedValue) && owners.length > 0;
   return {
     applierEntries: owners.filter((entry) => isEntryOfApplier(subject, entry)),
     otherOwners: owners
