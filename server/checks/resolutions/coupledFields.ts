@@ -8,7 +8,7 @@ import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElemen
 import { hasChildren, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
-import { type FieldConflict, listOverwrittenFields, predict } from "../../../shared/ownership/prediction/predict.ts";
+import { type FieldConflict, listContestedFields } from "../../../shared/ownership/prediction/predict.ts";
 import { isValidEdit } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import type { Dispute } from "./model.ts";
 import { withLiveValue } from "./writeLiveValue.ts";
@@ -23,7 +23,7 @@ export function listCoupledWrites(
   write: FieldValueWrite,
 ): readonly FieldValueWrite[] {
   const { snapshot, field } = dispute;
-  const others = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
+  const others = listContestedFields(snapshot).filter(
     ({ path, live, managers }) =>
       live !== undefined &&
       !equalPaths(path, field.path) &&

@@ -16,8 +16,7 @@ import { predictObjectAfterApply } from "../../../shared/ownership/prediction/fi
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import {
   type FieldConflict,
-  listOverwrittenFields,
-  predict,
+  listContestedFields,
   withoutFields,
 } from "../../../shared/ownership/prediction/predict.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
@@ -69,7 +68,7 @@ export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolea
  */
 export function listSameFields(snapshot: Snapshot, { path, managers }: FieldToLeave): readonly FieldPath[] {
   const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
-  const namesakes = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].filter(
+  const namesakes = listContestedFields(snapshot).filter(
     (other) =>
       identify(other.path) === identify(path) &&
       !equalPaths(other.path, path) &&

@@ -75,7 +75,7 @@ export interface FindingStatement {
   /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
   readonly detail: string;
   /**
-   * Stands in for `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,
+   * Replaces `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,
    * which changes when lines move.
    */
   readonly identity?: string | undefined;

@@ -466,6 +466,11 @@ export interface ContestedField {
   readonly taken: boolean;
 }
 
+/** The conflicts, followed by the fields that the apply silently overwrites. */
+export function listContestedFields(snapshot: Snapshot): readonly FieldConflict[] {
+  return [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)];
+}
+
 /** The conflict or silent overwrite at a path, if any. */
 export function findContestedField(snapshot: Snapshot, path: FieldPath): ContestedField | undefined {
   return indexContestedFields(snapshot).get(printPath(path));

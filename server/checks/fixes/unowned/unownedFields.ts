@@ -18,7 +18,7 @@ import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts
 import { classifyManager, getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
-import { listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { listContestedFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { isRequiredField } from "../../../../shared/ownership/prediction/withoutField.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import {
@@ -149,7 +149,7 @@ function explainContestedPart(snapshot: Snapshot, candidate: UnownedFieldCandida
 
 function listDisputesIn(snapshot: Snapshot, { path, cause }: UnownedFieldCandidate): readonly Dispute[] {
   if (cause !== "otherManager") return [];
-  return [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)]
+  return listContestedFields(snapshot)
     .filter((contested) => isAtOrBelow(toWrittenPath(snapshot, contested.path), path))
     .flatMap((contested) => findDisputeOfField(snapshot, contested.path) ?? []);
 }

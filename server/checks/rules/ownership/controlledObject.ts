@@ -6,7 +6,11 @@ import { findControllerReference } from "../../../../shared/ownership/consequenc
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../../../shared/ownership/owners/managers.ts";
 import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
-import { type FieldConflict, listOverwrittenFields, predict } from "../../../../shared/ownership/prediction/predict.ts";
+import {
+  type FieldConflict,
+  listContestedFields,
+  listOverwrittenFields,
+} from "../../../../shared/ownership/prediction/predict.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { describeDiscardedSecretKeys } from "../removals/replacedSecret.ts";
@@ -102,7 +106,7 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
     evidence: "",
   } as const;
   const contestedFields = applier.decided
-    ? [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)]
+    ? listContestedFields(snapshot)
     : listOverwrittenFields({ ...snapshot, applier: forcingApplier });
   return contestedFields
     .filter(({ managers }) => managers.some(isPlatform))

@@ -32,7 +32,7 @@ import { getManagerRole } from "../../owners/roles.ts";
 import { describeFieldGroup, formatFieldPaths } from "../../wording/groupByAncestor.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../wording/words.ts";
 import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "../completeness.ts";
-import { dropRefusedFields, type FieldConflict, listOverwrittenFields, predict, withoutFields } from "../predict.ts";
+import { dropRefusedFields, type FieldConflict, listContestedFields, predict, withoutFields } from "../predict.ts";
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "../schemaProblems.ts";
 import { isRequiredField } from "../withoutField.ts";
 
@@ -250,7 +250,7 @@ export function keepsLiveValueIfOmitted(
 /** The live object after applying the manifest without the fields that other managers set. */
 const predictWithoutContestedFields: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { object, kind } = snapshot;
-  const contestedPaths = [...predict(snapshot).conflicts, ...listOverwrittenFields(snapshot)].map(({ path }) => path);
+  const contestedPaths = listContestedFields(snapshot).map(({ path }) => path);
   const value = withoutFields(object.value, contestedPaths, kind.type);
   const simulated = { ...snapshot, object: { ...object, value } };
   if (snapshot.live.state !== "live" || hasSecretValues(object) || containsPlaceholder(object))
