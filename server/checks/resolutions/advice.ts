@@ -8,19 +8,15 @@
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
+import { hasChildren } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
 import { explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
-import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../shared/util/text.ts";
-import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
+import { describeForceDamage } from "../rules/advice/force.ts";
 import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
-import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
-import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
@@ -188,18 +184,17 @@ function nameOptions({ dispute, namesForceOption }: Speech, { options = [] }: Pr
 /** Words the `keep-mine` proposal. Undefined if the apply keeps the file's value without any step. */
 function describeKeepingMine(speech: Speech, proposal: Proposal): string | AdviceText | undefined {
   const { dispute } = speech;
-  const { snapshot, kind, field, authorship, habit } = dispute;
-  const optionText = nameOptions(speech, proposal);
-  if (kind === "lost-item") return `Use ${optionText}`;
+  const { snapshot, kind, field, authorship } = dispute;
+  const { purpose, advice } = getIntentWords(dispute, proposal).long;
+  const wholeAdvice = advice?.(nameOptions(speech, proposal));
+  if (kind === "lost-item") return wholeAdvice;
   const optOut = advisePlatformOptOut(snapshot, field.managers);
   if (optOut !== undefined || kind === "overwrite")
     return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
   const damage = describeForceDamage(snapshot, field);
   if (damage !== undefined) return warn(`Don't force it: that would ${damage}`);
-  const { owners, itemEffects } = getDisputeWords(dispute);
-  if (habit === "rewrites") return `An apply with ${optionText} overwrites it only until ${owners} writes it again`;
-  const { purpose } = getIntentWords(dispute, proposal).long;
-  return `To ${purpose}, ${describeSingleApply(speech, proposal)}${authorship.changedBy === "me" ? "" : itemEffects}`;
+  const itemEffects = authorship.changedBy === "me" ? "" : getDisputeWords(dispute).itemEffects;
+  return wholeAdvice ?? `To ${purpose}, ${describeSingleApply(speech, proposal)}${itemEffects}`;
 }
 
 function describeSingleApply(speech: Speech, proposal: Proposal): string {
@@ -212,17 +207,13 @@ function remarkOnDroppedEdit({ dispute, isRecommended }: Speech, intent: Intent)
 
 function describeTakingTheirs(speech: Speech, proposal: Proposal): string {
   const { dispute, writing, removal, isRecommended } = speech;
-  const { snapshot, field, habit } = dispute;
+  const { snapshot, field } = dispute;
   const equivalence = explainEquivalentValues(snapshot, field)?.advice;
   if (equivalence !== undefined) return equivalence;
   const remark = remarkOnDroppedEdit(speech, proposal.intent);
-  const { purpose, instruction } = getIntentWords(dispute, proposal).long;
+  const { purpose, purposeBesideLeaving = purpose, instruction } = getIntentWords(dispute, proposal).long;
   if (proposal.leaving !== undefined) return `To ${purpose}, ${removal ?? instruction}${remark}`;
-  // The advice for an ignore rule already uses the words "to keep the live value". If that advice is shown too, word
-  // the advice to copy the value differently.
-  const hasIgnoreRule =
-    !isRecommended && habit !== "hand" && listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
-  return `To ${hasIgnoreRule ? "take this value once" : purpose}, ${writing ?? instruction}${remark}`;
+  return `To ${isRecommended ? purpose : purposeBesideLeaving}, ${writing ?? instruction}${remark}`;
 }
 
 function describeMerge(speech: Speech, proposal: Proposal): string {
@@ -234,35 +225,22 @@ function describeMerge(speech: Speech, proposal: Proposal): string {
 
 function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   const { dispute, isRecommended, removal, leaving } = speech;
-  const { snapshot, kind, field } = dispute;
-  const { path, live } = field;
-  const { purpose, instruction: plainInstruction = "" } = getIntentWords(dispute, proposal).long;
+  const { snapshot } = dispute;
+  const { path } = dispute.field;
+  const words = getIntentWords(dispute, proposal).long;
+  const { purpose, instruction: plainInstruction = "" } = words;
   const remark = remarkOnDroppedEdit(speech, proposal.intent);
   if (leaving !== undefined || proposal.leaving === "lookup")
     return { advice: `To ${purpose}, ${leaving ?? plainInstruction}${remark}` };
   if (proposal.leaving === "ignore-rule") {
     return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };
   }
-  if (isAtOrBelow(path, fieldPath("status")))
-    return { advice: "Remove status from the file: controllers write it", removalResult: ": controllers write it" };
-  if (isTightenedAfterInstall(snapshot, field))
-    return { advice: `To ${purpose}, have the chart render it on install only` };
+  if (words.advice !== undefined) return { advice: words.advice(""), removalResult: words.goal };
+  const { goal = "", conditions = "" } = words;
   const instruction = removal ?? plainInstruction;
   const command = proposal.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0];
-  // Flux corrects a HelmRelease's drift against the last Helm release, and editing the chart alone does not create a
-  // new release. So the advice also asks for a drift ignore rule.
-  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
-  let conditions = "";
-  if (proposal.liveChange !== undefined) conditions += `, but first ${lastAppliedRemovalInstruction}`;
-  if (proposal.resetsOnce && !isInjectedValue(snapshot, field)) conditions += ", after one reset to the default";
-  if (ignoreDrift !== undefined) conditions += `, and ${ignoreDrift}`;
   if (!isRecommended) return { advice: `To ${purpose}, ${instruction}${conditions}${remark}`, command };
-  const showsValue =
-    kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);
-  const goal = showsValue ? ` to keep ${formatShortValue(live, 40)}` : ` to ${purpose}`;
-  const isSelfEvident = proposal.liveChange !== undefined || (kind === "conflict" && isInjectedValue(snapshot, field));
-  const removalResult = `${isSelfEvident ? "" : goal}${conditions}`;
-  return { advice: `${capitalize(instruction)}${removalResult}`, removalResult, command };
+  return { advice: `${capitalize(instruction)}${goal}${conditions}`, removalResult: goal + conditions, command };
 }
 
 function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { liveChange }: Proposal): Advice {

@@ -5,45 +5,37 @@
 
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
-import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, pluralize } from "../../../shared/util/text.ts";
-import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
-import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
+import { adviseAddingField } from "../rules/advice/charts.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
 import { certificateHarm } from "../rules/retirement/protectedFields.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import { describeAddingFields, getIntentWords, getPronoun } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { planCommands } from "./steps.ts";
 
 /** Words the advice for an `extra` dispute. `proposals` holds the recommended proposal alone, or else all choices. */
 export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
-  const { snapshot, field, leftovers, habit } = dispute;
-  const pronoun = pluralize(leftovers.length, "it", "them");
-  const keepInstruction = adviseAddingField(snapshot, pronoun, field.path);
-  const keepAdvice = `To keep ${pronoun}, ${keepInstruction}`;
+  const { snapshot, leftovers, habit } = dispute;
+  const { purpose, instruction } = describeAddingFields(dispute);
+  const keepAdvice = `To ${purpose}, ${instruction}`;
   const findProposal = (intent: Intent): Proposal | undefined =>
     proposals.find((proposal) => proposal.intent === intent);
-  const forgetting = findProposal("leave")?.liveChange;
-  if (forgetting !== undefined) {
-    const command = planCommands(snapshot, [forgetting])?.[0];
-    return { advice: `To keep ${pronoun}, first ${lastAppliedRemovalInstruction}`, command };
-  }
+  const adviseOn = (proposal: Proposal | undefined): Advice => ({
+    advice: proposal && getIntentWords(dispute, proposal).long.advice?.(""),
+    command: proposal?.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0],
+  });
+  if (findProposal("leave")?.liveChange !== undefined) return adviseOn(findProposal("leave"));
   if (leftovers.some(({ fate }) => fate !== "stays")) return { advice: keepAdvice };
-  const isCopy = leftovers[0]?.role === "copy";
-  if (habit === "hand" || isCopy) {
-    const { writes = [], liveChange } = findProposal("keep-mine") ?? {};
-    const command = liveChange && planCommands(snapshot, [liveChange])?.[0];
-    const undoAdvice = isCopy
-      ? [`Remove ${pronoun} in the cluster once`]
-      : writes.map((write) => describeWritingDefault(snapshot, write));
-    return { advice: [...undoAdvice, keepAdvice].join(". "), command };
+  if (habit === "hand" || leftovers[0]?.role === "copy") {
+    // The advice to remove a copied field stands even if no command was found for it.
+    const { advice, command } = adviseOn(findProposal("keep-mine") ?? { intent: "keep-mine" });
+    return { advice: composeAdvice(advice, keepAdvice).advice, command };
   }
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);
@@ -51,14 +43,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   if (cure !== undefined)
     return { ...composeAdvice(...adviseRollback(dispute), cure, ...warnings), command: cure.command };
   if (warnings.length > 0) return composeAdvice(...warnings);
-  return { advice: `${capitalize(keepInstruction)}, or remove ${pronoun} with kubectl edit` };
-}
-
-function describeWritingDefault(snapshot: Snapshot, { path, value }: FieldValueWrite): string {
-  const line = `${formatShortFieldPath(path.slice(-1))}: ${formatShortValue(value)}`;
-  return isFromChart(snapshot)
-    ? `To undo it, have the chart render ${line}`
-    : `To undo it, write ${line} into the file`;
+  return { advice: `${capitalize(instruction)}, or remove ${getPronoun(dispute)} with kubectl edit` };
 }
 
 function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Retirement): readonly AdviceText[] {

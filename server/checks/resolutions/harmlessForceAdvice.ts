@@ -3,7 +3,7 @@
 import { type Advice, composeAdvice } from "../../../shared/ownership/model/finding.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
-import { harmlessForceEffects } from "./intentWords.ts";
+import { describeHarmlessForce } from "./intentWords.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import { describeOption } from "./steps.ts";
@@ -14,10 +14,8 @@ export function adviseHarmlessForce(dispute: Dispute, reason: HarmlessForce, can
   const cure =
     change?.kind === "retire" ? adviseRetirement(snapshot, planRetirement(snapshot, change.entries)) : undefined;
   const compose = (option: string): string | undefined =>
-    composeAdvice(
-      `Apply once with ${option}, which ${harmlessForceEffects[reason]}`,
-      cure && `To end its later conflicts too: ${cure.advice}`,
-    ).advice;
+    composeAdvice(describeHarmlessForce(option, reason), cure && `To end its later conflicts too: ${cure.advice}`)
+      .advice;
   return {
     advice: compose(describeOption(snapshot, { kind: "force" }, []).text),
     adviceWithoutForce: compose("force"),

@@ -3,10 +3,19 @@
  * advice, `resolve` and the review are printed from it. An intent has one row for each action that can carry it out.
  */
 
-import { hasChildren } from "../../../shared/fieldpath/value.ts";
-import { isFromChart } from "../rules/advice/charts.ts";
+import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import { pluralize } from "../../../shared/util/text.ts";
+import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
+import { isInjectedValue } from "../rules/advice/force.ts";
+import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
+import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
+import { isRuntimePlaceholder } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
+import { listProposals } from "./proposals.ts";
 import { findHarmlessForce } from "./recommendation.ts";
 
 export interface IntentWords {
@@ -27,13 +36,21 @@ export interface IntentWords {
     readonly purpose?: string;
     /** What the advice tells the user to edit: "copy it into the file". */
     readonly instruction?: string;
+    /** Replaces `purpose` if the advice also names `leave`. */
+    readonly purposeBesideLeaving?: string;
+    /** Follows the instruction in place of `purpose`, if the intent is recommended: " to keep 5". */
+    readonly goal?: string;
+    /** Follows the instruction: ", after one reset to the default". */
+    readonly conditions?: string;
+    /** The whole advice, where it is not made of the parts above. `option` names the proposal's options. */
+    readonly advice?: ((option: string) => string) | undefined;
     /** The finished edit of the named fields: "write the live value of replicas". */
     readonly edit?: (names: string) => string;
   };
 }
 
 const wordsByAction = {
-  "keep-mine: overwrite": ({ values, lines, lostItems, itemEffects, forNow, untilNextWrite }, dispute) => ({
+  "keep-mine: overwrite": ({ values, lines, lostItems, itemEffects, owners, forNow, untilNextWrite }, dispute) => ({
     short: {
       hint: values?.sent ?? (lostItems ? `remove ${lostItems.short}` : `overwrite ${lines?.theirs ?? "theirs"}`),
       action(name) {
@@ -47,6 +64,10 @@ const wordsByAction = {
         ? `Overwrites the live ${values.live} with your ${values.sent}${untilNextWrite}`
         : `Overwrites the live ${lines?.theirsQuoted ?? "value"} with yours${itemEffects}${untilNextWrite}`,
       purpose: describePurposeOfForce(dispute),
+      advice:
+        dispute.habit === "rewrites"
+          ? (option) => `An apply with ${option} overwrites it only until ${owners} writes it again`
+          : undefined,
     },
   }),
   "keep-mine: already merged": (_, dispute) => ({
@@ -60,13 +81,17 @@ const wordsByAction = {
     short: { hint: "use former name", action: () => "apply under the former manager name" },
     long: { effect: "Applies your value under the former manager name", purpose: describePurposeOfForce(dispute) },
   }),
-  "keep-mine: remove from cluster": ({ fields }, dispute) => ({
+  "keep-mine: remove from cluster": ({ fields }, dispute, { writes: [write] = [] }) => ({
     short: { hint: "remove from cluster", action: (name) => `remove ${name} from the cluster` },
-    long: { effect: `Removes ${fields} from the cluster`, purpose: describePurposeOfForce(dispute) },
+    long: {
+      effect: `Removes ${fields} from the cluster`,
+      purpose: describePurposeOfForce(dispute),
+      advice: describeRemovalFromCluster(dispute, write),
+    },
   }),
   "keep-mine: server-side": () => ({
     short: { hint: "apply server-side", action: () => "apply server-side" },
-    long: { effect: "Keeps the item, by a server-side apply" },
+    long: { effect: "Keeps the item, by a server-side apply", advice: (option) => `Use ${option}` },
   }),
   "keep-mine: restore key": (_, dispute) => ({
     short: { hint: "restore in cluster", action: (name) => `restore ${name}` },
@@ -87,14 +112,16 @@ const wordsByAction = {
       long: {
         effect: `Copies the live ${copied} into your files${mentionKeptItems(lostItems)}${untilNextWrite}`,
         purpose: isPlainHandEdit ? "keep it" : "keep the live value",
+        // The advice for an ignore rule already has the words "to keep the live value".
+        ...(habit !== "hand" && isLeftByIgnoreRule(dispute) && { purposeBesideLeaving: "take this value once" }),
         instruction: isPlainHandEdit ? "use the live value" : place,
         edit: describeCopy,
       },
     };
   },
-  "take-theirs: add": ({ fields }) => ({
+  "take-theirs: add": ({ fields }, dispute) => ({
     short: { hint: "add to file", action: (name) => `add ${name} to the file` },
-    long: { effect: `Copies ${fields} into your files`, edit: describeCopy },
+    long: { effect: `Copies ${fields} into your files`, ...describeAddingFields(dispute), edit: describeCopy },
   }),
   "take-theirs: unset": ({ values }) => ({
     short: {
@@ -123,16 +150,17 @@ const wordsByAction = {
     };
   },
 
-  "leave: omit": ({ managers = "them", owners }, { field }, { resetsOnce }) => ({
+  "leave: omit": ({ managers = "them", owners }, dispute, proposal) => ({
     short: {
       hint: "stop setting it",
       action: describeOmission,
       actionDroppingEdit: (name) => `drop your edit, omit ${name}`,
     },
     long: {
-      effect: `Your files stop setting it, and leave it to ${managers}${resetsOnce ? ", after one reset" : ""}`,
+      effect: `Your files stop setting it, and leave it to ${managers}${proposal.resetsOnce ? ", after one reset" : ""}`,
       purpose: `leave it to ${owners}`,
-      instruction: hasChildren(field.sent) ? "remove it from the file" : "remove the line",
+      instruction: hasChildren(dispute.field.sent) ? "remove it from the file" : "remove the line",
+      ...describeLeavingByRemoval(dispute, proposal, `leave it to ${owners}`),
       edit: describeRemoval,
     },
   }),
@@ -156,12 +184,13 @@ const wordsByAction = {
       instruction: "read it with lookup in the template",
     },
   }),
-  "leave: keep in cluster": ({ fields }, _, { liveChange }) => ({
+  "leave: keep in cluster": ({ fields }, dispute, { liveChange }) => ({
     short: { hint: liveChange ? "keep in cluster" : "no change", action: (name) => `keep ${name} out of the file` },
     long: {
       effect: liveChange
         ? `Keeps ${fields} in the cluster, by a command`
         : `Leaves ${fields} in the cluster, and out of your files`,
+      advice: liveChange && (() => `To keep ${getPronoun(dispute)}, first ${lastAppliedRemovalInstruction}`),
     },
   }),
 
@@ -208,8 +237,11 @@ function findAction(dispute: Dispute, { intent, leaving, options = [] }: Proposa
   }
 }
 
-/** Follows "which", after the option that forces the apply. */
-export const harmlessForceEffects: Readonly<Record<HarmlessForce, string>> = {
+export function describeHarmlessForce(option: string, reason: HarmlessForce): string {
+  return `Apply once with ${option}, which ${harmlessForceEffects[reason]}`;
+}
+
+const harmlessForceEffects: Readonly<Record<HarmlessForce, string>> = {
   sameValue: "changes no value here",
   includesTheirs: "overwrites nothing of theirs here",
   ownEntry: "takes it only from that entry",
@@ -218,6 +250,57 @@ export const harmlessForceEffects: Readonly<Record<HarmlessForce, string>> = {
 function describePurposeOfForce({ authorship, habit }: Dispute): string {
   if (authorship.changedBy === "me" || authorship.hasOwnEdit) return "keep your change";
   return habit === "hand" ? "undo that edit" : "overwrite it";
+}
+
+function describeRemovalFromCluster(
+  dispute: Dispute,
+  write: FieldValueWrite | undefined,
+): IntentWords["long"]["advice"] {
+  if (dispute.leftovers[0]?.role === "copy") return () => `Remove ${getPronoun(dispute)} in the cluster once`;
+  if (write === undefined) return undefined;
+  const line = `${formatShortFieldPath(write.path.slice(-1))}: ${formatShortValue(write.value)}`;
+  const instruction = isFromChart(dispute.snapshot) ? `have the chart render ${line}` : `write ${line} into the file`;
+  return () => `To undo it, ${instruction}`;
+}
+
+/** These words need no proposal, since they also say how to keep a Secret's key, which no edit can do. */
+export function describeAddingFields(dispute: Dispute): { readonly purpose: string; readonly instruction: string } {
+  const pronoun = getPronoun(dispute);
+  return { purpose: `keep ${pronoun}`, instruction: adviseAddingField(dispute.snapshot, pronoun, dispute.field.path) };
+}
+
+function describeLeavingByRemoval(
+  { snapshot, kind, field }: Dispute,
+  { liveChange, resetsOnce }: Proposal,
+  purpose: string,
+): Pick<IntentWords["long"], "goal" | "conditions" | "advice"> {
+  const { path, live } = field;
+  if (isAtOrBelow(path, fieldPath("status"))) {
+    const goal = ": controllers write it";
+    return { goal, advice: () => `Remove status from the file${goal}` };
+  }
+  if (isTightenedAfterInstall(snapshot, field))
+    return { advice: () => `To ${purpose}, have the chart render it on install only` };
+  const isInjected = isInjectedValue(snapshot, field);
+  // Flux corrects a HelmRelease's drift against the last Helm release, and editing the chart alone does not create a
+  // new release. So the advice also asks for a drift ignore rule.
+  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
+  let conditions = "";
+  if (liveChange !== undefined) conditions += `, but first ${lastAppliedRemovalInstruction}`;
+  if (resetsOnce && !isInjected) conditions += ", after one reset to the default";
+  if (ignoreDrift !== undefined) conditions += `, and ${ignoreDrift}`;
+  if (liveChange !== undefined || (kind === "conflict" && isInjected)) return { conditions };
+  const showsValue =
+    kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);
+  return { goal: showsValue ? ` to keep ${formatShortValue(live, 40)}` : ` to ${purpose}`, conditions };
+}
+
+function isLeftByIgnoreRule(dispute: Dispute): boolean {
+  return listProposals(dispute, "leave")[0]?.leaving === "ignore-rule";
+}
+
+export function getPronoun({ leftovers }: Dispute): string {
+  return pluralize(leftovers.length, "it", "them");
 }
 
 function mentionKeptItems(items: DisputeWords["lostItems"]): string {
