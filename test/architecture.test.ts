@@ -54,7 +54,7 @@ const mayImport: Record<string, readonly string[]> = {
   ...Object.fromEntries(
     ownershipLayers.map((layer, index) => [
       layer,
-      [...belowOwnership, "shared/intents.ts", ...ownershipLayers.slice(0, index)],
+      [...belowOwnership, "shared/intents.ts", "shared/fieldDiff.ts", ...ownershipLayers.slice(0, index)],
     ]),
   ),
   "shared/changeBase.ts": [],
@@ -62,7 +62,8 @@ const mayImport: Record<string, readonly string[]> = {
   "shared/gitSafety.ts": [],
   "shared/messages.ts": [],
   "shared/intents.ts": [],
-  "shared/protocol/": ["shared/intents.ts", "shared/messages.ts"],
+  "shared/fieldDiff.ts": ["shared/intents.ts"],
+  "shared/protocol/": ["shared/fieldDiff.ts", "shared/intents.ts", "shared/messages.ts"],
   "shared/settings.ts": [],
   "server/io/": ["shared/", "node:", "lru-cache", "socks", "semver/functions/"],
   ...Object.fromEntries(checksLayers.map((layer, index) => [layer, [...belowChecks, ...checksLayers.slice(0, index)]])),
@@ -76,6 +77,7 @@ const mayImport: Record<string, readonly string[]> = {
     "shared/gitSafety.ts",
     "shared/inputLimits.ts",
     "shared/util/",
+    "shared/fieldDiff.ts",
     "shared/intents.ts",
     "shared/messages.ts",
     "shared/protocol/",

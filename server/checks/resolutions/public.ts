@@ -32,7 +32,7 @@ export { listConsequencesOfApply } from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
-export { listDisputeHunks } from "./disputeHunks.ts";
+export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
 export {
   type FieldToLeave,
