@@ -8,7 +8,11 @@ import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElemen
 import { hasChildren, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
-import { type FieldConflict, listContestedFields } from "../../../shared/ownership/prediction/predict.ts";
+import {
+  type FieldConflict,
+  findContestedField,
+  listContestedFields,
+} from "../../../shared/ownership/prediction/predict.ts";
 import { isValidEdit } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import type { Dispute } from "./model.ts";
 import { withLiveValue } from "./writeLiveValue.ts";
@@ -34,6 +38,16 @@ export function listCoupledWrites(
   // A partner that validity demands may hold an edit of the user's, which a merge must not drop.
   if (partners.length === 0 && intent === "take-theirs") partners = selectValidityPartners(dispute, write, others);
   return partners.map(({ path, live = null }) => ({ path, value: live }));
+}
+
+/** Whether the live value is valid only beside a live value of another field that the user has edited. */
+export function excludesOwnEdit(dispute: Dispute): boolean {
+  const { snapshot, field } = dispute;
+  if (field.live === undefined) return false;
+  return listCoupledWrites(dispute, "take-theirs", { path: field.path, value: field.live }).some(({ path }) => {
+    const partner = findContestedField(snapshot, path)?.conflict;
+    return partner !== undefined && hasOwnChange(snapshot, partner);
+  });
 }
 
 function selectValidityPartners(

@@ -23,6 +23,7 @@ import { isSecretData } from "../rules/advice/secrets.ts";
 import { describeLiftedRestrictions } from "../rules/consequences/liftedRestrictions.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findAdoption } from "./adoption.ts";
+import { excludesOwnEdit } from "./coupledFields.ts";
 import { onlyAddsTo } from "./dispute.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
@@ -34,7 +35,11 @@ import { findForceObstacle, findFormerManagerName, listProposals } from "./propo
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
   if (findAdoption(dispute)?.isCertain) return undefined;
   return listDecidedIntents(dispute).find(
-    (intent) => !doesDamage(dispute, intent) && isAvailable(intent) && !mayWidenAccess(dispute, intent),
+    (intent) =>
+      !doesDamage(dispute, intent) &&
+      !blocksOwnEdit(dispute, intent) &&
+      isAvailable(intent) &&
+      !mayWidenAccess(dispute, intent),
   );
 }
 
@@ -56,6 +61,11 @@ export function mayWidenAccess(dispute: Dispute, intent: Intent): boolean {
   // A new cluster gets the object without the removed field, and only a manager that rewrites it is known to fill it in.
   const isSet = isCollection(sent) ? hasChildren(sent) : (sent ?? "") !== "";
   return written === undefined && isSet && habit !== "rewrites";
+}
+
+/** Keeping a raised request, for example, leaves no valid way to apply the user's lower limit. */
+function blocksOwnEdit(dispute: Dispute, intent: Intent): boolean {
+  return (intent === "leave" || intent === "take-theirs") && excludesOwnEdit(dispute);
 }
 
 function doesDamage({ snapshot, kind, field }: Dispute, intent: Intent): boolean {
