@@ -65,6 +65,15 @@ function observe(claim: Observation["claim"], finding: Finding | undefined): Obs
   return { claim, holds: finding !== undefined, group: finding ? `${finding.severity} ${finding.code}` : "no finding" };
 }
 
+/** Without Helm 3's release, fields that exclude each other are a warning that the upgrade "will fail unless…". */
+export function predictsRefusal({ severity, code }: Finding): boolean {
+  return severity === "error" || code === "excluded-field";
+}
+
+function offersForce({ code, resolutions }: Finding): boolean {
+  return code === "apply-conflict" && (resolutions?.some(({ intent }) => intent === "keep-mine") ?? true);
+}
+
 function hasMyEdit({ id, after }: Apply, cell: Cell): boolean {
   return hasVersion(after, cell, versions.mine, id);
 }
@@ -93,10 +102,8 @@ export function judgeFindings(history: History, id: string, findings: readonly F
         isInField(cell, { object, path: path ?? "", fields }, id),
     );
   if (apply.refusal !== undefined) {
-    // A conflict does not explain an apply that force cannot get through.
-    const errors = findings.filter(
-      ({ severity, code }) => severity === "error" && (apply.isApplied || code !== "apply-conflict"),
-    );
+    // A conflict for which force is offered does not explain an apply that force cannot get through.
+    const errors = findings.filter((finding) => predictsRefusal(finding) && (apply.isApplied || !offersForce(finding)));
     expectFinding("refusal", errors, { kind: "unreported-refusal", text: apply.refusal });
   }
   for (const cell of listOverwrittenCells(history, apply))

@@ -1,5 +1,5 @@
 /** Plays a history of `--hunks`: one `check`, the recommendations together, and the plain apply as the ground truth. */
-import { type Apply, type Judgement, judgeFindings, judgeRecommendations } from "../judge/findings.ts";
+import { type Apply, type Judgement, judgeFindings, judgeRecommendations, predictsRefusal } from "../judge/findings.ts";
 import { listConflictPaths, type Trial } from "../judge/outcome.ts";
 import type { Failure, Field, Finding, History, ResolveReport } from "../model.ts";
 import { askForResolutions, nameChoice, type PlayedHistory, ProductFailure, toEvidence, toFailure } from "./history.ts";
@@ -40,7 +40,7 @@ async function findRecommendations(
   const resolution = fields.flatMap(({ resolutions }) => resolutions).find(({ recommended }) => recommended);
   if (resolution === undefined) return undefined;
   if (fields.length > 1) return askForResolutions(site, ["--yes"]);
-  const hasOtherError = findings.some(({ severity, resolutions }) => severity === "error" && !resolutions);
+  const hasOtherError = findings.some((finding) => predictsRefusal(finding) && !finding.resolutions);
   return { ...resolution, fields, succeeds: resolution.otherConflicts === 0 && !hasOtherError };
 }
 
