@@ -223,6 +223,64 @@ test("a removed variable that a copy of the whole object keeps is removed by the
   expect((await get("Deployment")).spec.template.spec.containers[0].env).toEqual([region]);
 });
 
+test("a key that was removed from an atomic map is reported, and take-theirs keeps it out", async () => {
+  const service = {
+    apiVersion: "v1",
+    kind: "Service",
+    spec: { ports: [{ port: 80 }], selector: { app: "web", track: "stable" } },
+  };
+  const { apply, get, patch, runJson } = await deploy("selector", [service], "");
+  await patch("Service", "merge", { spec: { selector: { track: null } } });
+  expect(await runJson("resolve --choose selector=take-theirs --write")).toMatchObject({ resolved: true });
+  await apply();
+  expect((await get("Service")).spec.selector).toEqual({ app: "web" });
+});
+
+test("a removed variable that a former deployer and a controller share is said to stay", async () => {
+  const region = { name: "REGION", value: "north" };
+  const skipLogin = { name: "SKIP_LOGIN", value: "always" };
+  const object = createDeployment({ env: [region, skipLogin] });
+  const { apply, edit, get, kubectl, runJson } = await deploy(
+    "shared",
+    [object],
+    "--server-side --field-manager=kustomize-controller",
+  );
+  const share = {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web" },
+    ...inContainer({ env: [skipLogin] }),
+  };
+  await kubectl("apply --server-side --field-manager=kyverno -f -", JSON.stringify(share));
+  edit(/.*SKIP_LOGIN\n.*\n/, "");
+  const flags = "--server-side --field-manager=ci";
+  expect((await runJson(`check ${flags}`)).findings).toContainEqual(
+    expect.objectContaining({ code: "keeps-field", path: expect.stringContaining("SKIP_LOGIN") }),
+  );
+  await apply("--field-manager=ci");
+  expect((await get("Deployment")).spec.template.spec.containers[0].env).toEqual([region, skipLogin]);
+});
+
+test("a request that an operator raised above the user's new limit gets no recommendation", async () => {
+  const object = createDeployment(toResources("64Mi", "128Mi"));
+  const { edit, patch, runJson } = await deploy("edited-limit", [object], "--server-side");
+  await patch("Deployment", "strategic", inContainer(toResources("256Mi", "512Mi")), "--field-manager=kyverno");
+  edit("128Mi", "160Mi");
+  const { fields } = await runJson("resolve --server-side");
+  const resolutions = fields.flatMap((field: { resolutions: object[] }) => field.resolutions);
+  expect(resolutions).toContainEqual(expect.objectContaining({ intent: "leave" }));
+  expect(resolutions).not.toContainEqual(expect.objectContaining({ recommended: true }));
+});
+
+test("a scale to zero is reported before the deployer's first apply", async () => {
+  const object = createDeployment({}, {}, { replicas: 3 });
+  const { patch, runJson } = await deploy("zero-first", [object], "--server-side --field-manager=former");
+  await patch("Deployment", "merge", { spec: { replicas: 0 } }, "--subresource=scale");
+  expect((await runJson("check --server-side --field-manager=ci")).findings).toContainEqual(
+    expect.objectContaining({ code: "takes-over", severity: "warning", path: ".spec.replicas" }),
+  );
+});
+
 async function scaleToZero(namespace: string, otherFiles = {}) {
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   const scaler = { apiVersion: "keda.sh/v1", kind: "ScaledObject", spec: { scaleTargetRef, minReplicaCount: 0 } };

@@ -7,7 +7,12 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listCopyingEntries } from "../../../shared/ownership/prediction/fields/copiedFields.ts";
-import { listUnownedDifferences } from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { listSharedLeftovers } from "../../../shared/ownership/prediction/fields/sharedLeftovers.ts";
+import {
+  listAdditionsWithoutBase,
+  listUnownedDifferences,
+} from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { listUnreadRecentCommits } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findHistoryRequest, readRecordedManifest } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 
 /** The findings whose words or fixes depend on what the user changed. */
@@ -30,7 +35,7 @@ export function needsBase({ code }: Finding): boolean {
 
 /** Whether only the file's earlier versions can tell who added or removed a field of this object. */
 export function mayHaveHiddenDispute(snapshot: Snapshot): boolean {
-  if (listCopyingEntries(snapshot).length > 0) return true;
+  if (listCopyingEntries(snapshot).length > 0 || listSharedLeftovers(snapshot).length > 0) return true;
   return listUnownedDifferences(snapshot).length > 0 && readRecordedManifest(snapshot) === undefined;
 }
 
@@ -38,7 +43,14 @@ export function mayHaveHiddenDispute(snapshot: Snapshot): boolean {
 export function requestHistory(snapshots: readonly Snapshot[]): HistoryRequest | undefined {
   // Skip rendered objects that are compared with a simulated cluster (`--base`): no commit was ever deployed to it.
   const deployed = snapshots.filter(({ rendered, live }) => rendered === undefined || !isSimulated(live));
-  return combineRequests(deployed.map(findHistoryRequest));
+  return combineRequests(deployed.map(requestObjectHistory));
+}
+
+function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
+  const request = findHistoryRequest(snapshot);
+  // The recent commits are only a substitute for the base, so they are read once the search for it has failed.
+  if (request.versions.length > 0 || listAdditionsWithoutBase(snapshot).length === 0) return request;
+  return { ...request, versions: listUnreadRecentCommits(snapshot.committed?.()) };
 }
 
 export function combineRequests(requests: readonly (HistoryRequest | undefined)[]): HistoryRequest | undefined {

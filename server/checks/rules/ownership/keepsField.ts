@@ -11,6 +11,7 @@ import {
   isPartialManifest,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { listRemovedSharedLeftovers } from "../../../../shared/ownership/prediction/fields/sharedLeftovers.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   describeFieldGroup,
@@ -50,7 +51,10 @@ export const keepsField: Rule = {
     if (!snapshot.applier.decided) return;
     const leftoverPaths = [...findLeftovers(snapshot), ...findCopiedLeftovers(snapshot)].map(({ path }) => path);
     const droppedFields = findDroppedExceptRekeyed(snapshot);
-    const keptFields = droppedFields.keptByOtherOwners.filter(
+    const sharedLeftovers = listRemovedSharedLeftovers(snapshot).filter(
+      ({ path }) => !droppedFields.keptByOtherOwners.some((kept) => pathsOverlap(kept.path, path)),
+    );
+    const keptFields = [...droppedFields.keptByOtherOwners, ...sharedLeftovers].filter(
       ({ path }) => !leftoverPaths.some((leftoverPath) => pathsOverlap(leftoverPath, path)),
     );
     for (const group of groupByExistingAncestor(snapshot, keptFields))
@@ -68,7 +72,8 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
   const managers = [...new Set(group.flatMap((field) => field.remainingOwners))];
   const ownerNames = formatOwnerNames(snapshot, managers);
   const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${pluralize(group.length, "it", "them")} too`;
-  return { path, verdict: "keeps", detail, managers };
+  const fields = group.map((field) => field.path);
+  return { path, ...(fields.length > 1 && { fields }), verdict: "keeps", detail, managers };
 }
 
 /**

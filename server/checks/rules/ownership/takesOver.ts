@@ -4,6 +4,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import {
   isScaleToZero,
+  listPossibleRemovals,
   listUndoneUnownedChanges,
 } from "../../../../shared/ownership/prediction/fields/unownedChanges.ts";
 import {
@@ -16,14 +17,16 @@ import {
   describeValueChange,
   explainEquivalentValues,
 } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatFieldPaths, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
 } from "../../../../shared/ownership/wording/words.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import { describeOverwrittenSecretKeys, listOverwrittenCopies } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
-import type { Rule } from "../rule.ts";
+import type { Rule, RuleFinding } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
 /**
@@ -35,7 +38,8 @@ import { locateConflict } from "./applyConflict.ts";
  * forth.
  *
  * Two changes in the cluster leave no owner, so any apply undoes them without a conflict: a scale to zero, and the
- * removal of a field. A removal is reported if your last applied version is known, and had the field.
+ * removal of a field. A removal is certain if your last applied version is known, and had the field. If that version is
+ * not known, a field that all recent commits have and the live object lacks is reported as information.
  *
  * A list that has the other manager's items and differs only by your own edits is not reported.
  *
@@ -80,8 +84,21 @@ export const takesOver: Rule = {
         // A removal is most likely an edit by hand, which a client-side apply reports as information too.
         ...(isClientSideApply && !isScaleToZero(field) && { severity: "information" }),
       });
+    const [first, ...others] = listPossibleRemovals(snapshot);
+    if (first !== undefined) report(describePossibleRemovals([first, ...others]));
   },
 };
+
+function describePossibleRemovals(fields: NonEmptyArray<FieldConflict>): RuleFinding {
+  const subject = pluralize(fields.length, "It is", "They are");
+  return {
+    path: fields[0].path,
+    ...(fields.length > 1 && { fields: fields.map(({ path }) => path) }),
+    severity: "information",
+    verdict: "changes",
+    detail: `add ${formatFieldPaths(fields)}. ${subject} not new in Git, and may have been removed in the cluster`,
+  };
+}
 
 function describeUnownedChange(snapshot: Snapshot, field: FieldConflict): FindingStatement {
   const { zeroScalerName } = snapshot;

@@ -40,6 +40,26 @@ export function listRecentManifests(history: CommitHistory | undefined): readonl
  * of the object to compare.
  */
 export function showsRecentEdits(history: CommitHistory | undefined): boolean {
-  const isRead = ({ id }: HistoryCommit): boolean => history?.findVersion(id)?.manifest !== undefined;
-  return listRecentManifests(history).length > 1 && history?.commits.slice(0, recentCommitCount).every(isRead) === true;
+  return listRecentManifests(history).length > 1 && areRecentCommitsKnown(history);
+}
+
+/** Whether the object is committed, and has had the field in each of its recent commits. */
+export function wasInRecentCommits(snapshot: Snapshot, path: FieldPath): boolean {
+  const history = snapshot.committed?.();
+  const manifests = listRecentManifests(history);
+  return (
+    manifests.length > 0 &&
+    areRecentCommitsKnown(history) &&
+    manifests.every((manifest) => readStoredValue(snapshot, manifest, path) !== null)
+  );
+}
+
+function areRecentCommitsKnown(history: CommitHistory | undefined): boolean {
+  const isKnown = ({ id }: HistoryCommit): boolean => history?.findVersion(id)?.manifest !== undefined;
+  return history?.commits.slice(0, recentCommitCount).every(isKnown) === true;
+}
+
+export function listUnreadRecentCommits(history: CommitHistory | undefined): readonly string[] {
+  const ids = history?.commits.slice(0, recentCommitCount).map(({ id }) => id) ?? [];
+  return ids.filter((id) => history?.findVersion(id) === undefined);
 }

@@ -509,3 +509,34 @@ test.each([
   expect(stdout).toContain("1 to update");
   expect(stdout.includes("Apply will put back")).toBe(isReported);
 });
+
+describe("a label that the first apply adds", () => {
+  const withTier = {
+    "role.yaml": stringify({
+      ...createRole("pods"),
+      metadata: { ...createRole("pods").metadata, labels: { team: "a", tier: "front" } },
+    }),
+  };
+  const createUnappliedRepository = () => createRepository(printLiveRole("pods", [handEdit]));
+  async function check({ root }: Repository) {
+    const line = "check -f role.yaml --live live --field-manager ci --server-side -o json";
+    return JSON.parse((await cli(line, { cwd: root })).stdout).findings;
+  }
+
+  test("may have been removed in the cluster, if every recent commit has it", async () => {
+    const repository = createUnappliedRepository();
+    repository.commit(-2 * day, withTier);
+    repository.commit(-day, { "role.yaml": `# Reviewed\n${withTier["role.yaml"]}` });
+    expect(await check(repository)).toMatchObject([
+      { code: "takes-over", severity: "information", path: ".metadata.labels.tier" },
+    ]);
+  });
+
+  test.each(["committed", "uncommitted"])("is no finding if it is a recent %s edit", async (state) => {
+    const repository = createUnappliedRepository();
+    repository.commit(-2 * day, roleFile("pods"));
+    if (state === "committed") repository.commit(-day, withTier);
+    else repository.save(withTier);
+    expect(await check(repository)).toEqual([]);
+  });
+});
