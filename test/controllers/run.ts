@@ -1,5 +1,5 @@
 /**
- * `npm run test:controllers`: compares our plans of generated commits with what the real tools do. CONTRIBUTING.md has
+ * `npm run test:controllers`: compares our plans of generated commits with what the real tools do. README.md has
  * the options.
  */
 

@@ -1,5 +1,5 @@
 /**
- * `npm run test:resolutions`: carries out each resolution of generated histories with the real tools. CONTRIBUTING.md
+ * `npm run test:resolutions`: carries out each resolution of generated histories with the real tools. README.md
  * has the options.
  */
 import { cpSync } from "node:fs";
