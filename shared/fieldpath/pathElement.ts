@@ -168,6 +168,11 @@ function parseIndexElement(text: string): { readonly element?: PathElement; read
   return { element: { kind: "index", index: Number.isSafeInteger(number) ? number : index } };
 }
 
+/** The key that a step names. Undefined for a list item, and without a step. */
+export function getFieldName(element: PathElement | undefined): string | undefined {
+  return element?.kind === "field" ? element.name : undefined;
+}
+
 /** Whether the path ends in one of the keys that identify its list item. */
 export function endsInMergeKey(path: FieldPath): boolean {
   const [itemElement, lastElement] = path.slice(-2);

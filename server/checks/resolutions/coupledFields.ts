@@ -4,7 +4,7 @@
  * separate choices.
  */
 
-import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, getFieldName } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isMap, listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
@@ -90,13 +90,8 @@ function selectVolumePartners(
 
 /** The names of the items that only the live value has, in all lists called `listKey` at or below the field. */
 function listAddedNames(listKey: string, { path, sent, live }: FieldConflict): readonly string[] {
-  const sentNames = new Set(listItemNames(listKey, getLastKey(path), sent));
-  return listItemNames(listKey, getLastKey(path), live).filter((name) => !sentNames.has(name));
-}
-
-function getLastKey(path: FieldPath): string | undefined {
-  const lastStep = path.at(-1);
-  return lastStep?.kind === "field" ? lastStep.name : undefined;
+  const sentNames = new Set(listItemNames(listKey, getFieldName(path.at(-1)), sent));
+  return listItemNames(listKey, getFieldName(path.at(-1)), live).filter((name) => !sentNames.has(name));
 }
 
 function listItemNames(listKey: string, key: string | undefined, value: Value | undefined): readonly string[] {

@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import type { FieldPath, PathElement } from "../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { timeInputName } from "../../../../shared/ownership/model/renderFacts.ts";
@@ -156,8 +156,4 @@ const digestKeyPattern = /[Cc]hecksum|CHECKSUM|[Hh]ash(?![a-z])|HASH(?![A-Z])/;
 export function isMinorSideEffect({ path, after }: AffectedField): boolean {
   const isVersionLabel = getFieldName(path.at(-2)) === "labels" && getFieldName(path.at(-1))?.endsWith("version");
   return after !== undefined && (isDerivedField(path) || isVersionLabel === true);
-}
-
-function getFieldName(step: PathElement | undefined): string | undefined {
-  return step?.kind === "field" ? step.name : undefined;
 }

@@ -9,8 +9,9 @@
 import type { ManagerIdentity } from "../../../apply/model.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
-import { asMap, listAt, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { asMap, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { readMaskedByteLength } from "../../../masking/tokens.ts";
+import type { SchemaType } from "../../../schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
@@ -76,60 +77,54 @@ const findInjectedCertificates = memoize((snapshot: Snapshot): readonly FieldPat
   const { object, kind, live } = snapshot;
   const liveObject = getUpToDateLiveObject(live);
   if (liveObject === undefined || live.state !== "live") return [];
-  const candidates = listCandidatePaths(snapshot, liveObject);
+  const candidates = listCertificateFields(object.kind, liveObject, kind.type);
   if (candidates.length === 0) return [];
   const manifest = mergeStringDataIntoData(object.value);
-  return candidates.filter((path) => {
-    const value = valueAtPath(liveObject, path, kind.type);
+  const injected = candidates.filter(({ path, value }) => {
     const sent = valueAtPath(manifest, path, kind.type);
-    if (measureText(value) === 0 || !isCertificateField(object.kind, path, value)) return false;
+    if (measureText(value) === 0) return false;
     if (sent === value || measureText(sent) > maxDummyCertificateLength) return false;
     const owners = live.live.managedFields.filter(({ fields }) => has(fields, path));
     return owners.length === 0 ? sent === undefined : !owners.every((owner) => isEntryOfApplier(snapshot, owner));
   });
+  return injected.map(({ path }) => path);
 });
 
-function listCandidatePaths({ object, kind }: Snapshot, liveObject: Value): readonly FieldPath[] {
-  if (dataKinds.includes(object.kind))
-    return dataFieldNames.flatMap((name) =>
-      [...asMap(valueAt(liveObject, name)).keys()].map((key) => fieldPath(name, key)),
-    );
-  if (webhookKinds.includes(object.kind)) {
-    const listPath = fieldPath("webhooks");
-    const webhooks = listValueChildren(valueAt(liveObject, "webhooks"), typeAtPath(kind.type, listPath));
-    return webhooks.map(({ element }) => [...listPath, element, ...webhookBundlePath]);
-  }
-  const bundleNames = bundleNamesByKind.get(object.kind);
-  return bundleNames === undefined ? [] : [fieldPath(...bundleNames)];
+interface CertificateField {
+  readonly path: FieldPath;
+  /** The data key or the webhook's name, which is the same in every version of the object. */
+  readonly name: string;
+  readonly value: Value | undefined;
 }
 
-/**
- * The certificate fields of an object that has no snapshot, and whether each holds more than a dummy. A field has the
- * same name in every version of the object.
- */
+/** Lists the places in which an object holds a certificate, or can be given one. */
+function listCertificateFields(kind: string, object: Value, type: SchemaType | undefined): readonly CertificateField[] {
+  if (dataKinds.includes(kind))
+    return dataFieldNames
+      .flatMap((parent) =>
+        [...asMap(valueAt(object, parent))].map(([name, value]) => ({ path: fieldPath(parent, name), name, value })),
+      )
+      .filter(({ path, value }) => isCertificateField(kind, path, value));
+  if (webhookKinds.includes(kind)) {
+    const listPath = fieldPath("webhooks");
+    return listValueChildren(valueAt(object, "webhooks"), type && typeAtPath(type, listPath)).map((webhook) => ({
+      path: [...listPath, webhook.element, ...webhookBundlePath],
+      name: stringAt(webhook.value, "name") ?? "",
+      value: valueAt(webhook.value, ...webhookBundleNames),
+    }));
+  }
+  const names = bundleNamesByKind.get(kind);
+  return names === undefined ? [] : [{ path: fieldPath(...names), name: "caBundle", value: valueAt(object, ...names) }];
+}
+
+/** The certificate fields of an object that has no snapshot, by name, and whether each holds more than a dummy. */
 export function classifyCertificateFields(object: Value): ReadonlyMap<string, "certificate" | "dummy"> {
+  const fields = listCertificateFields(stringAt(object, "kind") ?? "", mergeStringDataIntoData(object), undefined);
   return new Map(
-    listCertificateValues(object).flatMap(([name, value]) =>
+    fields.flatMap(({ name, value }) =>
       value === undefined ? [] : [[name, measureText(value) > maxDummyCertificateLength ? "certificate" : "dummy"]],
     ),
   );
-}
-
-function listCertificateValues(object: Value): readonly (readonly [name: string, value: Value | undefined])[] {
-  const kind = stringAt(object, "kind") ?? "";
-  if (dataKinds.includes(kind))
-    return dataFieldNames.flatMap((name) =>
-      [...asMap(valueAt(mergeStringDataIntoData(object), name))].filter(([key, value]) =>
-        isCertificateField(kind, fieldPath(name, key), value),
-      ),
-    );
-  if (webhookKinds.includes(kind))
-    return listAt(object, "webhooks").map((webhook) => [
-      stringAt(webhook, "name") ?? "",
-      valueAt(webhook, ...webhookBundleNames),
-    ]);
-  const bundleNames = bundleNamesByKind.get(kind);
-  return bundleNames === undefined ? [] : [["caBundle", valueAt(object, ...bundleNames)]];
 }
 
 /** The length of a string, or of the Secret's value that it masks. Zero for anything else. */
