@@ -10,7 +10,7 @@ import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { UnitBuild } from "../../builds/fileUnits.ts";
 import { keepObjects } from "../../builds/fileUnits.ts";
-import { findCounterpart } from "../../builds/fixes/keep/keepLiveValues.ts";
+import { findCounterpart } from "../../builds/fixes/keep/change.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { findSameObject } from "../../builds/fixes/leave/search.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
