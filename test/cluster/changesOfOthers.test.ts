@@ -50,7 +50,11 @@ async function deploy(namespace: string, objects: readonly object[], applyFlags:
   await apply();
   return {
     ...{ apply, kubectl, run, runShell, read },
-    runJson: async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout),
+    runJson: async (line: string) => {
+      const { stdout, stderr } = await run(`${line} -o json`);
+      expect(stdout, stderr).not.toBe("");
+      return JSON.parse(stdout);
+    },
     get: async (kind: string) => JSON.parse(await kubectl(`get ${kind} web -o json`)),
     patch: (kind: string, type: string, patch: object, flags = "") =>
       kubectl(`patch ${kind} web --type=${type} ${flags} -p '${JSON.stringify(patch)}'`),
@@ -279,6 +283,26 @@ test("a scale to zero is reported before the deployer's first apply", async () =
   expect((await runJson("check --server-side --field-manager=ci")).findings).toContainEqual(
     expect.objectContaining({ code: "takes-over", severity: "warning", path: ".spec.replicas" }),
   );
+});
+
+test("leaving one key to its owner still deletes a key that the user removed and the owner only shares", async () => {
+  const configMap = { apiVersion: "v1", kind: "ConfigMap", data: { pool: "10", banner: "Welcome", mode: "fast" } };
+  const { apply, edit, get, runJson, runShell } = await deploy("forget", [configMap], "");
+  const share = { ...configMap, metadata: { name: "web" }, data: { pool: "20", banner: "Welcome" } };
+  // kubectl would first move the client-side apply's fields to the new manager.
+  await cluster.must({
+    method: "PATCH",
+    path: "/api/v1/namespaces/forget/configmaps/web",
+    contentType: "application/apply-patch+yaml",
+    manager: "kyverno",
+    query: { force: "true" },
+    body: share,
+  });
+  edit(/.*banner.*\n/, "");
+  const { steps } = await runJson("resolve --choose data.pool=leave --write");
+  for (const { command } of steps) if (command !== undefined) await runShell(command);
+  await apply();
+  expect((await get("ConfigMap")).data).toEqual({ pool: "20", mode: "fast" });
 });
 
 async function scaleToZero(namespace: string, otherFiles = {}) {

@@ -6,6 +6,7 @@
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -68,8 +69,8 @@ export function toLastAppliedEffect(annotation: string | null): LiveObjectEffect
  * Like `buildLastAppliedRemoval`, but marks the command as one that must run before the next apply, which would
  * otherwise do harm or fail.
  */
-export function buildOverdueRemoval(snapshot: Snapshot): AdvisedCommand | undefined {
-  const command = buildLastAppliedRemoval(snapshot);
+export function buildOverdueRemoval(snapshot: Snapshot, ...paths: readonly FieldPath[]): AdvisedCommand | undefined {
+  const command = buildLastAppliedRemoval(snapshot, ...paths);
   return command && { ...command, runsFirst: true };
 }
 
@@ -109,14 +110,18 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
 /**
  * Lists the fields to remove from the last-applied annotation: those that the file has left to other managers, and
  * those that the user is advised to leave. Including the latter is harmless while the file still has them.
+ *
+ * A removed field that still has its last applied value is left out. Others only share it, so its removal may be an
+ * edit that the user wants to arrive.
  */
 const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
   const overwritten = listOverwrittenFields(snapshot)
     .filter(({ managers }) => areAllAutomaticWriters(snapshot, managers))
     .map(({ path, managers }) => ({ path, others: managers }));
-  const fields = [...findDroppedFields(snapshot).removed, ...overwritten].filter((candidate) =>
-    isLeftToOwner(snapshot, candidate),
+  const taken = findDroppedFields(snapshot).removed.filter(
+    ({ path, live }) => !equalValues(valueAtPath(readLastApplied(snapshot), path, snapshot.kind.type) ?? null, live),
   );
+  const fields = [...taken, ...overwritten].filter((candidate) => isLeftToOwner(snapshot, candidate));
   const paths = fields.map(({ path }) => path);
   if (lastAppliedPinsResourceVersion(snapshot)) paths.push(fieldPath("metadata", "resourceVersion"));
   return paths;

@@ -173,7 +173,7 @@ function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedFi
     else if (typeof becomes !== "string") kept = formatShortValue(live, 40);
     return {
       advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`,
-      command: buildOverdueRemoval(snapshot),
+      command: buildOverdueRemoval(snapshot, ...leftFields.map((field) => field.path)),
     };
   }
   const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
