@@ -3,8 +3,7 @@
  * Helm. The help does not list these flags.
  */
 
-import { postRendererProgram } from "../../../shared/manifest/postRendererTexts.ts";
-import { findFolderOfPostRenderer } from "../../io/files/public.ts";
+import { findPostRendererFolder } from "../../io/files/public.ts";
 import type { Release } from "../../repository/render/public.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
@@ -100,9 +99,7 @@ export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipS
 export function readPostRendererFolder(parsedFlags: ParsedFlags): string | undefined {
   const program = parsedFlags.getString("post-renderer");
   if (program === undefined) return undefined;
-  const [script, otherArgument] = parsedFlags.list("post-renderer-args");
-  const mayBeOurs = program === postRendererProgram && script !== undefined && otherArgument === undefined;
-  const folder = mayBeOurs ? findFolderOfPostRenderer(script) : undefined;
+  const folder = findPostRendererFolder(program, parsedFlags.list("post-renderer-args"));
   if (folder === undefined)
     throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
   return folder;

@@ -1,5 +1,6 @@
 /** Names the folder and the files of the Helm post-renderer that `resolve` writes for a release. */
 import path from "node:path";
+import { postRendererProgram } from "../../../shared/manifest/postRendererTexts.ts";
 
 export interface PostRendererFiles {
   /**
@@ -20,8 +21,13 @@ export function getPostRendererFiles(folder: string): PostRendererFiles {
   };
 }
 
-/** Returns the folder of the post-renderer that has this script. Undefined if the script has another name. */
-export function findFolderOfPostRenderer(script: string): string | undefined {
+/**
+ * Returns the folder of the post-renderer that Helm runs as this program with these arguments. Undefined if it cannot
+ * be one that `resolve` writes. The folder is relative if the script's path is.
+ */
+export function findPostRendererFolder(program: unknown, args: readonly unknown[]): string | undefined {
+  const [script] = args;
+  if (program !== postRendererProgram || args.length !== 1 || typeof script !== "string") return undefined;
   const folder = path.dirname(script);
   return getPostRendererFiles(folder).script === path.normalize(script) ? folder : undefined;
 }

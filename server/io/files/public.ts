@@ -77,7 +77,7 @@ export { type Mount, startsWithFolder, toMountPath, toWorkingTreePath } from "./
 export { joinName } from "./paths.ts";
 export {
   choosePostRendererFolder,
-  findFolderOfPostRenderer,
+  findPostRendererFolder,
   getPostRendererFiles,
   type PostRendererFiles,
 } from "./postRendererFolder.ts";
