@@ -16,6 +16,7 @@ import {
   getPostRendererFiles,
   isNoFileError,
   type PostRendererFiles,
+  pathExists,
   readTextFile,
 } from "../../../io/files/public.ts";
 import { describeReadError } from "../../render/kustomize/inputFiles.ts";
@@ -24,6 +25,7 @@ import { RenderError, type RenderedObject, type Rendering } from "../../render/m
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../../render/refusals.ts";
 import { parseLocatedObjects } from "../locatedFields.ts";
 import { type PostRenderWorkspace, runPostRenderer } from "../postRender.ts";
+import { patchAffectedObjects } from "./affectedObjects.ts";
 
 export const otherPostRendererAdvice = "Pipe the output of helm template into check -f -";
 
@@ -79,14 +81,17 @@ export async function findPostRenderer(query: PostRendererQuery): Promise<FoundP
 
 async function readTexts(
   files: PostRendererFiles,
-  { root, open, declaringFile }: PostRendererQuery,
+  { folder, root, open, declaringFile }: PostRendererQuery,
 ): Promise<ReadonlyMap<string, string>> {
   const texts = new Map<string, string>();
-  for (const file of [files.script, files.patches, files.plugin]) {
+  const allFiles = [files.script, files.patches, files.plugin];
+  // Most releases have no post-renderer. The script alone then shows whether one may be written.
+  const mayExist = allFiles.some((file) => open?.has(file)) || (await pathExists(folder).catch(() => true));
+  for (const file of mayExist ? allFiles : [files.script]) {
     try {
       const refusal = await findReadRefusal(file, { root, isUserSupplied: true });
       if (refusal !== undefined) throwRenderError(toReadProblem(refusal, declaringFile));
-      texts.set(file, open?.get(file) ?? (await readTextFile(file, maxFileBytes.supportingFile)));
+      if (mayExist) texts.set(file, open?.get(file) ?? (await readTextFile(file, maxFileBytes.supportingFile)));
     } catch (error) {
       if (error instanceof RenderError) throw error;
       if (!isNoFileError(error))
@@ -133,8 +138,10 @@ export async function withPostRenderer(
   const sentObjects = rendering.objects.filter(isSent);
   try {
     if (sendsHooks) refuseUnbuildableHooks(rendering, patches);
-    const { objects } = await runPostRenderer({ ...rendering, objects: sentObjects }, patches, workspace);
+    const patch = async (objects: readonly RenderedObject[]): Promise<readonly RenderedObject[]> =>
+      (await runPostRenderer({ ...rendering, objects }, patches, workspace)).objects;
     const hooks = rendering.objects.filter((object) => !isSent(object));
+    const objects = await patchAffectedObjects(sentObjects, patches.value, patch);
     return { ...rendering, objects: sortAsBefore([...objects, ...hooks], rendering.objects) };
   } catch (error) {
     return { objects: [], files, refusal: toRenderProblem(error) };
