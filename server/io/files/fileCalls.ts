@@ -2,6 +2,7 @@
  * The system calls that read a file. They use descriptors, because a FileHandle of fs/promises costs more than reading
  * a small file.
  */
+import { isUtf8 } from "node:buffer";
 import fs, { type Stats } from "node:fs";
 import { promisify } from "node:util";
 
@@ -52,8 +53,10 @@ export function readSmallTextSync(file: string): string | undefined {
     descriptor = fs.openSync(file, openFlags);
     sharedBuffer ??= Buffer.allocUnsafe(maxSyncReadBytes);
     const length = fillSync(descriptor, sharedBuffer);
-    const text = length < sharedBuffer.length ? sharedBuffer.toString("utf8", 0, length) : undefined;
-    return text === undefined || unusualCharacterPattern.test(text) ? undefined : text;
+    // Decoding binary data, such as a packed chart, takes a hundred times as long as this test.
+    if (length === sharedBuffer.length || !isUtf8(sharedBuffer.subarray(0, length))) return undefined;
+    const text = sharedBuffer.toString("utf8", 0, length);
+    return unusualCharacterPattern.test(text) ? undefined : text;
   } catch {
     return undefined;
   } finally {

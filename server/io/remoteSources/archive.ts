@@ -69,7 +69,9 @@ export function packTgzArchive(files: ReadonlyMap<string, string | Buffer>): Buf
     ...(Buffer.byteLength(name) > 100 ? createTarEntry("././@LongLink", "L", Buffer.from(`${name}\0`)) : []),
     ...createTarEntry(name, "0", typeof content === "string" ? Buffer.from(content) : content),
   ]);
-  return gzipSync(Buffer.concat([...blocks, Buffer.alloc(2 * tarBlockSize)]), { level: 0 });
+  const tar = Buffer.concat([...blocks, Buffer.alloc(2 * tarBlockSize)]);
+  // With room for the whole output, zlib writes it in one piece.
+  return gzipSync(tar, { level: 0, chunkSize: Math.ceil(1.01 * tar.length) + tarBlockSize });
 }
 
 function createTarEntry(name: string, type: string, content: Buffer): readonly Buffer[] {

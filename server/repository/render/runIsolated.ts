@@ -41,7 +41,8 @@ const processSlots = createSemaphore(os.availableParallelism());
  */
 const folderSlots = createSemaphore(4 * os.availableParallelism());
 /**
- * Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed after its first failure.
+ * Whether a tool is a wrapper that cannot start without the user's PATH or home folder. Probed if it fails before
+ * it has ever succeeded.
  */
 const isWrapperByTool = new WeakMap<Tool, Promise<boolean>>();
 
@@ -73,6 +74,7 @@ export async function runIsolated(
   try {
     if (!(await isWrapperByTool.get(tool))) {
       const result = await runWithLimits(tool, args, folder, createIsolatedEnvironment(folder), options);
+      if (hasSucceeded(result)) isWrapperByTool.set(tool, Promise.resolve(false));
       if (result.exitCode === 0 || result.failureCode !== undefined) return result;
       if (!isWrapperByTool.has(tool)) isWrapperByTool.set(tool, detectWrapperScript(tool));
       if (!(await isWrapperByTool.get(tool))) return result;

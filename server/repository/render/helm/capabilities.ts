@@ -5,7 +5,7 @@ import { memoize } from "../../../../shared/util/collections.ts";
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
 import type { RenderContext } from "../renderer.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
-import { listEvaluatedTexts } from "./inputTexts.ts";
+import { isInEvaluatedTexts } from "./inputTexts.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 
 /**
@@ -17,8 +17,7 @@ export async function resolveCapabilities(
   fetchCapabilities: RenderContext["capabilities"],
 ): Promise<HelmCapabilities> {
   const { release, chart } = inputs;
-  const texts = listEvaluatedTexts(inputs);
-  const isMentioned = (word: string): boolean => texts.some((text) => text.includes(word));
+  const isMentioned = (word: string): boolean => isInEvaluatedTexts(inputs, word);
   if (!isMentioned("Capabilities") && !chart.files.get("Chart.yaml")?.content.includes("kubeVersion")) return {};
   const { kubeVersion, apiVersions } = { ...(await fetchCapabilities?.()), ...release.capabilities };
   // Pass only the API groups that the chart mentions, since a cluster can serve more kinds than fit on a command line.

@@ -5,7 +5,7 @@
  */
 
 import path from "node:path";
-import { memoize } from "../../../../shared/util/collections.ts";
+import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import {
@@ -41,6 +41,19 @@ export interface ChartFile {
 export type ChartFiles = ReadonlyMap<string, ChartFile>;
 
 export const getChartFileText: (file: ChartFile) => string = memoize(({ content }) => decodeText(content));
+
+const getSearchResults = memoize((_file: ChartFile) => new Map<string, boolean>());
+
+/** Whether a file has this text or pattern. The answer is cached, since each trial of an edit asks again. */
+export function isInChartFile(file: ChartFile, wanted: string | RegExp): boolean {
+  return getOrCompute(getSearchResults(file), `${typeof wanted} ${wanted}`, () =>
+    isInText(getChartFileText(file), wanted),
+  );
+}
+
+export function isInText(text: string, wanted: string | RegExp): boolean {
+  return typeof wanted === "string" ? text.includes(wanted) : text.search(wanted) >= 0;
+}
 
 /**
  * Reads chart files, counting all reads against one limit on their number and total size. Its methods throw
@@ -83,7 +96,8 @@ export function createChartReader(
 
   async function readChartFile(file: string): Promise<ChartFile> {
     const content = await readContent(file);
-    return (await hasLocalCrlf(file, content, gitSource)) ? { file, content, hasLocalCrlf: true } : { file, content };
+    const hasCrlf = await hasLocalCrlf(file, content, gitSource);
+    return reuseUnchangedFile({ file, content, ...(hasCrlf && { hasLocalCrlf: true }) });
   }
 
   async function readContent(file: string): Promise<Buffer> {
@@ -164,12 +178,26 @@ export function createChartReader(
   };
 }
 
-type PackedFiles = readonly (readonly [pathInArchive: string, file: ChartFile])[];
-
 /**
- * Caches archives by path and content. Each trial of an edit reads the chart again, and what is memoized for a file,
+ * The files that were read last, by path. Each trial of an edit reads the chart again, and what is memoized for a file,
  * such as its parsed template, lasts only as long as its `ChartFile`.
  */
+const recentFiles = new LRUCache<string, ChartFile>({
+  max: 1_000,
+  maxSize: 4 * 1024 * 1024,
+  sizeCalculation: ({ content }) => 1 + content.length,
+});
+
+function reuseUnchangedFile(file: ChartFile): ChartFile {
+  const recent = recentFiles.get(file.file);
+  if (recent?.content.equals(file.content) && recent.hasLocalCrlf === file.hasLocalCrlf) return recent;
+  recentFiles.set(file.file, file);
+  return file;
+}
+
+type PackedFiles = readonly (readonly [pathInArchive: string, file: ChartFile])[];
+
+/** Caches archives by path and content, for the same reason as `recentFiles`. */
 const unpackedArchives = new LRUCache<string, PackedFiles>({
   max: 64,
   maxSize: 16 * 1024 * 1024,

@@ -1,15 +1,18 @@
 /** Searches the texts that Helm may evaluate, so that the cluster is asked only for what a chart uses. */
-import { getChartFileText } from "./chartFiles.ts";
+import { isInChartFile, isInText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
 
 type EvaluatedInputs = Pick<HelmInputs, "release" | "templates" | "layers">;
 
-/** Lists the templates, and the values and flags, which a template may pass to `tpl`. */
-export function listEvaluatedTexts({ release, templates, layers }: EvaluatedInputs): readonly string[] {
-  return [...[...templates.values()].map(getChartFileText), ...layers.map(({ content }) => content), ...release.flags];
+/** Searches the templates, and the values and flags, which a template may pass to `tpl`. */
+export function isInEvaluatedTexts({ release, templates, layers }: EvaluatedInputs, wanted: string | RegExp): boolean {
+  return (
+    [...templates.values()].some((file) => isInChartFile(file, wanted)) ||
+    [...layers.map(({ content }) => content), ...release.flags].some((text) => isInText(text, wanted))
+  );
 }
 
 /** Whether an install and an upgrade of the chart may render differently. */
 export function dependsOnOperation(inputs: EvaluatedInputs): boolean {
-  return listEvaluatedTexts(inputs).some((text) => /\b(?:IsInstall|IsUpgrade|Revision)\b/.test(text));
+  return isInEvaluatedTexts(inputs, /\b(?:IsInstall|IsUpgrade|Revision)\b/);
 }

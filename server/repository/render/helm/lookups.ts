@@ -5,7 +5,8 @@
  */
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { getChartFileText } from "./chartFiles.ts";
+import { getChartFileText, isInChartFile } from "./chartFiles.ts";
+import { describeFirstRun } from "./manifest.ts";
 import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, TemplateEdits } from "./model.ts";
 import { listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import { disableFailCalls, lookupCallPattern } from "./unknownInputs.ts";
@@ -34,6 +35,14 @@ export interface LookupResolution {
   readonly lookups: AnsweredLookups;
   /** Each `lookup` request that the chart made, with its answer written as a Go template expression. */
   readonly answers: readonly LookupAnswer[];
+}
+
+export interface ResolvedLookups {
+  readonly resolution: LookupResolution;
+  /** The given inputs with the answers. */
+  readonly inputs: HelmInputs;
+  /** The result of the release's first run of Helm, if that has happened on the way. */
+  readonly firstResult?: HelmResult;
 }
 
 interface LookupCall {
@@ -67,36 +76,48 @@ export async function resolveLookups(
   read: LookupReader,
   runHelm: (inputs: HelmInputs, changes: HelmRunChanges) => Promise<HelmResult>,
   previous: LookupResolution | undefined,
-): Promise<LookupResolution | undefined> {
+): Promise<ResolvedLookups | undefined> {
   const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
   if (calls.length === 0) return undefined;
   if (previous !== undefined) {
     const isCurrent = await Promise.all(
       previous.answers.map(async ({ key, code }) => (await readAnswer(key, read)) === code),
     );
-    if (isCurrent.every(Boolean)) return previous;
+    if (isCurrent.every(Boolean)) return { resolution: previous, inputs: { ...inputs, lookups: previous.lookups } };
   }
   const answers: LookupAnswer[] = [];
-  // `fail` is disabled so that the calls after it are reached too.
-  const edits = disableFailCalls(inputs);
+  const resolveWith = (lookups: AnsweredLookups): ResolvedLookups => ({
+    resolution: { answers, lookups },
+    inputs: { ...inputs, lookups },
+  });
+  let hasFailed = false;
   while (answers.length <= maxRequests) {
+    const resolved = resolveWith(rewriteCalls(inputs, calls, answers, "all"));
+    // A run without a miss prints the release's objects. So it stands in for the first run, unless that must skip
+    // checks or has failed. Otherwise `fail` is disabled, so that the calls after it are reached too.
+    const firstRun: ReturnType<typeof describeFirstRun> | undefined = hasFailed
+      ? undefined
+      : describeFirstRun(resolved.inputs);
+    const isFirstRun = firstRun?.edits.length === 0;
     const result = await runHelm(
       { ...inputs, lookups: rewriteCalls(inputs, calls, answers, "reportMisses") },
-      { edits },
+      isFirstRun ? firstRun : { edits: disableFailCalls(inputs) },
     );
-    if ("output" in result) return { answers, lookups: rewriteCalls(inputs, calls, answers, "all") };
+    if ("output" in result) return isFirstRun ? { ...resolved, firstResult: result } : resolved;
     const [, callIndex, encodedKey] = missPattern.exec(result.stderr) ?? [];
-    if (encodedKey === undefined) return { answers, lookups: rewriteCalls(inputs, calls, answers, "reached") };
-    const key = Buffer.from(encodedKey, "base64").toString();
-    answers.push({ callIndex: Number(callIndex), key, code: await readAnswer(key, read) });
+    if (encodedKey !== undefined) {
+      const key = Buffer.from(encodedKey, "base64").toString();
+      answers.push({ callIndex: Number(callIndex), key, code: await readAnswer(key, read) });
+    } else if (isFirstRun && result.notRunReason === undefined) hasFailed = true;
+    else return resolveWith(rewriteCalls(inputs, calls, answers, "reached"));
   }
-  return { answers, lookups: { edits: [], actions: new Set() } };
+  return resolveWith({ edits: [], actions: new Set() });
 }
 
 /** Lists the chart's `lookup` calls, except those for Secrets, which are the most common and are never answered. */
 function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
   return [...templates].flatMap(([name, file]) =>
-    (file.content.includes("lookup") ? listTemplateActions(file) : []).flatMap((action) => {
+    (isInChartFile(file, "lookup") ? listTemplateActions(file) : []).flatMap((action) => {
       const matches = [...action.code.matchAll(lookupCallPattern)];
       if (
         matches.length > maxRequests ||

@@ -6,8 +6,7 @@
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
-import { evaluateYaml } from "../../../../shared/yaml/evaluate.ts";
-import { type FileRange, type IdleHook, RenderError, type Rendering, type RenderProblem } from "../model.ts";
+import type { FileRange, IdleHook, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
 import {
@@ -19,12 +18,12 @@ import {
   listChartFilesInFolder,
 } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
+import { type DuplicateKey, findDuplicateKey } from "./duplicateKey.ts";
 import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
 import { outlineIdleHooks } from "./hookOutlines.ts";
 import { selectHooks } from "./hooks.ts";
-import { createTemplateSourceLocator } from "./locator.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
-import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
+import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
 import { maskSecretStoredValues } from "./storedValues.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
@@ -47,6 +46,8 @@ import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
   readonly objects: readonly ObjectWithUnknownInputs[];
+  /** The first key that a map of the output has twice. */
+  readonly duplicateKey: DuplicateKey | undefined;
   readonly idleHooks: readonly IdleHook[];
   readonly hookOutlines: NonNullable<Rendering["hookOutlines"]>;
 }
@@ -60,10 +61,15 @@ interface RenderedOutput extends Required<Pick<Rendering, "errors" | "leftOut" |
 
 /**
  * Renders a release's objects and marks the fields that depend on unknown inputs. Throws `RenderError` if Helm fails.
+ * `firstResult` is the result of the run that `describeFirstRun` describes, if the caller has it already.
  */
-export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): Promise<ReleaseManifest> {
+export async function renderManifest(
+  inputs: HelmInputs,
+  runHelm: HelmRunner,
+  firstResult?: HelmResult,
+): Promise<ReleaseManifest> {
   const candidateInputs = findUnknownInputs(inputs);
-  const rendering = renderOutput(inputs, candidateInputs, runHelm).then((result) => {
+  const rendering = renderOutput(inputs, candidateInputs, runHelm, firstResult).then((result) => {
     const { output, notes, idleHooks } = selectHooks(result.output, inputs.release);
     // Record the idle hooks only if Helm itself deploys the chart. Helm keeps hooks out of the release, so an upgrade
     // deletes an object that has become a hook.
@@ -85,13 +91,13 @@ export async function renderManifest(inputs: HelmInputs, runHelm: HelmRunner): P
     ),
     objectsPromise,
   ]);
-  if (inputs.release.refusesDuplicateKeys) throwIfDuplicateKey(objects, inputs);
   const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
   const { declaredAt } = inputs.chart;
   const guard = await findLookupGuard(inputs, probe.taintedInputs, probedObjects, renderedOutput.edits, runHelm);
   return {
     ...renderedOutput,
     objects: probedObjects,
+    duplicateKey: findDuplicateKey(objects),
     hookOutlines: outlineIdleHooks(printedHooks, inputs.chart, probe),
     leftOut: [
       ...renderedOutput.leftOut,
@@ -195,22 +201,36 @@ export async function runAlongsideFirstHelmRun<T>(
   return edits.length === initialEdits.length ? result : runWithEdits(edits);
 }
 
+/** Describes the run of Helm that prints the release's objects. */
+export function describeFirstRun(
+  inputs: HelmInputs,
+): Required<Pick<HelmRunChanges, "edits" | "validatesSchema" | "listsExtras">> {
+  const validatesSchema = listSchemas(inputs).length > 0 && inputs.layers.every((layer) => layer.unknown === undefined);
+  return { edits: listInitialTemplateEdits(inputs), validatesSchema, listsExtras: true };
+}
+
+function listSchemas({ chart, release }: HelmInputs): readonly ChartFile[] {
+  if (release.skipSchemaValidation) return [];
+  return [...chart.files].filter(([name]) => isValuesSchemaFile(name)).map(([, file]) => file);
+}
+
 async function renderOutput(
   inputs: HelmInputs,
   taintedInputs: readonly UnknownChartInput[],
   runHelm: HelmRunner,
+  firstResult: HelmResult | undefined,
 ): Promise<RenderedOutput> {
   const run: HelmRunner = (changes) => runHelm({ ...changes, listsExtras: true });
-  const { chart, release, layers } = inputs;
-  const schemas = release.skipSchemaValidation ? [] : [...chart.files].filter(([name]) => isValuesSchemaFile(name));
-  const validatesSchema = schemas.length > 0 && layers.every((layer) => layer.unknown === undefined);
+  const { chart, release } = inputs;
+  const schemas = listSchemas(inputs);
+  const firstRun = describeFirstRun(inputs);
+  const { edits, validatesSchema } = firstRun;
   const notes: string[] = [];
   if (schemas.length > 0 && !validatesSchema) notes.push("values.schema.json was not checked: some values are unknown");
-  else if (schemas.some(([, file]) => !makeOfflineSchema(file).isComplete))
+  else if (schemas.some((file) => !makeOfflineSchema(file).isComplete))
     notes.push("values.schema.json was not fully checked: the schemas that it refers to are not fetched");
 
-  const edits = listInitialTemplateEdits(inputs);
-  let result = await run({ edits, validatesSchema });
+  let result = firstResult ?? (await runHelm(firstRun));
   let errors: RenderedOutput["errors"] = [];
   if ("stderr" in result && validatesSchema && isValuesSchemaFailure(result.stderr)) {
     errors = parseValuesSchemaViolations(result.stderr, inputs);
@@ -332,21 +352,4 @@ function listKinds(template: ChartFile): readonly string[] {
 
 function createRenderGap({ file, range }: FileRange, message: string, nextStep?: string): RenderProblem {
   return { code: "helm", message, file, range, nextStep: nextStep ?? "Compare with helm upgrade --dry-run=server" };
-}
-
-/** Helm keeps the last of two equal keys, but a post-renderer that is built on kustomize refuses the whole output. */
-function throwIfDuplicateKey(objects: readonly HelmObject[], inputs: HelmInputs): void {
-  for (const { locatedValue, template } of objects) {
-    const [duplicate] = evaluateYaml(locatedValue.node).overriddenKeys;
-    if (duplicate === undefined) continue;
-    const found = findTemplate(inputs.chart, template);
-    const templateFile = found?.scope.isReadOnly ? undefined : found?.file;
-    const start = templateFile === undefined ? -1 : getChartFileText(templateFile).indexOf(`${duplicate.name}:`);
-    const { file, value } = createTemplateSourceLocator(inputs)(template).locateLine();
-    const range = start < 0 || file !== templateFile?.file ? value : { start, end: start + duplicate.name.length };
-    const refuser = inputs.release.deployer === undefined ? "kustomize in a post-renderer" : "Flux's post-rendering";
-    const message = `${template} renders the key ${duplicate.name} twice, which ${refuser} refuses`;
-    const nextStep = "Remove one of the two from the template or from the values";
-    throw new RenderError("failed", message, { file, range }, { nextStep, failure: {} });
-  }
 }

@@ -11,7 +11,7 @@ import { memoize } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
 import type { RenderedObject } from "../model.ts";
 import { findTemplate, isManifestTemplate } from "./chart.ts";
-import { getChartFileText } from "./chartFiles.ts";
+import { type ChartFile, getChartFileText, isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { listTemplateActions } from "./templateSyntax.ts";
 import {
@@ -257,16 +257,21 @@ function compareWithMarkerRun(
  */
 export const isRepeatable: (inputs: HelmInputs) => boolean = memoize((inputs) => {
   const { chart, layers, release } = inputs;
-  const texts = [...[...chart.files.values(), ...layers].map(({ content }) => content), ...release.flags];
-  const mayBeRandom = texts.some((text) => text.includes("{{") && randomCallPattern.test(text.toString()));
+  const mayBeRandom =
+    [...chart.files.values()].some(mayFileBeRandom) ||
+    [...layers.map(({ content }) => content), ...release.flags].some(mayTextBeRandom);
   return !mayBeRandom && findUnknownInputs(inputs).every(({ kind }) => kind !== "time");
 });
+
+const mayTextBeRandom = (text: string | Buffer): boolean =>
+  text.includes("{{") && randomCallPattern.test(text.toString());
+const mayFileBeRandom: (file: ChartFile) => boolean = memoize(({ content }) => mayTextBeRandom(content));
 
 function usesRandomValues(inputs: HelmInputs): boolean {
   const hasRandomCall = (text: string): boolean => randomCallPattern.test(text);
   const isUsedInTemplates = [...inputs.templates.values()].some(
     (file) =>
-      hasRandomCall(getChartFileText(file)) && listTemplateActions(file).some(({ code }) => hasRandomCall(code)),
+      isInChartFile(file, randomCallPattern) && listTemplateActions(file).some(({ code }) => hasRandomCall(code)),
   );
   return isUsedInTemplates || findValuesWithTemplateCode(inputs, hasRandomCall).length > 0;
 }

@@ -3,14 +3,9 @@
  * fields.
  */
 
-import { createHash } from "node:crypto";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
-import { memoize } from "../../../../shared/util/collections.ts";
-import { createLatestResultCache, LRUCache } from "../../../io/caching/lruCache.ts";
-import { toolPathEnvVariables } from "../../../io/files/public.ts";
-import { sha256 } from "../../../io/remoteSources/public.ts";
-import { mapFieldSourcesAsWritten } from "../kustomize/sources.ts";
+import { LRUCache } from "../../../io/caching/lruCache.ts";
 import { refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import { toRenderProblem, withoutCertainty } from "../refusals.ts";
@@ -18,19 +13,21 @@ import type { RenderContext, Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
-import { type ChartFile, createChartReader, getChartFileText } from "./chartFiles.ts";
+import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
 import { readChartMetadata } from "./dependencies.ts";
+import { throwDuplicateKeyError } from "./duplicateKey.ts";
 import { listFieldSwitches } from "./fieldSwitches.ts";
 import { chooseHelm, findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
-import { type LookupReader, type LookupResolution, resolveLookups } from "./lookups.ts";
+import { type LookupReader, resolveLookups } from "./lookups.ts";
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
-import type { HelmInputs, HelmRunner } from "./model.ts";
+import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner } from "./model.ts";
 import { markNullDependentFields } from "./nullDefaults.ts";
 import { isRepeatable } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { findOversizedRelease } from "./releaseSize.ts";
+import { createCacheSelector } from "./resultCaches.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
@@ -53,66 +50,40 @@ export interface ChartOptions
   readonly readLookup?: LookupReader;
 }
 
-const maxCachedReleases = 64;
 const maxFetchedCharts = 16;
 
 export function createChartRenderer(): Renderer<Release, ChartOptions> {
   const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = new LRUCache({ max: maxFetchedCharts });
-  const getManifest = createLatestResultCache<ReleaseManifest>(maxCachedReleases);
-  const getTracedObjects = createLatestResultCache<readonly RenderedObject[]>(maxCachedReleases);
-  const getOversizedRelease = createLatestResultCache<Rendering["oversizedRelease"]>(maxCachedReleases);
-  const lookupCache = new LRUCache<string, { readonly digest: string; readonly resolution: LookupResolution }>({
-    max: maxCachedReleases,
-  });
-
-  async function addLookups(
-    inputs: HelmInputs,
-    key: string,
-    digest: string,
-    options: ChartOptions,
-  ): Promise<HelmInputs> {
-    if (options.readLookup === undefined) return inputs;
-    const cached = lookupCache.get(key);
-    const previous = cached?.digest === digest ? cached.resolution : undefined;
-    const resolution = await resolveLookups(
-      inputs,
-      options.readLookup,
-      (...args) => runHelm(...args, options),
-      previous,
-    );
-    if (resolution !== undefined) lookupCache.set(key, { digest, resolution });
-    return { ...inputs, lookups: resolution?.lookups };
-  }
+  const selectCaches = createCacheSelector();
 
   async function renderLoadedChart(
     offlineInputs: HelmInputs,
     options: ChartOptions,
   ): Promise<Omit<Rendering, "files">> {
-    const { release, chart, layers } = offlineInputs;
-    // The Helm program is part of the cache key, because the editor's setting can change it at any time.
-    const program = options.env?.[toolPathEnvVariables.helm];
-    const key = JSON.stringify([
-      program,
-      chart.location,
-      release.namespace,
-      release.name,
-      layers.map(({ file }) => file),
-    ]);
-    const offlineDigest = hashHelmInputs(offlineInputs);
-    const inputs = await addLookups(offlineInputs, key, offlineDigest, options);
-    const digest = sha256(offlineDigest + JSON.stringify(inputs.lookups?.edits ?? []));
-    // A search returns to edits that it has tried, so each version of a trial has a cache entry of its own.
-    const resultKey = options.isTrial ? key + digest : key;
-    const run: HelmRunner = (changes) =>
+    const { release, chart } = offlineInputs;
+    const caches = selectCaches(offlineInputs, options);
+    const runWith = (runInputs: HelmInputs, changes: HelmRunChanges): Promise<HelmResult> =>
       runHelm(
-        inputs,
+        runInputs,
         changes,
         options,
-        options.sharedHelmRuns && isRepeatable(inputs) ? options.sharedHelmRuns : undefined,
+        options.sharedHelmRuns && isRepeatable(runInputs) ? options.sharedHelmRuns : undefined,
       );
-    const manifestPromise = getManifest(resultKey, digest, async () =>
-      markNullDependentFields(await renderManifest(inputs, run), inputs, options),
-    );
+    const { readLookup } = options;
+    const resolved =
+      readLookup &&
+      (await caches.updateLookups((previous) => resolveLookups(offlineInputs, readLookup, runWith, previous)));
+    const inputs = resolved?.inputs ?? offlineInputs;
+    const run: HelmRunner = (changes) => runWith(inputs, changes);
+    const manifestPromise = caches
+      .getManifest(inputs, async () =>
+        markNullDependentFields(await renderManifest(inputs, run, resolved?.firstResult), inputs, options),
+      )
+      .then((manifest) =>
+        release.refusesDuplicateKeys && manifest.duplicateKey
+          ? throwDuplicateKeyError(manifest.duplicateKey, inputs)
+          : manifest,
+      );
     const traceObjects = async (): Promise<readonly RenderedObject[]> => {
       const output = manifestPromise.then(({ output }) => output);
       const sources = await runAlongsideFirstHelmRun(inputs, manifestPromise, run, (runner) =>
@@ -123,12 +94,12 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
     const objectsPromise =
       options.trace === "objects"
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
-        : getTracedObjects(resultKey, digest, traceObjects);
+        : caches.getTracedObjects(inputs, traceObjects);
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
     const { errors, idleHooks, hookOutlines, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
     const oversizedRelease =
-      isInSecret && (await getOversizedRelease(key, digest, () => findOversizedRelease(inputs, manifest.output)));
+      isInSecret && (await caches.getOversizedRelease(inputs, () => findOversizedRelease(inputs, manifest.output)));
     const leftOut = [...chart.leftOut, ...manifest.leftOut];
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
@@ -175,7 +146,7 @@ export function createChartRenderer(): Renderer<Release, ChartOptions> {
           dependsOnOperation({ release: requestedRelease, templates, layers: givenLayers });
         const hasHooks =
           requestedRelease.operation === undefined &&
-          [...templates.values()].some(({ content }) => content.includes(hookAnnotation));
+          [...templates.values()].some((file) => isInChartFile(file, hookAnnotation));
         const hasRelease = mayBeInstall || hasHooks ? await options.hasRelease?.().catch(() => undefined) : undefined;
         const isInstall = hasRelease === false;
         const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
@@ -249,23 +220,4 @@ function collectSourceFileTexts({ chart, templates, layers }: Omit<HelmInputs, "
       texts.set(file.file, getChartFileText(file));
   for (const { file, text, scope } of layers) if (file !== "" && !scope?.isReadOnly) texts.set(file, text);
   return texts;
-}
-
-const hashChartFile: (file: ChartFile) => Buffer = memoize(({ file, content, hasLocalCrlf }) =>
-  createHash("sha256").update(`${file}\0${hasLocalCrlf}\0`).update(content).digest(),
-);
-
-/**
- * Hashes everything that a rendering depends on. That includes the positions of inline values, since source locations
- * hold offsets.
- */
-function hashHelmInputs({ release, chart, layers, capabilities }: HelmInputs): string {
-  const { deployer: _deployer, entry: _entry, values, ...settings } = release;
-  const valuesWithPositions = values.map((source) =>
-    typeof source !== "string" && "part" in source ? [...mapFieldSourcesAsWritten(source.part)] : source,
-  );
-  const hash = createHash("sha256").update(JSON.stringify([settings, valuesWithPositions, capabilities]));
-  for (const [name, file] of chart.files) hash.update(name).update(hashChartFile(file));
-  for (const { name, content } of layers) if (!name.startsWith("chart/")) hash.update(`${content}\0`);
-  return hash.digest("base64");
 }

@@ -12,7 +12,7 @@ import {
 } from "../../../../shared/ownership/model/renderFacts.ts";
 import { collectReachable, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
-import { getChartFileText } from "./chartFiles.ts";
+import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
 import { findValueReferences, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
@@ -68,7 +68,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     const templatedValuePaths = findValuesWithTemplateCode(inputs, matches);
     const isUsed = [...templates].some(
       ([name, file]) =>
-        matches(getChartFileText(file)) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
+        isInChartFile(file, pattern) && listTemplateActions(file).some((action) => isUsedIn(action, name)),
     );
     if (!isUsed && templatedValuePaths.length === 0) return;
     const readsTemplatedValue = createReadsValuesPredicate((keys) =>
@@ -194,8 +194,11 @@ export function replaceInActions(bodies: readonly ActionsInTemplate[], pattern: 
   );
 }
 
-function listAllActions({ templates }: HelmInputs): readonly ActionsInTemplate[] {
-  return [...templates].map(([name, file]) => ({ name, actions: listTemplateActions(file) }));
+function replaceInAllActions({ templates }: HelmInputs, pattern: RegExp, text: string): TemplateEdits {
+  const bodies = [...templates]
+    .filter(([, file]) => isInChartFile(file, pattern))
+    .map(([name, file]) => ({ name, actions: listTemplateActions(file) }));
+  return replaceInActions(bodies, pattern, text);
 }
 
 /** Disables the `fail` and `required` calls among these actions. */
@@ -275,7 +278,7 @@ export function disableUpgradeValidations({ templates }: HelmInputs): TemplateEd
 
 /** Disables all `fail` calls for traced runs, since a chart that validates its values would reject the sentinels. */
 export function disableFailCalls(inputs: HelmInputs): TemplateEdits {
-  return replaceInActions(listAllActions(inputs), failCallPattern, 'and ""');
+  return replaceInAllActions(inputs, failCallPattern, 'and ""');
 }
 
 /**
@@ -284,7 +287,7 @@ export function disableFailCalls(inputs: HelmInputs): TemplateEdits {
  */
 export function replaceLookupsWithFail(inputs: HelmInputs): TemplateEdits | undefined {
   if (findValuesWithTemplateCode(inputs, (text) => text.search(lookupCallPattern) >= 0).length > 0) return undefined;
-  return replaceInActions(listAllActions(inputs), lookupCallPattern, "fail");
+  return replaceInAllActions(inputs, lookupCallPattern, "fail");
 }
 
 /**
