@@ -1,0 +1,60 @@
+/** Finds the other units that an edit of one of a unit's files would reach, and names them apart. */
+
+import path from "node:path";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import type { WorkspaceFiles } from "../../io/files/public.ts";
+import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
+
+export interface NamedUnit {
+  readonly unit: ApplyUnit;
+  readonly name: string;
+}
+
+export interface OtherUnitFinder {
+  findOtherUnitsUsing(unit: ApplyUnit, file: string): readonly NamedUnit[];
+  findGeneratedSiblings(unit: ApplyUnit, file: string): readonly NamedUnit[];
+}
+
+export function createOtherUnitFinder(files: WorkspaceFiles, finder: UnitFinder): OtherUnitFinder {
+  /** Adds the folder to each name that several of the units have. */
+  const nameUnitsApart = memoize((units: readonly ApplyUnit[]) => {
+    const unitsByName = groupBy(units, ({ name }) => name);
+    const { repositoryRoots } = files.getWorkspaceScope();
+    return units.map((unit) => ({
+      unit,
+      name: unitsByName.get(unit.name)?.length === 1 ? unit.name : formatUnitNameWithFolder(unit, repositoryRoots),
+    }));
+  });
+
+  function findOtherUnitsUsing(unit: ApplyUnit, file: string): readonly NamedUnit[] {
+    // If exactly one unit applies this unit's deployer object, treat that unit as the parent and do not list it as
+    // another user of the file. This holds even if it does not change the deployer object.
+    const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
+    const ownIds = new Set(
+      [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
+    );
+    return nameUnitsApart(finder.findAllUnitsUsing(file)).filter((other) => !ownIds.has(other.unit.id));
+  }
+
+  /** Finds the other units that the generator in `file`, such as an ApplicationSet, makes from the same template. */
+  function findGeneratedSiblings(unit: ApplyUnit, file: string): readonly NamedUnit[] {
+    if (unit.deployer?.generatedBy === undefined || file !== unit.declaredAt.file) return [];
+    const declared = [...files.index.findDeclaredIn(file), ...files.index.findDeclarationsRenderedFrom(file)];
+    const siblings = declared
+      .filter(({ objectKey, deployer }) => deployer?.generatedBy && objectKey === unit.declaration?.objectKey)
+      .flatMap(finder.findUnitsOfDeclaration);
+    return nameUnitsApart(siblings).filter((other) => other.unit.id !== unit.id);
+  }
+
+  return { findOtherUnitsUsing, findGeneratedSiblings };
+}
+
+/**
+ * Adds the outermost ancestor's folder to a unit's name, as in "apps (clusters/prod)", to tell apart same-named units
+ * of different clusters.
+ */
+function formatUnitNameWithFolder(unit: ApplyUnit, repositoryRoots: readonly string[]): string {
+  const { declaredAt } = listUnitAndAncestors(unit).at(-1) ?? unit;
+  return `${unit.name} (${getRepositoryRelativeName(path.dirname(declaredAt.file), repositoryRoots)})`;
+}
