@@ -73,6 +73,8 @@ export interface FileAnalyzer {
    * of `objects` is read even if they have no finding.
    */
   waitForHistory(file: OpenFile, objects?: readonly LocatedObject[]): Promise<void>;
+  /** Like `waitForHistory`, but analyzes only these documents of the file. */
+  waitForDocuments(file: OpenFile, documents: readonly YamlDocument[]): Promise<void>;
   /** Call when a file closes, to drop cached data that may belong to it. */
   onFileClosed(): void;
   /** Returns the analysis of each document in the file. */
@@ -368,6 +370,16 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     while (await readHistory(file, collectRequest()));
   }
 
+  async function waitForDocuments(file: OpenFile, documents: readonly YamlDocument[]): Promise<void> {
+    const analyses = documents.map((document) => getDerivedDocument(file, document).analysis);
+    function* analyzeDocuments(): Iterable<void> {
+      for (const analysis of analyses) yield void analysis.get();
+    }
+    while (!(await publishCrossDocumentResults(file)));
+    do await runInTimeSlices(file, analyzeDocuments());
+    while (await readHistory(file, combineDocumentRequests(analyses.map((analysis) => analysis.get()))));
+  }
+
   const getFileRequest = (file: OpenFile): HistoryRequest | undefined =>
     combineDocumentRequests(deriveFile(file).allAnalyses.get());
 
@@ -399,6 +411,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     getSnapshot,
     getSnapshots,
     waitForHistory,
+    waitForDocuments,
     bringUpToDate: sources.keepsFresh ? analyzeWithoutHistory : waitForHistory,
     onFileClosed() {
       snapshotCache.clear();

@@ -87,11 +87,22 @@ async function readRenderedScope(
   if (unit === undefined || unit.rendering.refusal !== undefined)
     return { failure: "the edited files could not be rendered" };
   return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects | SimulationFailure> => {
-    await fetchPendingLiveObjects(scope.context, file);
     const unmatched = new Set(listObjectsOfFile(analysis, file));
+    const hasSameDeployer =
+      scope.build !== undefined && equalValues(scope.build.deployer?.value ?? null, unit.deployer?.value ?? null);
+    // An edit leaves most objects of a unit as they are, and analyzing those again would take longer than rendering.
+    const changed = objects
+      .map((object) => ({ object, counterpart: takeCounterpart(unmatched, object.planned.object) }))
+      .filter(
+        ({ object, counterpart }) =>
+          !hasSameDeployer || counterpart?.yamlDocument.text !== object.located.yamlDocument.text,
+      );
+    await fetchPendingLiveObjects(scope.context, file, [
+      ...changed.flatMap(({ counterpart }) => counterpart ?? []),
+      ...unmatched,
+    ]);
     const snapshots = new Map<UnitObject, Snapshot | "renamed">();
-    for (const object of objects) {
-      const counterpart = takeCounterpart(unmatched, object.planned.object);
+    for (const { object, counterpart } of changed) {
       const before = getSnapshot(object);
       const after = counterpart && analysis.getSnapshot(counterpart);
       if (counterpart === undefined) snapshots.set(object, "renamed");

@@ -1,4 +1,5 @@
 import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
+import { createSemaphore } from "../../../io/async/public.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { hasOpenConflict } from "./openConflicts.ts";
@@ -12,6 +13,9 @@ export interface ResolvedUnit {
   complete(object: PlannedObject): PlannedObject;
   readonly recipe: Recipe | undefined;
 }
+
+/** The search for one field mostly waits for Helm, so several run at once. */
+const maxConcurrentChartSearches = 4;
 
 export async function resolveUnit(
   unitId: string,
@@ -59,11 +63,16 @@ async function resolveCoupledDisputes(
   targets: readonly UnitDispute[],
   request: ResolutionRequest,
 ): Promise<readonly ResolvedDispute[]> {
-  const resolved: ResolvedDispute[] = [];
-  for (const target of targets) {
-    if (target.object.scope.build?.release !== undefined) request.onChartSearch?.(resolved.length + 1, targets.length);
-    resolved.push(await resolveDispute(objects, target, request));
-  }
+  const isChart = targets.some(({ object }) => object.scope.build?.release !== undefined);
+  const searchSlots = createSemaphore(isChart ? maxConcurrentChartSearches : 1);
+  const resolved = await Promise.all(
+    targets.map((target, index) =>
+      searchSlots.run(() => {
+        if (isChart) request.onChartSearch?.(index + 1, targets.length);
+        return resolveDispute(objects, target, request);
+      }),
+    ),
+  );
   const couplingChoices = resolved.flatMap(({ choice }) => (choice?.proposal.coupled === undefined ? [] : choice));
   for (const [index, { target, choice }] of resolved.entries()) {
     if (choice === undefined && couplingChoices.some((other) => decidesToo(other, target)))
