@@ -22,6 +22,7 @@ import {
   sha256,
   sumDiskUsage,
 } from "./fetcher.ts";
+import { selectStorableNames } from "./windowsNames.ts";
 
 /** The URLs of the repositories that the user added with `helm repo add`, by name. */
 export type HelmRepositoryUrlsByName = ReadonlyMap<string, string>;
@@ -157,7 +158,9 @@ async function unpackChart(file: string, { destination, limits }: FetchContext):
   const name = stringAt(metadata, "name") ?? "";
   if (!/^\w[\w.-]{0,199}$/.test(name))
     throw new FetchError("its archive has no valid Chart.yaml", "Check that the address names a Helm chart");
-  await writeFiles(files, path.join(destination, name), readOnlyFileMode);
+  const storableNames = selectStorableNames([...files.keys()]);
+  const storableFiles = new Map([...files].filter(([file]) => storableNames.has(file)));
+  await writeFiles(storableFiles, path.join(destination, name), readOnlyFileMode);
   const digest = sha256(archiveBytes);
   const resolvedVersion = /^[\w.+-]{1,128}$/.exec(stringAt(metadata, "version") ?? "")?.[0] ?? digest.slice(0, 12);
   return {

@@ -9,6 +9,7 @@ import { writeFiles } from "../files/temporaryFolder.ts";
 import type { ArchiveLimits } from "./archive.ts";
 import { FetchError, vendorSourceAdvice } from "./fetchError.ts";
 import { createTooLargeError, readOnlyFileMode, sumDiskUsage } from "./fetcher.ts";
+import { selectStorableNames } from "./windowsNames.ts";
 
 /** Runs git and returns its output. Throws a `FetchError` if it fails. */
 export type GitRunner = (
@@ -35,7 +36,9 @@ export async function writeCommitFiles(
 ): Promise<number> {
   const entries = parseLsTreeOutput(await git(["ls-tree", "-r", "-l", "-z", commit]));
   enforceTreeSizeLimits(entries, limits);
-  const files = await replaceLinksWithCopies(git, entries, limits);
+  const allFiles = await replaceLinksWithCopies(git, entries, limits);
+  const storableNames = selectStorableNames(allFiles.map(({ name }) => name));
+  const files = allFiles.filter(({ name }) => storableNames.has(name));
   await mkdir(folder);
   let batch: GitTreeEntry[] = [];
   let batchSize = 0;
