@@ -19,7 +19,7 @@ describe("npm run demo", () => {
       "examples/shop/storefront.yaml:3:1",
       "the autoscaler",
       "2. Will the apply work?",
-      "examples/shop/storefront.yaml:11:3: error: ",
+      `${path.normalize("examples/shop/storefront.yaml")}:11:3: error: `,
       "Apply will fail for 3 of 5 objects: 6 errors",
       "To get this apply through:",
       "3. Resolve it",

@@ -102,7 +102,7 @@ test("saved live objects are reloaded on didChangeWatchedFiles", async () => {
   expect(await editor.diagnostics(uri)).toEqual([]);
   write("live/web.json", JSON.stringify(liveObject()));
   await editor.connection.sendNotification("workspace/didChangeWatchedFiles", {
-    changes: [{ uri: "file:///live/web.json", type: 1 }],
+    changes: [{ uri: pathToFileURL(path.join(root, "live/web.json")).href, type: 1 }],
   });
   await editor.until(
     () => editor.diagnostics(uri),
@@ -110,7 +110,7 @@ test("saved live objects are reloaded on didChangeWatchedFiles", async () => {
   );
   rmSync(path.join(root, "live/web.json"));
   await editor.connection.sendNotification("workspace/didChangeWatchedFiles", {
-    changes: [{ uri: "file:///live/web.json", type: 3 }],
+    changes: [{ uri: pathToFileURL(path.join(root, "live/web.json")).href, type: 3 }],
   });
   await editor.until(
     () => editor.diagnostics(uri),
