@@ -31,7 +31,14 @@ const spying = [
 ];
 
 const exclude = [
-  ...["test/cluster/**", "test/editor/**", "test/hostile/**", "test/install/**", "**/node_modules/**"],
+  ...[
+    "test/cluster/**",
+    "test/editor/**",
+    "test/hostile/**",
+    "test/install/**",
+    "test/windows/**",
+    "**/node_modules/**",
+  ],
   ...(process.platform === "win32" ? [...unixOnly, ...findShebangTests()] : []),
 ];
 

@@ -4,6 +4,7 @@
  */
 
 import * as vscode from "vscode";
+import { setShellForPlatform } from "../shared/util/shellQuoting.ts";
 import { registerChooseBase } from "./changes/chooseBase.ts";
 import { registerCommands } from "./commands.ts";
 import { openConnectionStore } from "./connections.ts";
@@ -29,6 +30,7 @@ import { registerChangesView } from "./units/changesView.ts";
 import { registerUnits } from "./units/view.ts";
 
 export function activate(context: vscode.ExtensionContext): void {
+  setShellForPlatform(process.platform, process.env);
   const log = vscode.window.createOutputChannel("Field Ownership", { log: true });
   const register: FeatureHost["register"] = (disposable, ...others) => {
     context.subscriptions.push(disposable, ...others);

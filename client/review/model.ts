@@ -1,6 +1,7 @@
 /** The state of an open review panel, and what the panel's main button does in each phase. */
 
 import type { Review, ReviewStep } from "../../shared/protocol/review.ts";
+import { getShellSyntax } from "../../shared/util/shellQuoting.ts";
 import { capitalize } from "../../shared/util/text.ts";
 
 export interface ReviewState {
@@ -65,7 +66,5 @@ export function listCopiedSteps(steps: readonly ReviewStep[]): readonly ReviewSt
 }
 
 export function joinLinesToCopy(steps: readonly ReviewStep[]): string {
-  return listCopiedSteps(steps)
-    .flatMap(({ line }) => line ?? [])
-    .join(" && ");
+  return getShellSyntax().joinSteps(listCopiedSteps(steps).flatMap(({ line }) => line ?? []));
 }

@@ -3,6 +3,7 @@
  * `kubectl ownership`.
  */
 
+import { setShellForPlatform } from "../../shared/util/shellQuoting.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import { allowBlockingReads, readStream } from "../io/files/public.ts";
@@ -21,6 +22,7 @@ provideAbortSignalAny();
 limitHeapOfLongRun();
 cleanUpOnSignals();
 allowBlockingReads();
+setShellForPlatform(process.platform, process.env);
 
 // Exit if output cannot be written, as with a closed pipe (`… | head`) or a full disk.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));

@@ -2,9 +2,11 @@
  * Builds the follow-up commands that an audit report suggests. The commands are read-only, and repeat the audit's flags
  * that select the cluster and the user.
  */
+
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
+import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import type { ClusterFlags } from "../flags/arguments.ts";
 import type { AuditedObject } from "./model.ts";
 
@@ -31,7 +33,7 @@ export function composeGoneVersionCommand(object: AuditedObject, options: Cluste
     "--full-commands",
     ...listClusterFlags(options),
   ]);
-  return get === undefined || check === undefined ? undefined : `${get} | ${check}`;
+  return get === undefined || check === undefined ? undefined : getShellSyntax().joinPipeline([get, check]);
 }
 
 function composeObjectCommand(

@@ -4,6 +4,7 @@
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import {
   describeUndo,
   formatMigrationPlan,
@@ -54,13 +55,21 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
   flags: [
     ...sharedFlags.flags,
     ...applyMethodFlags.flags,
-    { name: "undo", value: "FILE", description: "where to write the undo script (default: undo-migration.sh)" },
+    {
+      name: "undo",
+      value: "FILE",
+      get description(): string {
+        return `where to write the undo script (default: undo-migration${getShellSyntax().scriptExtension})`;
+      },
+    },
     { name: "retire", value: "MANAGER", description: "retire a former deployer: a field manager, a tool, or all" },
     { name: "object", value: "KIND/NAME", description: "with --retire: only this object" },
     {
       name: "script",
       value: "FILE",
-      description: "with --retire: where to write the commands (default: retirement.sh)",
+      get description(): string {
+        return `with --retire: where to write the commands (default: retirement${getShellSyntax().scriptExtension})`;
+      },
     },
   ],
   read: readOptions,

@@ -2,9 +2,11 @@
  * Writes the scripts of a migration or retirement, with their patch files beside them.
  * Invariant: one object that is refused does not stop the others, but is named and fails the script.
  */
+
 import path from "node:path";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import { type WriteProblem, writeNewFile } from "./newFile.ts";
 import { type PatchFile, writePatchFiles } from "./patchFiles.ts";
 
@@ -39,13 +41,15 @@ const posixShell: Shell = {
 };
 
 const powerShell: Shell = {
-  runner: process.platform === "win32" ? ["powershell", "-File"] : ["pwsh", "-File"],
+  // By default, Windows runs no script at all. The option lets this one process run local ones.
+  runner:
+    process.platform === "win32" ? ["powershell", "-ExecutionPolicy", "RemoteSigned", "-File"] : ["pwsh", "-File"],
   start: ["$here = $PSScriptRoot", "$failed = 0"],
   composeFailureCheck: (message) => `if (-not $?) { $failed = 1; [Console]::Error.WriteLine('${message}') }`,
 };
 
-function chooseShell(scriptName: string | undefined): Shell {
-  return scriptName?.toLowerCase().endsWith(".ps1") ? powerShell : posixShell;
+function chooseShell(scriptName: string): Shell {
+  return scriptName.toLowerCase().endsWith(".ps1") ? powerShell : posixShell;
 }
 
 /** The line that runs a written script. */
@@ -59,10 +63,17 @@ export async function writeScript(
   script: Script,
   { cwd, name, defaultName, flag }: ScriptPlace,
 ): Promise<{ readonly name: string } | WriteProblem> {
-  const text = printScript(script, chooseShell(name));
+  const { scriptExtension } = getShellSyntax();
+  const shell = chooseShell(name ?? scriptExtension);
+  // Windows PowerShell reads a script without a byte order mark in the local code page.
+  const byteOrderMark = shell === powerShell && scriptExtension === ".ps1" ? "\ufeff" : "";
+  const text = byteOrderMark + printScript(script, shell);
   const names =
     name === undefined
-      ? Array.from({ length: 99 }, (_, index) => `${defaultName}${index === 0 ? "" : `-${index + 1}`}.sh`)
+      ? Array.from(
+          { length: 99 },
+          (_, index) => `${defaultName}${index === 0 ? "" : `-${index + 1}`}${scriptExtension}`,
+        )
       : [name];
   for (const candidate of names) {
     const outcome = await writeNewFile(cwd, candidate, text);

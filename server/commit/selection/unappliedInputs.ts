@@ -9,7 +9,7 @@ import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { maxDocumentLength } from "../../../shared/manifest/parseDocument.ts";
-import { quoteShellPath } from "../../../shared/util/shellQuoting.ts";
+import { getShellSyntax, quoteShellPath } from "../../../shared/util/shellQuoting.ts";
 import { listFolderAndAncestors, type WorkspaceFiles } from "../../io/files/public.ts";
 import { listUnitAndAncestors, type UnitCatalog, type Workspace } from "../../repository/catalog/public.ts";
 import {
@@ -140,7 +140,10 @@ export function findUnrenderedSource(
   const fileArgument = quoteShellPath(input.name);
   const folderArgument = quoteShellPath(path.dirname(input.name));
   if (path.basename(file) === "cdk8s.yaml")
-    return create(folder, describePipe("cdk8s is never run", `(cd ${folderArgument} && cdk8s synth --stdout)`));
+    return create(
+      folder,
+      describePipe("cdk8s is never run", getShellSyntax().runInFolder(folderArgument, "cdk8s synth --stdout")),
+    );
   if (!file.endsWith(".jsonnet"))
     return input.text.trim() === "" || couldBeManifest(input.text)
       ? undefined
@@ -178,5 +181,6 @@ export function isJsonnetOfOtherUnit(
 }
 
 function describePipe(reason: string, command: string): NotCheckedReason {
-  return { cause: "unsupported", reason, nextStep: `Pipe it in: ${command} | kubectl ownership check -f -` };
+  const line = getShellSyntax().joinPipeline([command, "kubectl ownership check -f -"]);
+  return { cause: "unsupported", reason, nextStep: `Pipe it in: ${line}` };
 }

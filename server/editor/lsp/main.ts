@@ -1,12 +1,14 @@
 /** The language server's entry point: one process per editor, over stdio or Node IPC depending on the arguments. */
 
 import { createConnection } from "vscode-languageserver/node";
+import { setShellForPlatform } from "../../../shared/util/shellQuoting.ts";
 import { cleanUpOnSignals } from "../../io/process/exitHandlers.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import { createConnectionLog } from "./log.ts";
 import { runLanguageServer } from "./serve.ts";
 
 cleanUpOnSignals();
+setShellForPlatform(process.platform, process.env);
 
 const connection = createConnection();
 

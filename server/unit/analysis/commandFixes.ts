@@ -1,6 +1,8 @@
 /** Offers the commands of findings as copy actions, since a message in the editor cannot be copied in parts. */
+
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { getStandaloneCommand } from "../../../shared/ownership/model/finding.ts";
+import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import { compareByDrawback } from "../../checks/fixes/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
@@ -49,5 +51,5 @@ export function joinCommandsToRunFirst(
   const earlierLines = findings.flatMap(({ command }) => (command?.runsFirst ? command.line : []));
   const otherLines = lines.filter((line) => !earlierLines.includes(line));
   const stillNeededLines = earlierLines.filter((earlier) => !otherLines.some((line) => line.includes(earlier)));
-  return [...new Set([...stillNeededLines, ...otherLines])].join(" && ");
+  return getShellSyntax().joinSteps([...new Set([...stillNeededLines, ...otherLines])]);
 }

@@ -1,6 +1,6 @@
 /**
  * Builds kubectl command lines for the user to review, copy and run.
- * Invariants: every argument is quoted for a POSIX shell and is also inert in PowerShell and fish. No command is
+ * Invariants: every argument is quoted for the user's shell, and is inert in PowerShell and fish. No command is
  * produced if it would contain terminal control or hidden characters. A command can change only the intended object: it
  * names the context and namespace that the object was read from, and a patch for a saved object, whose context is
  * unknown, tests the uid.
@@ -13,7 +13,7 @@ import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
 import { type KeyPath, valueAtKeyPath } from "../../manifest/setValue.ts";
-import { quoteShellWord } from "../../util/shellQuoting.ts";
+import { getShellSyntax } from "../../util/shellQuoting.ts";
 import type { CommandEffect } from "../model/commandEffect.ts";
 import type { AdvisedCommand, PatchCommand } from "../model/finding.ts";
 import type { KubectlDefaults, LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
@@ -117,8 +117,8 @@ export function composeApplyCommand(
  * unsafe characters.
  */
 export function composeCommandLine(words: readonly string[]): string | undefined {
-  const line = words.map(quoteShellWord).join(" ");
-  return unsafeCharacterPattern.test(line) ? undefined : line;
+  const line = getShellSyntax().composeLine(words);
+  return line === undefined || unsafeCharacterPattern.test(line) ? undefined : line;
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   formatResourceArgument,
   toAdvisedCommand,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { getShellSyntax } from "../../../../shared/util/shellQuoting.ts";
 
 const forceFlag = "--force-conflicts";
 
@@ -51,8 +52,9 @@ export function buildKubectlPipeline(
   const commands = buildArgs(resource).map((args) =>
     args.includes("--local") ? composeCommandLine(["kubectl", ...args]) : composeKubectlCommand(target, args),
   );
-  const line = commands.join(" | ");
+  if (!commands.every((command) => command !== undefined)) return undefined;
+  const line = getShellSyntax().joinPipeline(commands);
   // Messages are shown with their whitespace collapsed, and a backtick would end the quotation early.
-  if (resource.startsWith("-") || commands.includes(undefined) || /`|\s\s/.test(line)) return undefined;
+  if (resource.startsWith("-") || /`|\s\s/.test(line)) return undefined;
   return toAdvisedCommand(live.source, purpose, line, effect);
 }

@@ -13,6 +13,7 @@ import {
   type KubectlObjectTarget,
   toAdvisedCommand,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { getShellSyntax } from "../../../../shared/util/shellQuoting.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -100,5 +101,5 @@ function buildReleaseAdoptionCommand(
     if (pairs.length > 0)
       commands.push(composeKubectlCommand(target, [verb, "--overwrite", formatResourceArgument(target), ...pairs]));
   }
-  return commands.includes(undefined) ? undefined : commands.join(" && ");
+  return commands.every((command) => command !== undefined) ? getShellSyntax().joinSteps(commands) : undefined;
 }

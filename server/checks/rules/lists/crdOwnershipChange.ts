@@ -12,6 +12,7 @@ import {
   type MergeStrategyChange,
 } from "../../../../shared/ownership/refusals/crdMerging.ts";
 import { findRemovedStoredVersions } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
+import { getShellSyntax } from "../../../../shared/util/shellQuoting.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -142,7 +143,10 @@ function adviseStorageMigration(snapshot: Snapshot, removedVersionNames: readonl
   return {
     advice: "First rewrite the stored objects, then update status.storedVersions",
     command: rewriteCommand &&
-      updateStatusCommand && { ...rewriteCommand, line: `${rewriteCommand.line} && ${updateStatusCommand.line}` },
+      updateStatusCommand && {
+        ...rewriteCommand,
+        line: getShellSyntax().joinSteps([rewriteCommand.line, updateStatusCommand.line]),
+      },
   };
 }
 

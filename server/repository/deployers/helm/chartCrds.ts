@@ -18,6 +18,7 @@ import {
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
+import { getShellSyntax } from "../../../../shared/util/shellQuoting.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { applyConflict, skippedCrds as skippedCrdsRule } from "../../../checks/rules/public.ts";
 import type { Release } from "../../render/helm/release.ts";
@@ -162,10 +163,8 @@ function buildApplyCommand(
   // the chart's CRDs.
   const appliedTexts = new Set(localFiles.map((file) => rendering.files.get(file)));
   const crds = allCrds.filter(({ text }) => !appliesFiles || appliedTexts.has(text)).map(toAppliedCrd);
-  return toAdvisedCommand(source, "apply the CRDs", parts.includes(undefined) ? undefined : parts.join(" | "), {
-    kind: "applyCrds",
-    crds,
-  });
+  const line = parts.every((part) => part !== undefined) ? getShellSyntax().joinPipeline(parts) : undefined;
+  return toAdvisedCommand(source, "apply the CRDs", line, { kind: "applyCrds", crds });
 }
 
 function toAppliedCrd({ value, live }: SkippedCrd): AppliedCrd {

@@ -7,6 +7,7 @@ import { droppedFields, listFieldsSaidToStay } from "../../../cluster/handOvers/
 import { readRecordedHandOvers } from "../../../controllers/handOvers/recorded.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { printCommandsFor } from "../../../support/shell.ts";
 
 const data = path.join(import.meta.dirname, "../../../data/formerDeployers");
 
@@ -172,6 +173,14 @@ describe("migrate --retire", () => {
     expect(readFileSync(path.join(root, "retire.ps1"), "utf8")).toMatch(
       /\$PSScriptRoot.*ConfigMap shop\/flags was not patched/s,
     );
+  });
+
+  test("on Windows the scripts are for PowerShell, with the byte order mark that it needs", async () => {
+    printCommandsFor("win32");
+    const { root, run } = open(entries);
+    await run("migrate --retire all");
+    expect(readFileSync(path.join(root, "undo-retirement.ps1"), "utf8")).toMatch(/^\ufeff#.*\$PSScriptRoot/s);
+    expect((await run("migrate --help")).stdout).toContain("undo-migration.ps1");
   });
 
   test("check names this command in place of the patch, which --full-commands and JSON have", async () => {
