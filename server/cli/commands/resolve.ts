@@ -7,6 +7,7 @@
 import { type Intent, intents } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { createRenderCaches } from "../../repository/catalog/public.ts";
 import type { ResolutionRequest } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -96,8 +97,10 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
     answers.get(identifyField(finding)) ??
     managerChoices.findLast((choice) => namesManager(choice, finding))?.intent ??
     (takesRecommendations ? "recommended" : undefined);
+  const renderCaches = createRenderCaches();
   const toRequest = (tries: ResolutionRequest["tries"]): PlanRequest => ({
     isForReport: true,
+    renderCaches,
     resolutions: { tries, choose },
   });
   // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.

@@ -10,6 +10,7 @@ import { isInShard } from "../../commit/selection/shards.ts";
 import { createUnknownCluster } from "../../commit/simulation/unknownCluster.ts";
 import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } from "../../io/files/public.ts";
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
+import type { RenderCaches } from "../../repository/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { countActions, listFindings, listSentObjects, splitPreexisting } from "../../unit/plan/public.ts";
 import type { ChangedFile, InputFileText, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
@@ -37,6 +38,8 @@ import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from
 export interface PlanRequest extends PlanOptions {
   /** If true, all objects of an apply unit are planned even if the inputs name only one of its manifests. */
   readonly whole?: boolean;
+  /** Set by a command that plans the same inputs several times. */
+  readonly renderCaches?: RenderCaches;
   /**
    * Set if the plans are printed as a report. Unchecked objects that the user has accepted are then marked as out of
    * scope. A chart or kustomization that the user named also gets a plan even if it fails to render.
@@ -175,8 +178,10 @@ async function planWithSavedLiveFiles(
     repositoryRoots,
     definitions: [...crds.definitions, ...inputCrds],
   };
+  const workspaceOptions = toWorkspaceOptions(options, filesOptions, environment);
   const service = openOwnershipService({
-    ...toWorkspaceOptions(options, filesOptions, environment),
+    ...workspaceOptions,
+    catalog: { ...workspaceOptions.catalog, ...request.renderCaches },
     released: releaseManifests.inputs.map(({ text }) => text).join("\n---\n"),
   });
   const displayNamesByPath = new Map(inputs.map(({ name, path = name }) => [path, name]));

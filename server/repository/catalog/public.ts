@@ -14,6 +14,7 @@ export { findInnerUnits, type InnerUnit, judgeInnerUnit, type ObjectInCluster } 
 export { createKeptParents, haveOtherSettings } from "./keptParents.ts";
 export type { ListLiveObjects, UnitCatalog, Workspace } from "./model.ts";
 export { listProvidingFiles } from "./providingFiles.ts";
+export { createRenderCaches, type RenderCaches } from "./renderCaches.ts";
 export {
   type ChartClusterLookup,
   hasGuessedValues,

@@ -8,7 +8,7 @@ import { findChartFile } from "../deployers/helm/discovery.ts";
 import { withPostRenderer } from "../deployers/helm/postRenderer.ts";
 import { getToolProfile } from "../deployers/tools.ts";
 import type { Release } from "../render/helm/release.ts";
-import { createChartRenderer } from "../render/helm/renderer.ts";
+import { type ChartRenderer, createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
 import type { Rendering } from "../render/model.ts";
 import { throwRenderError } from "../render/refusals.ts";
@@ -38,8 +38,8 @@ export interface SourceRenderers {
 export function createSourceRenderers(
   files: WorkspaceFiles,
   getChartTargets: () => ChartClusterLookup | undefined,
+  helmRenderer: ChartRenderer = createChartRenderer(),
 ): SourceRenderers {
-  const helmRenderer = createChartRenderer();
   const realKustomizeRenderer = createKustomizeRenderer();
   const trialKustomizeRenderer = createKustomizeRenderer();
   /** Edits are tried by a renderer of their own, so that they do not displace the real rendering from its caches. */

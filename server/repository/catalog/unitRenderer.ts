@@ -10,6 +10,7 @@ import { confirmFailures } from "./confirmFailures.ts";
 import { createDeclaredUnitRenderer, type RenderOutcome, throwIfUnavailable } from "./declaredUnits.ts";
 import type { UnitCatalog, UnitRenderContext } from "./model.ts";
 import { createOtherUnitFinder } from "./otherUnits.ts";
+import type { RenderCaches } from "./renderCaches.ts";
 import type { ChartClusterLookup, RenderedUnit, UnitEdits } from "./renderings.ts";
 import { createSourceRenderers } from "./sourceRenderers.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
@@ -23,10 +24,10 @@ import type { RenderRecord } from "./unitWorkspace.ts";
 export function createUnitRenderer(
   files: WorkspaceFiles,
   finder: UnitFinder,
-  defaults: RenderContext & { readonly env?: NodeJS.ProcessEnv },
+  { chartRenderer, ...defaults }: RenderContext & RenderCaches & { readonly env?: NodeJS.ProcessEnv },
   getChartTargets: () => ChartClusterLookup | undefined,
 ): UnitCatalog["render"] {
-  const sourceRenderers = createSourceRenderers(files, getChartTargets);
+  const sourceRenderers = createSourceRenderers(files, getChartTargets, chartRenderer);
   const { renderChart, renderKustomization, findRepositoryRoot } = sourceRenderers;
   const renderDeclaredUnit = createDeclaredUnitRenderer(files, finder, sourceRenderers, {
     renderAncestors,

@@ -52,7 +52,9 @@ export interface ChartOptions
 
 const maxFetchedCharts = 16;
 
-export function createChartRenderer(): Renderer<Release, ChartOptions> {
+export type ChartRenderer = Renderer<Release, ChartOptions>;
+
+export function createChartRenderer(): ChartRenderer {
   const fetchedChartCache: ChartLoadOptions["fetchedChartCache"] = new LRUCache({ max: maxFetchedCharts });
   const selectCaches = createCacheSelector();
 
