@@ -5,6 +5,7 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getServerSideOptionName, serverSideFlag } from "../../../shared/ownership/prediction/clientSideApply.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
@@ -51,6 +52,9 @@ export function withCommands(edited: Snapshot, commands: readonly AdvisedCommand
   return snapshot;
 }
 
+const getSnapshotsByOptions = memoize((_snapshot: Snapshot) => new Map<string, Snapshot>());
+
+/** Returns the same snapshot for the same options, so that the trials of several fields share its prediction. */
 export function withApplyOptions(snapshot: Snapshot, options: readonly ApplyOption[]): Snapshot {
   if (options.length === 0 || !snapshot.applier.decided) return snapshot;
   let applier = snapshot.applier;
@@ -59,7 +63,10 @@ export function withApplyOptions(snapshot: Snapshot, options: readonly ApplyOpti
     if (option.kind === "field-manager") applier = { ...applier, manager: option.manager };
   }
   const isForced = applier.with === "server-side" && options.some(({ kind }) => kind === "force");
-  return { ...snapshot, applier: isForced ? { ...applier, force: true } : applier };
+  return getOrCompute(getSnapshotsByOptions(snapshot), JSON.stringify(options), () => ({
+    ...snapshot,
+    applier: isForced ? { ...applier, force: true } : applier,
+  }));
 }
 
 export interface OptionText {

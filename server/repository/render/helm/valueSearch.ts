@@ -4,7 +4,7 @@
  */
 
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
-import { groupBy } from "../../../../shared/util/collections.ts";
+import { getOrCompute, groupBy, memoize } from "../../../../shared/util/collections.ts";
 import type { ChartScope } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -58,7 +58,13 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
     );
   }
 
-  function findEffectiveValues(name: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
+  const effectiveValuesByName = new Map<string, readonly ChartValueNode[]>();
+  const findEffectiveValues = (name: string, scope: ChartScope | undefined): readonly ChartValueNode[] =>
+    getOrCompute(effectiveValuesByName, JSON.stringify([name, scope?.valuesPath]), () =>
+      listEffectiveValues(name, scope),
+    );
+
+  function listEffectiveValues(name: string, scope: ChartScope | undefined): readonly ChartValueNode[] {
     const valuesInScope = (scalarsByName.get(name) ?? [])
       .slice(-maxCandidates)
       .filter((value) => startsWithKeys(getQualifiedKeys(value), scope?.valuesPath ?? []));
@@ -66,7 +72,7 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
   }
 
   /** Returns the code of a line's actions, followed by the action that last set each variable or `.` that they use. */
-  function readLineActions({ file, value }: TemplateLine): readonly string[] {
+  const readLineActions = memoize(({ file, value }: TemplateLine): readonly string[] => {
     const template = templatesByFile.get(file);
     const actions = template === undefined ? [] : listTemplateActions(template);
     const lineActions = actions
@@ -83,7 +89,7 @@ export function createChartValueSearch({ templates, layers, release }: HelmInput
         (text) => actions.findLast(({ end, code }) => end <= value.start && code.includes(text))?.code ?? [],
       ),
     ];
-  }
+  });
 
   function hasComputedKey({ file, key }: TemplateLine): boolean {
     const template = templatesByFile.get(file);

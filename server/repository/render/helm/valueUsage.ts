@@ -40,12 +40,17 @@ function listIdentifiersInAction({ text }: TemplateAction): readonly string[] {
   );
 }
 
+function isRepetition({ code }: TemplateAction): boolean {
+  return repetitionPattern.test(code) || (/\brange\b/.test(code) && /\bint(?:64)?\b/.test(code));
+}
+
 /**
  * Finds the values used as loop counts, by following loop arguments back through variables, `with`, dict entries and
  * named templates.
  */
 function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
   const loopCountKeys = new Set<string>();
+  if (![...templates.values()].some((file) => listTemplateActions(file).some(isRepetition))) return loopCountKeys;
   const dataFlows: { readonly to: readonly string[]; readonly from: readonly string[] }[] = [];
   for (const file of templates.values()) {
     let templateName = "";
@@ -58,8 +63,7 @@ function findLoopCountKeys(templates: ChartFiles): ReadonlySet<string> {
         dotContextNames = [`argument of ${templateName}`];
       } else if (/\b(?:with|range)\b/.test(code))
         dotContextNames = [...names, `argument of ${templateName}`].slice(0, 20);
-      if (repetitionPattern.test(code) || (/\brange\b/.test(code) && /\bint(?:64)?\b/.test(code)))
-        for (const name of names) loopCountKeys.add(name);
+      if (isRepetition(action)) for (const name of names) loopCountKeys.add(name);
       const assignedVariables = code.slice(0, Math.max(code.indexOf("="), 0)).match(/\$\w+/g) ?? [];
       const stringLiterals = text.split('"').filter((_, index) => index % 2 === 1);
       const targets = [...assignedVariables, ...stringLiterals.flatMap((word) => [word, `argument of ${word}`])];
