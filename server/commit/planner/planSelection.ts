@@ -32,6 +32,7 @@ import type {
   PlanOptions,
   PredictedUnit,
   RuleSettings,
+  SessionOptions,
 } from "../../unit/types/public.ts";
 import { listPrerequisites, type Prerequisite } from "../ordering/prerequisites.ts";
 import type { UnitSelection } from "../selection/selectUnits.ts";
@@ -51,7 +52,11 @@ export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher
   /** The rule severities and ignores for a file. */
   getRuleConfig(file: string): RuleSettings;
   /** `views` give the session another view of the cluster and the files. */
-  openSession(rendered: RenderedUnit | undefined, options?: PlanOptions, views?: SessionViews): PlanningSession;
+  openSession(
+    rendered: RenderedUnit | undefined,
+    options?: PlanOptions & Pick<SessionOptions, "onEarlyFinding">,
+    views?: SessionViews,
+  ): PlanningSession;
 }
 
 interface SessionViews {
@@ -145,8 +150,17 @@ async function renderAndPlan(
   const needsRenderedCheck = (object: RenderedObject): boolean =>
     isSelectedObject(object) && !unchangedPaths.has(object.sources.get("")?.file);
 
+  // A conflict always needs its location. So Helm traces a chart while the remaining objects are analyzed.
+  let tracing: Promise<RenderedUnit> | undefined;
+  const onEarlyFinding: SessionOptions["onEarlyFinding"] = (finding) => {
+    if (tracing !== undefined || finding.severity !== "error" || !mayBeDisputed(finding)) return;
+    tracing = Promise.resolve().then(() => render("fields"));
+    tracing.catch(() => undefined);
+  };
+  const tracesEarly = !needsFieldTracing && renderedUnit.release !== undefined;
+
   const sessionPlan = await withSession(
-    planner.openSession(renderedUnit, options),
+    planner.openSession(renderedUnit, tracesEarly ? { ...options, onEarlyFinding } : options),
     unchangedInputs,
     options,
     async (session, uris) => {
@@ -170,10 +184,12 @@ async function renderAndPlan(
       const needsTrials = resolutions !== undefined && findings.some(mayBeDisputed);
       if (!untracedPlan.links?.isOpen && findings.every(isLocated))
         return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
-      const tracedUnit = await render("fields");
+      const tracedUnit = await (tracing ?? render("fields"));
       return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
     },
   );
+  // No run of Helm outlasts its unit, even if the finding that started it has vanished.
+  await tracing;
   // Give the plan the deployer object as built, since other units refer to this unit by that object. A parent's build
   // may set the object's namespace and dependencies.
   const { deployer, source } = renderedUnit.unit;

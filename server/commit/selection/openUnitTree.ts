@@ -84,7 +84,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere } = {}, views) {
+    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere, onEarlyFinding } = {}, views) {
       const { cluster: loadCluster } = options;
       return createUnitSession({
         ...options,
@@ -94,6 +94,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
           return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
         }),
         runsHere,
+        onEarlyFinding,
         async renderKustomization(file) {
           const [unit, otherUnit] = catalog.findUnitsUsing(file);
           return unit === undefined || otherUnit !== undefined ? undefined : catalog.render(unit, { open: inputTexts });

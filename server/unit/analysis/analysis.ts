@@ -226,6 +226,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       );
     });
     for (const snapshot of objectSnapshots) if (snapshot !== undefined) logNotChecked(file, snapshot);
+    for (const { finding } of findings) sources.options.onEarlyFinding?.(finding);
     const isAbsent = objectSnapshots.every((snapshot) => snapshot?.live.state === "absent");
     const indexesWithErrors = new Set(
       findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex),

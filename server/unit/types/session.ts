@@ -6,6 +6,7 @@ import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
 import type { WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { KubectlDefaults, LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
@@ -102,6 +103,11 @@ export interface SessionOptions {
   readonly isBatch?: boolean;
   /** Set if the caller will request every object's snapshot after the analysis, so that more snapshots are cached. */
   readonly keepsSnapshots?: boolean;
+  /**
+   * Is told of each finding as soon as a rule reports it, so that the caller can start slow work early. The finding may
+   * be repeated, or vanish once more is known.
+   */
+  readonly onEarlyFinding?: ((finding: Finding) => void) | undefined;
 }
 
 export type ConfirmDataKinds = (file: string, settings: DataKindSettings | undefined) => DataKindSettings | undefined;
