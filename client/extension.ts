@@ -7,6 +7,7 @@ import * as vscode from "vscode";
 import { setShellForPlatform } from "../shared/util/shellQuoting.ts";
 import { registerChooseBase } from "./changes/chooseBase.ts";
 import { registerCommands } from "./commands.ts";
+import { registerComparison } from "./comparison.ts";
 import { openConnectionStore } from "./connections.ts";
 import { registerExplainError } from "./explain/applyError.ts";
 import { registerLiveObjectCommands } from "./explain/namedObject.ts";
@@ -75,7 +76,8 @@ export function activate(context: vscode.ExtensionContext): void {
   registerChangesView(host, registerUnits(host, previews, liveObjects), colors);
   registerFixPreviews(host, editsDiff);
   registerReview(host, editsDiff);
-  registerFieldCommands(host, diffView);
+  registerFieldCommands(host);
+  registerComparison(host, diffView);
   registerOwnerDecorations(host, colors);
 
   registerStartTriggers(host, {

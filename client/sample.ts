@@ -29,7 +29,7 @@ export function registerSample({ extensionUri, globalStorageUri }: vscode.Extens
   });
 }
 
-/** Opens the sample file on the left and the walkthrough on the right. */
+/** Opens the sample file on the left and the walkthrough on the right. The file gets the room that its lenses need. */
 async function showSampleFile(sampleFolder: vscode.Uri): Promise<void> {
   const document = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(sampleFolder, initialSampleFile));
   const position = document.positionAt(document.getText().indexOf(initialCursorField));
@@ -43,4 +43,9 @@ async function showSampleFile(sampleFolder: vscode.Uri): Promise<void> {
     { category: walkthroughId, step: "why" },
     true,
   );
+  await vscode.commands.executeCommand("workbench.action.closeSidebar");
+  await vscode.commands.executeCommand("vscode.setEditorLayout", {
+    orientation: 0,
+    groups: [{ size: 0.62 }, { size: 0.38 }],
+  });
 }

@@ -1,7 +1,7 @@
 /**
  * Shows the server's status for the active document in the status bar, or hides the item if the document has no status.
- * While the review panel has the focus, the item shows the status of the reviewed file. Clicking the item opens the
- * status menu.
+ * While the review panel or Compare has the focus, the item shows the status of their file. Clicking the item opens
+ * the status menu.
  */
 
 import * as vscode from "vscode";
@@ -15,6 +15,7 @@ import {
   statusNotification,
 } from "../shared/messages.ts";
 import { changesStatusUri, showChangesCommand } from "../shared/protocol/units.ts";
+import { findComparedUri } from "./comparison.ts";
 import { escapeUiText } from "./plainText.ts";
 
 export function registerStatusBarItem(
@@ -28,8 +29,9 @@ export function registerStatusBarItem(
   const toKey = (uri: string): string => client.protocol2CodeConverter.asUri(uri).toString();
   let reviewedUri: string | undefined;
   const updateStatusItem = (): void => {
-    const key =
-      reviewedUri === undefined ? vscode.window.activeTextEditor?.document.uri.toString() : toKey(reviewedUri);
+    const activeUri = vscode.window.activeTextEditor?.document.uri;
+    const sourceUri = reviewedUri ?? (activeUri && findComparedUri(activeUri));
+    const key = sourceUri === undefined ? activeUri?.toString() : toKey(sourceUri);
     const status = key === undefined ? undefined : statusByUri.get(key);
     void vscode.commands.executeCommand("setContext", "fieldOwnership.canMove", status?.canMove === true);
     void vscode.commands.executeCommand("setContext", "fieldOwnership.isManifest", status !== undefined);
@@ -41,7 +43,7 @@ export function registerStatusBarItem(
       ? undefined
       : statusByUri.get(changesStatusUri);
     const shownStatus = changesStatus ?? status;
-    item.command = changesStatus ? showChangesCommand : toMenuCommand(reviewedUri);
+    item.command = changesStatus ? showChangesCommand : toMenuCommand(sourceUri);
     if (shownStatus) renderStatus(item, shownStatus);
     else item.hide();
   };

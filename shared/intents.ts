@@ -23,9 +23,15 @@ export function labelIntent(intent: Intent): string {
 export interface FieldResolutions {
   /** Identifies the field within one apply, across edits of its files. */
   readonly id: string;
+  /** The other managers' short names, such as "kubectl edit". The text is already sanitized. */
+  readonly others: string;
+  /** Whether both sides are scalars of one line. */
+  readonly isSingleValue: boolean;
+  /** Whether the file has all of their changes, so that only a forced apply is left. */
+  readonly isMerged: boolean;
   /**
-   * What the apply does to the field if it succeeds, such as "overwrite their 5". The text completes "Apply will …" or
-   * "Apply won't …".
+   * What the apply does to the field if it succeeds, such as "overwrite kubectl edit". The text completes "Apply will …"
+   * or "Apply won't …".
    */
   readonly applyEffect?: string | undefined;
   /** The recommended one first. */
@@ -37,23 +43,25 @@ export interface Offer {
   /** The intent's label followed by its action, without command-line flags: "Take theirs: set replicas to 5". */
   readonly title: string;
   /**
-   * A few words that are shown after the intent's label: the resulting value ("5") or the action ("stop setting it").
-   * The text is already sanitized.
-   */
-  readonly hint: string;
-  /**
    * What the offer does, without the field's name: "Copies the live 5 into your files". It is shown where the field is
    * already named. The text is already sanitized.
    */
   readonly effect: string;
   readonly isRecommended: boolean;
+  /** Whether it discards an edit that the user made to the field. */
+  readonly dropsEdit: boolean;
   /** False if it only edits files, and can be carried out with one click. */
   readonly needsReview: boolean;
 }
 
-/** The text of a lens or a link: "Keep mine (3)…". The ellipsis says that a click opens the review. */
-export function formatOfferLabel({ intent, hint, isRecommended, needsReview }: Offer): string {
-  return `${labelIntent(intent)} (${hint}${isRecommended ? ", recommended" : ""})${needsReview ? "…" : ""}`;
+/** A lens and a hover list the choices in one order, so that a choice does not move with the recommendation. */
+export function sortOffers(offers: readonly Offer[]): readonly Offer[] {
+  return offers.toSorted((a, b) => intents.indexOf(a.intent) - intents.indexOf(b.intent));
+}
+
+/** The text of a lens or a link: "★ Merge…". The star recommends it, and the ellipsis says that it opens the review. */
+export function formatOfferLabel({ intent, isRecommended, needsReview }: Offer): string {
+  return `${isRecommended ? "★ " : ""}${labelIntent(intent)}${needsReview ? "…" : ""}`;
 }
 
 /** The text of a menu's row, which has room for the whole title. */

@@ -13,6 +13,7 @@ export interface Settings {
   readonly "verify.onSave": boolean;
   readonly "rules.severities": Readonly<Record<string, string>>;
   readonly "owners.inline": "currentLine" | "all" | "off";
+  readonly "owners.liveValues": boolean;
   readonly "fetch.allowedHosts": readonly string[];
   readonly "fetch.mirrors": Readonly<Record<string, string>>;
   readonly "tools.kubectl": string;
@@ -122,6 +123,10 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     description:
       "Where a note at the end of the line names other managers of a field. Editors other than VS Code show it as an inlay hint on all such lines, unless this is `off`.",
   },
+  "owners.liveValues": {
+    default: true,
+    description: "Show the live value at the end of each line that another manager contests.",
+  },
   "fetch.allowedHosts": {
     default: [],
     restricted: true,
@@ -164,6 +169,7 @@ export const commonSettingNames: readonly (keyof Settings)[] = [
   "apply.manager",
   "rules.severities",
   "owners.inline",
+  "owners.liveValues",
 ];
 
 export const defaultSettings = Object.fromEntries(

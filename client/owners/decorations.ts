@@ -1,10 +1,10 @@
 /**
- * Editor decorations that show field managers: a note at the end of the current line, and a toggleable column like Git
- * blame.
+ * Editor decorations that show field managers: a note at the end of the current line, the live value at the end of each
+ * contested line, and a toggleable column like Git blame.
  */
 import * as vscode from "vscode";
 import { showStatusMenuCommand } from "../../shared/messages.ts";
-import { type LineOwners, lineOwnersRequest } from "../../shared/protocol/owners.ts";
+import { type LineOwners, lineOwnersRequest, liveValuesRequest } from "../../shared/protocol/owners.ts";
 import type { Settings } from "../../shared/settings.ts";
 import { debounce } from "../debounce.ts";
 import { isSyncedWithServer } from "../documents.ts";
@@ -33,9 +33,8 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
   /** Updates one editor's decorations, and returns whether any of the requested lines has a field manager. */
   async function decorateEditor(editor: vscode.TextEditor, isCurrent: () => boolean): Promise<boolean> {
     const { document } = editor;
-    const inlineMode = vscode.workspace
-      .getConfiguration("fieldOwnership")
-      .get<Settings["owners.inline"]>("owners.inline");
+    const configuration = vscode.workspace.getConfiguration("fieldOwnership");
+    const inlineMode = configuration.get<Settings["owners.inline"]>("owners.inline");
     const cursorLine = editor.selection.active.line;
     const needsViewport = isColumnVisible || inlineMode === "all";
     const firstLine = needsViewport ? getFirstDecoratedLine(editor) : cursorLine;
@@ -43,14 +42,21 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     const { version } = document;
     const params = { uri: document.uri.toString(), firstLine, lastLine };
     const owners = isColumnVisible || inlineMode !== "off" ? await host.request(lineOwnersRequest, params) : [];
+    const viewport = { ...params, firstLine: getFirstDecoratedLine(editor), lastLine: getLastDecoratedLine(editor) };
+    const liveValues = configuration.get("owners.liveValues") ? await host.request(liveValuesRequest, viewport) : [];
     if (!isCurrent() || document.version !== version) return owners.length > 0;
 
     const linesWithNotes = owners.filter(
       ({ line, isRepeated }) => inlineMode !== "off" && (line === cursorLine || (inlineMode === "all" && !isRepeated)),
     );
+    // The lens of a contested line names its manager, so the live value replaces the note.
+    const notesByLine = new Map([
+      ...linesWithNotes.map(({ line, note }) => [line, note] as const),
+      ...liveValues.map(({ line, text }) => [line, text] as const),
+    ]);
     editor.setDecorations(
       noteDecoration,
-      linesWithNotes.flatMap((line) => toInlineOwnerNote(document, line)),
+      [...notesByLine].flatMap(([line, note]) => toInlineNote(document, line, note)),
     );
     const ownersByLine = new Map(isColumnVisible ? owners.map((lineOwners) => [lineOwners.line, lineOwners]) : []);
     const columnLines =
@@ -119,7 +125,11 @@ function getLastDecoratedLine({ visibleRanges, document }: vscode.TextEditor): n
   return Math.min(document.lineCount - 1, lastVisibleLine + marginLines);
 }
 
-function toInlineOwnerNote(document: vscode.TextDocument, { line, note }: LineOwners): vscode.DecorationOptions[] {
+function toInlineNote(
+  document: vscode.TextDocument,
+  line: number,
+  note: string | undefined,
+): vscode.DecorationOptions[] {
   const { end } = document.lineAt(line).range;
   return note === undefined
     ? []

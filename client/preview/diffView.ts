@@ -22,6 +22,8 @@ export interface DiffTab {
   readonly id: string;
   readonly title: string;
   readonly diffs: readonly ObjectDiff[];
+  /** The line to show first, if that is not the top. */
+  readonly firstLine?: number;
 }
 
 export interface DiffView {
@@ -68,8 +70,9 @@ export function createDiffView(host: FeatureHost): DiffView {
       // Pin the source file's tab: it may be a preview tab, which the diff would replace.
       await vscode.commands.executeCommand("workbench.action.keepEditor");
       const title = escapeUiText(tab.title);
-      // Select the first line. Otherwise VS Code scrolls to the first change, which can hide the verdict at the top.
-      const options = { preview: false, selection: new vscode.Range(0, 0, 0, 0) };
+      // Select a line. Otherwise VS Code scrolls to the first change, which can hide the verdict at the top.
+      const { firstLine = 0 } = tab;
+      const options = { preview: false, selection: new vscode.Range(firstLine, 0, firstLine, 0) };
       const resources = uriPairs.map(([before, after]) => [after, before, after]);
       if (uriPairs.length === 1)
         await vscode.commands.executeCommand("vscode.diff", ...uriPairs.flat(), title, options);

@@ -2,22 +2,21 @@
 
 import * as vscode from "vscode";
 import {
-  compareFieldCommand,
-  compareFieldRequest,
-  type FieldParams,
+  copyApplyCommand,
   type ResolveFieldParams,
+  type Review,
   type ReviewScope,
   resolveFieldCommand,
   resolveFieldRequest,
   reviewCommand,
+  reviewRequest,
   saveEditedCommand,
 } from "../../shared/protocol/review.ts";
 import type { FeatureHost } from "../feature.ts";
-import { editFiles, saveIfHidden } from "../fixes/editedFiles.ts";
+import { editFiles, listUnsavedDocuments, saveIfHidden } from "../fixes/editedFiles.ts";
 import { notify } from "../plainText.ts";
-import type { DiffView } from "../preview/diffView.ts";
 
-export function registerFieldCommands(host: FeatureHost, diffView: DiffView): void {
+export function registerFieldCommands(host: FeatureHost): void {
   async function resolveField(params: ResolveFieldParams): Promise<void> {
     const progress = { location: vscode.ProgressLocation.Window, title: "Trying the resolution" };
     const files = await vscode.window.withProgress(progress, () => host.request(resolveFieldRequest, params));
@@ -25,15 +24,17 @@ export function registerFieldCommands(host: FeatureHost, diffView: DiffView): vo
     if (await editFiles(files)) await saveIfHidden(files.map(({ uri }) => uri));
   }
 
-  async function compareField(params: FieldParams): Promise<void> {
-    const comparison = await host.request(compareFieldRequest, params);
-    if (comparison === null) return void notify("This field is no longer contested.");
-    await diffView.open({ ...comparison, id: JSON.stringify(params) });
+  async function copyApply(scope: ReviewScope): Promise<void> {
+    const review = await host.request(reviewRequest, scope);
+    const line = "problem" in review ? undefined : findOnlyCommand(review);
+    if (line === undefined) return vscode.commands.executeCommand(reviewCommand, scope);
+    await vscode.env.clipboard.writeText(line);
+    void notify(`Copied: ${line}`);
   }
 
   host.register(
     vscode.commands.registerCommand(resolveFieldCommand, resolveField),
-    vscode.commands.registerCommand(compareFieldCommand, compareField),
+    vscode.commands.registerCommand(copyApplyCommand, copyApply),
     vscode.commands.registerCommand(saveEditedCommand, saveIfHidden),
   );
 }
@@ -41,4 +42,11 @@ export function registerFieldCommands(host: FeatureHost, diffView: DiffView): vo
 async function openReview({ uri, unitName, field, intent }: ResolveFieldParams): Promise<void> {
   const scope: ReviewScope = { uri, focus: { unitName, field }, choices: { [field]: intent } };
   await vscode.commands.executeCommand(reviewCommand, scope);
+}
+
+/** The command line of a review that has nothing to edit, to save or to warn of. */
+function findOnlyCommand({ verdict, files, sourceUris, folderWarning, steps }: Review): string | undefined {
+  const isSaved = files.length === 0 && listUnsavedDocuments(sourceUris).length === 0;
+  const isReady = verdict.outcome === "succeeds" && isSaved && folderWarning === undefined;
+  return isReady && steps.length === 1 && steps[0]?.kind === "command" ? steps[0].line : undefined;
 }

@@ -24,3 +24,12 @@ export interface FieldOwners {
 export interface LineOwners extends FieldOwners {
   readonly line: number;
 }
+
+/** Asks what the cluster has instead, for the contested lines in a range. */
+export const liveValuesRequest: RequestType<LineOwnersParams, readonly LiveValue[]> = "fieldOwnership/liveValues";
+
+export interface LiveValue {
+  readonly line: number;
+  /** The end-of-line note, such as "live: 5". */
+  readonly text: string;
+}

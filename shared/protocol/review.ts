@@ -172,15 +172,25 @@ export const compareFieldCommand = "fieldOwnership.compareField";
 
 export const compareFieldRequest: RequestType<FieldParams, FieldComparison | null> = "fieldOwnership/compareField";
 
+/** The two sides of one diff. Secret values are masked in both. */
 export interface FieldComparison {
   readonly title: string;
-  readonly diffs: readonly {
-    readonly id: string;
+  readonly theirs: string;
+  readonly mine: string;
+  /** The commands of the field's choices. Empty if the field is in another file. */
+  readonly choices: readonly {
     readonly title: string;
-    readonly before: string;
-    readonly after: string;
+    readonly tooltip?: string;
+    readonly command: string;
+    readonly arguments?: readonly unknown[];
   }[];
 }
+
+/**
+ * The command of a decided conflict's lens. It takes a `ReviewScope`, and copies the forced apply if nothing else is left
+ * to do. Otherwise it opens the review.
+ */
+export const copyApplyCommand = "fieldOwnership.copyApplyCommand";
 
 /** The command that follows a quick fix which edits or creates other files. Takes the URIs of all its files. */
 export const saveEditedCommand = "fieldOwnership.saveEdited";

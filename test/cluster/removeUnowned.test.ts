@@ -105,7 +105,7 @@ const setups: readonly Setup[] = [
     opened: "web/templates/web.yaml",
     inputs: "--helm web --release web",
     deploy: ["helm4", "upgrade -i web web"],
-    verdict: "is not fully checked: an upgrade without values reuses the stored ones",
+    verdict: "were not read, and an upgrade without values reuses the stored ones",
     expected: {
       "web/values.yaml": `${read("web/values.yaml").replace(/ *(replicaCount|cpu):.*\n/g, "")}  - key: spot\n    operator: Exists\n    effect: NoSchedule\n`,
     },

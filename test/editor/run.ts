@@ -219,6 +219,13 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
     decorationTexts: () =>
       inFrames(`[...document.querySelectorAll('.view-line [class*="ced-"]')]
         .flatMap((span) => ["::before", "::after"].map((side) => getComputedStyle(span, side).content)).join()`),
+    cutOffLenses: () =>
+      inFrames(`[...document.querySelectorAll(".codelens-decoration")].filter((row) => {
+        const editor = row.closest(".monaco-editor");
+        const edges = [...editor.querySelectorAll(".minimap, .editor-scrollable > .scrollbar.vertical")]
+          .map((part) => part.getBoundingClientRect()).filter(({ width }) => width > 0).map(({ left }) => left);
+        return row.lastElementChild?.getBoundingClientRect().right > Math.min(editor.getBoundingClientRect().right, ...edges);
+      }).map((row) => row.textContent).join("\\n")`),
     brokenPictures: () =>
       inFrames(
         "[...document.images].filter((one) => one.complete && one.naturalWidth === 0).map((one) => one.alt).join()",

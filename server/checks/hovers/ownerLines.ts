@@ -48,7 +48,7 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
   return [
     includesManagerName(subject, latestOwner)
       ? `Set by ${entryText}`
-      : `Set by ${formatOwnerName(subject, latestOwner)} · ${entryText}`,
+      : `Set by ${formatOwnerName(subject, latestOwner)} as ${entryText}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];
 }

@@ -19,10 +19,8 @@ import { listProposals } from "./proposals.ts";
 import { findHarmlessForce } from "./recommendation.ts";
 
 export interface IntentWords {
-  /** For a lens and a menu, where the words follow the intent's label. */
+  /** For a menu, where the words follow the intent's label. */
   readonly short: {
-    /** The resulting value or the action, for a place that shows the field: "5". */
-    readonly hint: string;
     /** The action on the named field: "set replicas to 5". */
     readonly action: (name: string, isEditedInPlace: boolean) => string;
     /** Replaces `action` if that discards the user's edit. */
@@ -52,7 +50,6 @@ export interface IntentWords {
 const wordsByAction = {
   "keep-mine: overwrite": ({ values, lines, lostItems, itemEffects, owners, forNow, untilNextWrite }, dispute) => ({
     short: {
-      hint: values?.sent ?? (lostItems ? `remove ${lostItems.short}` : `overwrite ${lines?.theirs ?? "theirs"}`),
       action(name) {
         if (values) return `overwrite ${name} with ${values.sent}${forNow}`;
         if (lostItems) return `remove ${lostItems.short} from ${name}${forNow}`;
@@ -71,18 +68,18 @@ const wordsByAction = {
     },
   }),
   "keep-mine: already merged": (_, dispute) => ({
-    short: { hint: "force once", action: (name) => `apply ${name} once with force` },
+    short: { action: (name) => `apply ${name} once with force` },
     long: {
       effect: `Needs one forced apply, which ${harmlessForceEffects.includesTheirs}`,
       purpose: describePurposeOfForce(dispute),
     },
   }),
   "keep-mine: former name": (_, dispute) => ({
-    short: { hint: "use former name", action: () => "apply under the former manager name" },
+    short: { action: () => "apply under the former manager name" },
     long: { effect: "Applies your value under the former manager name", purpose: describePurposeOfForce(dispute) },
   }),
   "keep-mine: remove from cluster": ({ fields }, dispute, { writes: [write] = [] }) => ({
-    short: { hint: "remove from cluster", action: (name) => `remove ${name} from the cluster` },
+    short: { action: (name) => `remove ${name} from the cluster` },
     long: {
       effect: `Removes ${fields} from the cluster`,
       purpose: describePurposeOfForce(dispute),
@@ -90,11 +87,11 @@ const wordsByAction = {
     },
   }),
   "keep-mine: server-side": () => ({
-    short: { hint: "apply server-side", action: () => "apply server-side" },
+    short: { action: () => "apply server-side" },
     long: { effect: "Keeps the item, by a server-side apply", advice: (option) => `Use ${option}` },
   }),
   "keep-mine: restore key": (_, dispute) => ({
-    short: { hint: "restore in cluster", action: (name) => `restore ${name}` },
+    short: { action: (name) => `restore ${name}` },
     long: { effect: "Changes it back in the cluster, by a command", purpose: describePurposeOfForce(dispute) },
   }),
 
@@ -105,7 +102,6 @@ const wordsByAction = {
     const place = isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file";
     return {
       short: {
-        hint: values?.live ?? `copy ${lines?.theirs ?? "to file"}`,
         action: (name) => (values ? `set ${name} to ${values.live}${forNow}` : `copy the live ${name}`),
         actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
       },
@@ -120,12 +116,11 @@ const wordsByAction = {
     };
   },
   "take-theirs: add": ({ fields }, dispute) => ({
-    short: { hint: "add to file", action: (name) => `add ${name} to the file` },
+    short: { action: (name) => `add ${name} to the file` },
     long: { effect: `Copies ${fields} into your files`, ...describeAddingFields(dispute), edit: describeCopy },
   }),
   "take-theirs: unset": ({ values }) => ({
     short: {
-      hint: "stop setting it",
       action: describeOmission,
       actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
     },
@@ -140,7 +135,7 @@ const wordsByAction = {
   merge: ({ lines, lostItems, mergedItems }, { authorship }) => {
     const changes = lines?.mine ? `their ${lines.theirs} and your ${lines.mine}` : "their changes and yours";
     return {
-      short: { hint: "keep both", action: (name) => `keep both changes to ${name}` },
+      short: { action: (name) => `keep both changes to ${name}` },
       long: {
         effect: `Writes ${changes} into your files${mentionKeptItems(lostItems)}`,
         purpose: authorship.changedBy === "both-apart" ? "keep both changes" : "merge both",
@@ -152,7 +147,6 @@ const wordsByAction = {
 
   "leave: omit": ({ managers = "them", owners }, dispute, proposal) => ({
     short: {
-      hint: "stop setting it",
       action: describeOmission,
       actionDroppingEdit: (name) => `drop your edit, omit ${name}`,
     },
@@ -166,7 +160,6 @@ const wordsByAction = {
   }),
   "leave: ignore rule": ({ managers = "them", owners }) => ({
     short: {
-      hint: "add an ignore rule",
       action: (name) => `ignore ${name}`,
       actionDroppingEdit: (name) => `drop your edit, ignore ${name}`,
     },
@@ -174,7 +167,6 @@ const wordsByAction = {
   }),
   "leave: lookup": ({ managers = "them", owners }) => ({
     short: {
-      hint: "use lookup",
       action: (name) => `look up ${name}`,
       actionDroppingEdit: (name) => `drop your edit, look up ${name}`,
     },
@@ -185,7 +177,7 @@ const wordsByAction = {
     },
   }),
   "leave: keep in cluster": ({ fields }, dispute, { liveChange }) => ({
-    short: { hint: liveChange ? "keep in cluster" : "no change", action: (name) => `keep ${name} out of the file` },
+    short: { action: (name) => `keep ${name} out of the file` },
     long: {
       effect: liveChange
         ? `Keeps ${fields} in the cluster, by a command`
@@ -198,7 +190,6 @@ const wordsByAction = {
     const handOver = `all fields of ${managers ?? "this file's old entry"} yours`;
     return {
       short: {
-        hint: managers === undefined ? "merge old entry" : `all fields of ${managers}`,
         action: () => (managers === undefined ? "merge this file's old entry" : "all its fields"),
       },
       long: {
@@ -321,7 +312,6 @@ function describeRemoval(names: string): string {
 
 /** The words for a resolution that discards the user's edit. `remark` stands beside its steps. */
 export const droppedEditWords = {
-  hint: "drop my edit",
   remark: "drops your edit",
   describeEffect: ({ lines }: DisputeWords): string => `Your edit${lines?.mine ? ` of ${lines.mine}` : ""} is dropped`,
 } as const;

@@ -4,14 +4,17 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type FieldResolutions, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
-import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
+import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { droppedEditWords, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
-import { orderIntents } from "./recommendation.ts";
+import { findHarmlessForce, orderIntents } from "./recommendation.ts";
 import { fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
+
+/** A lens has about 70 characters, for the managers and three choices. */
+const maxNameLength = 24;
 
 /**
  * Builds a dispute's id. It uses the live object's namespace, since a manifest may omit its own and leave that to the
@@ -46,13 +49,22 @@ export function describeContestedField(
     offers.push({
       intent,
       title: composeTitle(dispute, intent, (name) => describeAction(name, isEditedInPlace)),
-      hint: toSanitizedLine(dropsEdit ? droppedEditWords.hint : short.hint),
       effect: toSanitizedLine(long.effect + loss),
       isRecommended,
+      dropsEdit,
       needsReview: !onlyEditsFiles(proposal),
     });
   }
-  return { id: identifyDispute(dispute), applyEffect: describeApplyEffect(dispute), offers };
+  const { managers, owners, values } = getDisputeWords(dispute);
+  const others = truncate(toSanitizedLine(managers ?? owners), maxNameLength);
+  return {
+    id: identifyDispute(dispute),
+    others,
+    isSingleValue: values !== undefined,
+    isMerged: findHarmlessForce(dispute) === "includesTheirs",
+    applyEffect: describeApplyEffect(dispute, others),
+    offers,
+  };
 }
 
 function onlyEditsFiles({ writes, leaving, liveChange, options, resetsOnce }: Proposal): boolean {
@@ -73,14 +85,10 @@ function composeTitle(dispute: Dispute, intent: Intent, describeAction: (name: s
 
 /**
  * Describes what an apply of the unchanged files would do to the field, phrased to follow "Apply will": "overwrite
- * their 5". Undefined unless the apply overwrites or removes something.
+ * kubectl edit". Undefined unless the apply overwrites or removes something.
  */
-function describeApplyEffect(dispute: Dispute): string | undefined {
-  const { values, lines, lostItems, fields } = getDisputeWords(dispute);
-  if (dispute.kind === "extra") return `remove ${fields}`;
-  if (dispute.kind === "lost-item") return "lose an item";
-  if (dispute.kind !== "overwrite") return undefined;
-  if (lostItems !== undefined) return `remove ${lostItems.short}`;
-  const theirs = values?.live ?? lines?.theirs;
-  return `overwrite ${theirs === undefined ? "theirs" : `their ${theirs}`}`;
+function describeApplyEffect({ kind }: Dispute, others: string): string | undefined {
+  if (kind === "extra") return `remove fields of ${others}`;
+  if (kind === "lost-item") return "lose an item";
+  return kind === "overwrite" ? `overwrite ${others}` : undefined;
 }

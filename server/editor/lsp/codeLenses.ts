@@ -1,20 +1,26 @@
 /** Converts a verdict and its next steps to the code lenses of one line. */
-import type { CodeLens, Command } from "vscode-languageserver";
+import type { Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { type ApplyFixParams, applyFixCommand, showStatusMenuCommand } from "../../../shared/messages.ts";
+import {
+  type ApplyFixParams,
+  applyFixCommand,
+  connectCommand,
+  showStatusMenuCommand,
+} from "../../../shared/messages.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { removeServerSetFields } from "../../checks/fixes/public.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";
+import type { LensRow } from "./lensRows.ts";
 
 /** A lens is plain grey text, so the light bulb icon marks the one that applies a fix. */
 const fixPrefix = "$(lightbulb) Fix: ";
-/** The text and the icons of a lens are grey, but an emoji keeps its red in every theme. */
-const failurePrefix = "❌ ";
+const failurePrefix = "$(error) ";
 
-export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLens[] {
+/** `forcedApply` is set if all conflicts are decided. It then replaces the offer to resolve them. */
+export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedApply: Command | undefined): LensRow {
   const { range, title, opens, unit, object, isFailure, steps = [] } = lens;
   const position = document.positionAt(range.start);
   const { uri } = document;
@@ -31,7 +37,10 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
     switch (step.runs) {
       case "menu":
         return { title: stepTitle, ...openMenu };
+      case "connect":
+        return { title: stepTitle, command: connectCommand, arguments: [{ uri, position }] };
       case "removeUnowned": {
+        if (forcedApply !== undefined) return { ...forcedApply, title: "Decided: copy the command with force" };
         const scope: ReviewScope = step.unit === undefined ? { uri } : { uri, unit: step.unit };
         return { title: fixPrefix + stepTitle, command: reviewCommand, arguments: [scope] };
       }
@@ -46,17 +55,14 @@ export function toCodeLenses(document: TextDocument, lens: LocatedLens): CodeLen
     title: (isFailure ? failurePrefix : "") + escapeTitle(title),
     ...(opens === "preview" ? openPreview : openMenu),
   };
-  return [verdict, ...steps.map(toStepCommand)].map((command) => ({
-    range: { start: position, end: position },
-    command,
-  }));
+  return { position, commands: [verdict, ...steps.map(toStepCommand)] };
 }
 
 /**
  * Builds the lens that offers to turn a file exported from a cluster into a manifest. The lens is placed at the first
  * field that the API server sets, such as `metadata.uid`.
  */
-export function toExportLenses(document: TextDocument, findings: readonly FileFinding[]): CodeLens[] {
+export function listExportRows(document: TextDocument, findings: readonly FileFinding[]): readonly LensRow[] {
   // Consider only paths such as `metadata.uid`. A deeper one, such as a pod template's `creationTimestamp`, comes from
   // a manifest generator and does not show that the file was exported.
   const finding = findings.find(
@@ -70,7 +76,7 @@ export function toExportLenses(document: TextDocument, findings: readonly FileFi
     command: reviewCommand,
     arguments: [scope],
   };
-  return [{ range: { start: position, end: position }, command }];
+  return [{ position, commands: [command] }];
 }
 
 /** VS Code renders `$(name)` in a title as an icon, so a hair space breaks the sequence. */

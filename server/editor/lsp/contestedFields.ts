@@ -27,6 +27,10 @@ export interface ContestedFields {
   tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined>;
   /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
   tryLater(uri: string, findings: readonly ContestedFinding[]): void;
+  /** Remembers the conflicts for which the user has accepted "Keep mine", which leaves no trace in the files. */
+  keep(uri: string, findings: readonly Finding[]): void;
+  /** Whether the user has chosen "Keep mine" for a conflict, and the other managers have not written since. */
+  isKept(finding: Finding): boolean;
 }
 
 interface ContestedFieldsHost {
@@ -48,6 +52,7 @@ const maxKnownTrials = 500;
 
 export function createContestedFields({ enqueue, getVersion, onChange }: ContestedFieldsHost): ContestedFields {
   const trialsByField = new LRUCache<string, KnownTrial>({ max: maxKnownTrials });
+  const writesByKeptField = new LRUCache<string, string>({ max: maxKnownTrials });
   const timersByUri = new Map<string, ReturnType<typeof setTimeout>>();
 
   function getOffers(finding: Finding): readonly Offer[] {
@@ -87,6 +92,12 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     getOffers,
     tryNow,
     list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContestedFinding),
+    keep(uri, findings) {
+      for (const finding of findings) writesByKeptField.set(getKey(finding), identifyWrites(finding));
+      if (findings.length > 0) onChange(uri);
+    },
+    isKept: (finding) =>
+      finding.severity === "error" && writesByKeptField.get(getKey(finding)) === identifyWrites(finding),
     tryLater(uri, findings) {
       clearTimeout(timersByUri.get(uri));
       timersByUri.delete(uri);
@@ -120,4 +131,8 @@ function getKey({ unitName, contested }: Finding): string {
 /** Identifies the values and the evidence that a trial depends on. A trial with another signature is outdated. */
 function getSignature({ message, contested }: Finding): string {
   return JSON.stringify([message, contested?.offers]);
+}
+
+function identifyWrites({ managers }: Finding): string {
+  return JSON.stringify(managers.map(({ manager, time }) => [manager, time]));
 }

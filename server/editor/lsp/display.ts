@@ -21,10 +21,9 @@ import { describeUnexpectedError } from "../../repository/render/public.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
-import { toCodeLenses, toExportLenses } from "./codeLenses.ts";
 import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";
+import { findForcedApply, toDocumentLenses } from "./documentLenses.ts";
 import { createConnectionLog } from "./log.ts";
-import { toFieldLenses } from "./offers.ts";
 import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
 import { composeSquiggle } from "./squiggles.ts";
 
@@ -111,15 +110,11 @@ export function createEditorResultPublisher(
       .catch((error: unknown) => [{ range: { start: 0, end: 0 }, title: reportCrash(error), opens: "menu" } as const]);
     // An exception can be ignored here, because the lenses computed above and the diagnostics already report it.
     const findings = client.isOwnExtension ? await session.getDiagnostics(uri).catch(() => []) : [];
-    const contested = findings.filter(isContestedFinding);
+    const forcedApply = await findForcedApply(session, uri, findings, contestedFields);
     const document = documents.get(uri);
     if (document === undefined) return [];
-    contestedFields.tryLater(uri, contested);
-    return [
-      ...lenses.flatMap((lens) => toCodeLenses(document, lens)),
-      ...toExportLenses(document, findings),
-      ...toFieldLenses(document, contested, contestedFields),
-    ];
+    contestedFields.tryLater(uri, findings.filter(isContestedFinding));
+    return toDocumentLenses(document, { lenses, findings, forcedApply }, contestedFields);
   }
 
   async function pushDiagnostics(session: Session, uri: string): Promise<void> {

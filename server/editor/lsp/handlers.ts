@@ -47,6 +47,7 @@ import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
+import { formatHoverDiff } from "./conflictHover.ts";
 import { createContestedFields } from "./contestedFields.ts";
 import { createEditorResultPublisher } from "./display.ts";
 import {
@@ -69,7 +70,7 @@ import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
 import { formatHoverLinks } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { handleNavigation } from "./navigation.ts";
-import { listLineCommands } from "./offers.ts";
+import { listHoverCommands } from "./offers.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
 import { handlePreviews } from "./preview.ts";
 import {
@@ -208,13 +209,15 @@ export function registerHandlers(
       const document = documents.get(uri);
       if (hover === undefined || document === undefined) return null;
       const place = { start: hover.fixLinksOffset, end: hover.fixLinksOffset };
-      const contested = trusted && hover.actions.includes("resolve") ? await contestedFields.list(session, uri) : [];
+      const contested = hover.actions.includes("resolve") ? await contestedFields.list(session, uri) : [];
       const hovered = contested.filter(({ range }) => rangesTouch(range, place));
-      const offers = listLineCommands(uri, hovered, contestedFields);
+      const offers = listHoverCommands(uri, hovered, contestedFields, client.isOwnExtension);
       const links = trusted
         ? formatHoverLinks(hover, { uri, position: document.positionAt(place.start) }, client.isOwnExtension, offers)
         : undefined;
-      const value = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
+      const diff = hovered[0] && (await session.getConflictDiff(uri, hovered[0]));
+      const text = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
+      const value = diff?.lines.length ? `${formatHoverDiff(diff)}\n\n${text}` : text;
       if (value === "") return null;
       const contents = { kind: MarkupKind.Markdown, value };
       return hover.range === undefined ? { contents } : { contents, range: toProtocolRange(document, hover.range) };

@@ -12,7 +12,6 @@ import {
   openLiveObjectCommand,
   refreshCommand,
 } from "../../../shared/messages.ts";
-import { resolveFieldCommand } from "../../../shared/protocol/review.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
 import type { LocatedHover } from "../../unit/types/public.ts";
@@ -38,11 +37,9 @@ export function formatHoverLinks(
     return supportsCommands ? formatCommandLink(label, applyFixCommand, title, params) : escapeMarkdown(label);
   });
   const positionParams = { uri, position };
-  const offerLinks = offers
-    .filter(({ command }) => supportsCommands || command === resolveFieldCommand)
-    .map(({ title, tooltip, command, arguments: [argument] = [] }) =>
-      supportsCommands ? formatCommandLink(title, command, tooltip, argument) : escapeMarkdown(title),
-    );
+  const offerLinks = offers.map(({ title, tooltip, command, arguments: [argument] = [] }) =>
+    supportsCommands ? formatCommandLink(title, command, tooltip, argument) : escapeMarkdown(title),
+  );
   const actionLinks = actions
     .flatMap((action) => (supportsCommands && action !== "resolve" ? linksByAction[action] : []))
     .map(({ label, command }) => formatCommandLink(label, command, undefined, positionParams));

@@ -1,12 +1,7 @@
-/**
- * Builds the labels and commands for the resolutions that are offered for a contested field. The field's lens, hover
- * and quick fixes all use the same labels in the same order.
- */
+/** Builds the commands for the resolutions of a contested field, which its lens, its hover and its quick fixes run. */
 
-import type { CodeLens, Command } from "vscode-languageserver";
-import type { TextDocument } from "vscode-languageserver-textdocument";
-import { formatOfferLabel, type Offer } from "../../../shared/intents.ts";
-import { composeFindingMessage } from "../../../shared/ownership/model/finding.ts";
+import type { Command } from "vscode-languageserver";
+import { formatOfferLabel, type Offer, sortOffers } from "../../../shared/intents.ts";
 import {
   compareFieldCommand,
   type FieldParams,
@@ -15,117 +10,54 @@ import {
   resolveFieldCommand,
   reviewCommand,
 } from "../../../shared/protocol/review.ts";
-import { groupBy } from "../../../shared/util/collections.ts";
-import { escapeTitle } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
-
-/** The lenses are limited, because each takes a line of the editor. The review lists all fields. */
-const maxLensLines = 50;
 
 export function toOfferCommand(uri: string, finding: ContestedFinding, offer: Offer): Command {
   const params: ResolveFieldParams = { uri, ...toFocus(finding), intent: offer.intent };
-  return {
-    title: escapeTitle(formatOfferLabel(offer)),
-    tooltip: offer.effect,
-    command: resolveFieldCommand,
-    arguments: [params],
-  };
+  return { title: formatOfferLabel(offer), tooltip: offer.effect, command: resolveFieldCommand, arguments: [params] };
 }
 
-/** The commands for the contested fields of one line. Several fields share one command, which opens the review. */
-export function listLineCommands(
+/**
+ * The command of a lens or a link. Unlike a quick fix's title, its label does not say that the user's edit is dropped,
+ * so such a choice opens the review, which does.
+ */
+export function toChoiceCommand(uri: string, finding: ContestedFinding, offer: Offer): Command {
+  if (!offer.dropsEdit) return toOfferCommand(uri, finding, offer);
+  const scope: ReviewScope = { uri, focus: toFocus(finding), choices: { [finding.contested.id]: offer.intent } };
+  const title = formatOfferLabel({ ...offer, needsReview: true });
+  return { title, tooltip: offer.effect, command: reviewCommand, arguments: [scope] };
+}
+
+export function listChoiceCommands(
+  uri: string,
+  finding: ContestedFinding,
+  fields: ContestedFields,
+): readonly Command[] {
+  return sortOffers(fields.getOffers(finding)).map((offer) => toChoiceCommand(uri, finding, offer));
+}
+
+export function toCompareCommand(uri: string, finding: ContestedFinding): Command {
+  const params: FieldParams = { uri, ...toFocus(finding) };
+  return { title: "Compare", tooltip: "Show theirs beside mine", command: compareFieldCommand, arguments: [params] };
+}
+
+/** Several fields of one line share one command, which opens the review. */
+export function toSharedCommand(uri: string, findings: readonly ContestedFinding[]): Command {
+  const [first] = findings;
+  const isOneUnit = first !== undefined && findings.every(({ unitName }) => unitName === first.unitName);
+  const scope: ReviewScope = isOneUnit ? { uri, focus: toFocus(first) } : { uri };
+  return { title: `Choose for ${findings.length} fields…`, command: reviewCommand, arguments: [scope] };
+}
+
+/** All commands for the contested fields at one place. Editors without our commands get only the choices' names. */
+export function listHoverCommands(
   uri: string,
   findings: readonly ContestedFinding[],
   fields: ContestedFields,
+  supportsCommands: boolean,
 ): readonly Command[] {
   const [finding] = findings;
   if (finding === undefined) return [];
-  if (findings.length > 1) {
-    const isOneUnit = findings.every(({ unitName }) => unitName === finding.unitName);
-    const scope: ReviewScope = isOneUnit ? { uri, focus: toFocus(finding) } : { uri };
-    return [{ title: `Choose for ${findings.length} contested fields…`, command: reviewCommand, arguments: [scope] }];
-  }
-  const params: FieldParams = { uri, ...toFocus(finding) };
-  return [
-    ...fields.getOffers(finding).map((offer) => toOfferCommand(uri, finding, offer)),
-    { title: "Compare", tooltip: "Show your value beside theirs", command: compareFieldCommand, arguments: [params] },
-  ];
-}
-
-/**
- * Builds one row of lenses for each line that has contested fields. A finding gets no lens if it is only informational
- * and the apply does not change its field. The hover and the quick fixes still offer its resolutions.
- */
-export function toFieldLenses(
-  document: TextDocument,
-  findings: readonly ContestedFinding[],
-  fields: ContestedFields,
-): CodeLens[] {
-  const problems = findings.filter(
-    ({ severity, verdict }) => severity === "error" || severity === "warning" || verdict === "changes",
-  );
-  const lines = [...groupBy(problems, ({ range }) => document.positionAt(range.start).line).values()].slice(
-    0,
-    maxLensLines,
-  );
-  return lines.flatMap((lineFindings) => {
-    const position = document.positionAt(lineFindings[0].range.start);
-    const commands = listLineCommands(document.uri, lineFindings, fields);
-    const outcome = lineFindings.length === 1 ? toOutcomeCommand(document.uri, lineFindings[0]) : undefined;
-    return (outcome === undefined ? commands : [outcome, ...commands]).map((command) => ({
-      range: { start: position, end: position },
-      command,
-    }));
-  });
-}
-
-/**
- * Builds the first item of a field's lens: what an apply would do now. The object's own lens is often scrolled out of
- * view. Only the object's lens has the error icon, so that a failure is marked once.
- */
-function toOutcomeCommand(uri: string, finding: ContestedFinding): Command | undefined {
-  const outcome = describeOutcome(finding);
-  if (outcome === undefined) return undefined;
-  const scope: ReviewScope = { uri, focus: toFocus(finding) };
-  return { title: escapeTitle(outcome), tooltip: "Review the choices", command: reviewCommand, arguments: [scope] };
-}
-
-function describeOutcome({
-  verdict,
-  severity,
-  isDeferred,
-  operation,
-  contested,
-}: ContestedFinding): string | undefined {
-  const apply = `${isDeferred ? "a later" : "the"} ${(operation ?? "Apply").toLowerCase()}`;
-  const blocks = severity === "error" ? "Blocks" : "May block";
-  switch (verdict) {
-    case "fails":
-    case "failsEvenForced":
-      return `${blocks} ${apply}`;
-    case "failsServerSide":
-      return `${blocks} a server-side apply`;
-    case "failsIf":
-    case "mayFail":
-    case "possiblyFails":
-      return `May block ${apply}`;
-    case "changes":
-    case "changesRepeatedly":
-    case "possiblyChanges":
-    case "keeps":
-      return (
-        contested.applyEffect &&
-        composeFindingMessage({ verdict, operation, detail: contested.applyEffect, ...(isDeferred && { isDeferred }) })
-      );
-    case "losesData":
-      return "Loses data";
-    case "mayLoseData":
-      return "May lose data";
-    case "reverted":
-      return "Your value won't last";
-    case "unsettled":
-      return "May stay out of sync";
-    default:
-      return undefined;
-  }
+  if (findings.length > 1) return supportsCommands ? [toSharedCommand(uri, findings)] : [];
+  return [...listChoiceCommands(uri, finding, fields), ...(supportsCommands ? [toCompareCommand(uri, finding)] : [])];
 }

@@ -1,16 +1,22 @@
 /**
- * Serves the field managers shown beside each line: as data for the VS Code extension's decorations, and as inlay hints
- * for other editors.
+ * Serves the field managers and live values shown beside each line: as data for the VS Code extension's decorations,
+ * and as inlay hints for other editors.
  */
 import type { InlayHint } from "vscode-languageserver";
 import { endOfLine } from "../../../shared/manifest/lineIndex.ts";
-import { type LineOwners, type LineOwnersParams, lineOwnersRequest } from "../../../shared/protocol/owners.ts";
+import {
+  type LineOwners,
+  type LineOwnersParams,
+  lineOwnersRequest,
+  liveValuesRequest,
+} from "../../../shared/protocol/owners.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import type { Session } from "../session/model.ts";
 import { handleRequest, type LspHandlerContext } from "./feature.ts";
 
 /** Limits the lines per request, because some editors request the hints of a whole file after each keystroke. */
 const maxLinesPerRequest = 2_000;
+const maxFieldsWithLiveValues = 300;
 
 export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer, subscribeToLiveChanges } = context;
@@ -34,6 +40,22 @@ export function registerFieldOwnerHandlers(context: LspHandlerContext): void {
   handleRequest(context, lineOwnersRequest, [], (session, params) => {
     subscribeToLiveChanges(params.uri);
     return findLineOwners(session, params);
+  });
+
+  handleRequest(context, liveValuesRequest, [], async (session, { uri, firstLine, lastLine }) => {
+    const findings = await context.contestedFields.list(session, uri);
+    const document = documents.get(uri);
+    if (document === undefined || findings.length === 0) return [];
+    subscribeToLiveChanges(uri);
+    // A field that starts above the range may reach into it, as a long text does.
+    const end = document.offsetAt({ line: lastLine + 1, character: 0 });
+    const nearest = findings
+      .filter(({ range }) => range.start <= end)
+      .toSorted((a, b) => a.range.start - b.range.start)
+      .slice(-maxFieldsWithLiveValues);
+    return (await session.listLiveValues(uri, nearest))
+      .map(({ offset, text }) => ({ line: document.positionAt(offset).line, text }))
+      .filter(({ line }) => line >= firstLine && line <= lastLine);
   });
 
   connection.languages.inlayHint.on(({ textDocument: { uri }, range }, token) =>

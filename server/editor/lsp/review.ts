@@ -1,9 +1,11 @@
 /** Handles the requests of the review, and those of a contested field's lens. */
 
 import path from "node:path";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import {
   acceptReviewRequest,
   compareFieldRequest,
+  type FieldParams,
   type Review,
   type ReviewProblem,
   type ReviewScope,
@@ -19,6 +21,7 @@ import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
 import { listReviewSteps } from "../views/reviewSteps.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
+import { listChoiceCommands } from "./offers.ts";
 import { toEditedFile } from "./protocol.ts";
 
 interface PlannedReview {
@@ -71,6 +74,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const planned = await planReview(session, params);
     if ("problem" in planned) return planned;
     const { review, removal } = planned;
+    if (review.fingerprint === params.fingerprint) contestedFields.keep(params.uri, listForcedFindings(removal));
     const commands = removal.preview?.commands ?? [];
     if (review.fingerprint !== params.fingerprint || commands.length === 0) return review;
     const file = toFilePath(params.uri);
@@ -83,18 +87,35 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     return { ...review, steps: listReviewSteps(removal, written.commands) };
   });
 
-  handleRequest(context, resolveFieldRequest, null, async (session, { uri, unitName, field, intent }) => {
-    const findings = await contestedFields.list(session, uri);
-    const finding = findings.find((candidate) => candidate.contested.id === field && candidate.unitName === unitName);
+  handleRequest(context, resolveFieldRequest, null, async (session, params) => {
+    const { uri, intent } = params;
+    const finding = await findFinding(session, params);
     const tried = finding && (await contestedFields.tryNow(session, uri, finding));
     if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
     return tried.resolutions.find((resolution) => resolution.intent === intent)?.files.map(toEditedFile) ?? null;
   });
 
-  handleRequest(
-    context,
-    compareFieldRequest,
-    null,
-    async (session, params) => (await session.compareField(params.uri, params)) ?? null,
-  );
+  handleRequest(context, compareFieldRequest, null, async (session, params) => {
+    const comparison = await session.compareField(params.uri, params);
+    if (comparison === undefined) return null;
+    const finding = await findFinding(session, params);
+    return { ...comparison, choices: finding ? listChoiceCommands(params.uri, finding, contestedFields) : [] };
+  });
+
+  async function findFinding(session: Session, { uri, unitName, field }: FieldParams) {
+    const findings = await contestedFields.list(session, uri);
+    return findings.find((candidate) => candidate.contested.id === field && candidate.unitName === unitName);
+  }
+}
+
+/** The conflicts that the user has chosen to overwrite by a forced apply. Force is the only option used once. */
+function listForcedFindings({ disputes }: UnownedFieldRemoval): readonly Finding[] {
+  return disputes
+    .map(({ finding }) => finding)
+    .filter(({ dispute: { chosen, resolutions } }) =>
+      resolutions.some(
+        ({ intent, options }) =>
+          intent === "keep-mine" && intent === chosen && options.some(({ isPermanent }) => !isPermanent),
+      ),
+    );
 }

@@ -78,10 +78,22 @@ export function markUnsaved(
   };
 }
 
-function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusBarState {
+/**
+ * Names the unit that a status is about. Plain manifests need a name only if they are not the open file. Among several
+ * repositories, it starts with their folder.
+ */
+function nameUnit(plan: Plan, { comparisons }: Changes, activeFile: string | undefined): string | undefined {
+  const { source, name, declaredAt } = plan.unit;
+  if (source.kind !== "files") return getUnitName(plan);
+  if (activeFile !== undefined) return undefined;
+  const depth = name.split("/").length + (comparisons.length > 1 ? 1 : 0);
+  return source.files.length === 1 ? declaredAt.file.split(path.sep).slice(-depth).join("/") : name;
+}
+
+function describeUnitStatus(plan: Plan, changes: Changes, activeFile: string | undefined): StatusBarState {
   const shownPlan = selectCausedByChanges(plan, ({ file }) => file === activeFile);
   const { verdict, ...status } = describePlanStatus([shownPlan]);
-  const name = (text: string): string => toSanitizedLine(prefixUnitName(getUnitName(plan), text));
+  const name = (text: string): string => toSanitizedLine(prefixUnitName(nameUnit(plan, changes, activeFile), text));
   if (status.icon === "dataLoss") return status;
   const blockerCount = countBlockers(shownPlan);
   if (blockerCount > 0) return { ...status, text: name(`your change is ${describeBlockers(blockerCount)}`) };
@@ -94,17 +106,19 @@ function describeUnitStatus(plan: Plan, activeFile: string | undefined): StatusB
   if (shownPlan.objects.length + shownPlan.findings.length === 0)
     return { ...status, icon: "information", text: name(oldProblems) };
   const icon = status.icon === "unchanged" ? "information" : status.icon;
-  return { ...status, icon, text: name(status.text), tooltip: `${status.tooltip}\nNot counted: ${oldProblems}` };
+  // The file's own status counts the old conflicts too, so a smaller count must say what it leaves out.
+  const text = icon === "fails" ? `${status.text} · ${omittedCount} more already there` : status.text;
+  return { ...status, icon, text: name(text), tooltip: `${status.tooltip}\nNot counted: ${oldProblems}` };
 }
 
 /** Combines the statuses of several units: the most urgent one, followed by counts of the others. */
 function describeChangeStatus(
   plans: readonly Plan[],
-  { comparisons }: Changes,
+  changes: Changes,
   activeFile?: string,
 ): StatusBarState | undefined {
   const [first, ...others] = plans
-    .map((plan) => describeUnitStatus(plan, activeFile))
+    .map((plan) => describeUnitStatus(plan, changes, activeFile))
     .sort((a, b) => rankIcon(a) - rankIcon(b));
   if (first === undefined) return undefined;
   const further = others.filter(({ icon }) => icon !== "unchanged");
@@ -114,7 +128,7 @@ function describeChangeStatus(
   if (first.icon !== "dataLoss" && changingCount > 0) textParts.push(`${changingCount} more`);
   if (uncheckedCount > 0) textParts.push(`${uncheckedCount} not checked`);
   const tooltipLines = [first.tooltip, ...further.slice(0, 3).map(({ text }) => text)];
-  const simulated = comparisons.find(({ isSimulated }) => isSimulated);
+  const simulated = changes.comparisons.find(({ isSimulated }) => isSimulated);
   if (simulated !== undefined) {
     const { ref, clusterProblem } = simulated;
     if (clusterProblem !== undefined) textParts.push("no cluster");

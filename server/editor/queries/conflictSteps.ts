@@ -43,9 +43,8 @@ export function listConflictSteps(
   const elsewhereCount = conflicts.filter(
     (finding) => !isShown(locateFindingInFile(analysis, build, file, finding), build),
   ).length;
-  const place =
-    elsewhereCount === 1 ? "the conflict in another file" : `the ${elsewhereCount} conflicts in other files`;
-  return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: `Show ${place}` }];
+  const place = elsewhereCount === 1 ? "1 is in another file" : `${elsewhereCount} are in other files`;
+  return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: place }];
 }
 
 /**

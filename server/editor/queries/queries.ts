@@ -23,6 +23,7 @@ import {
 } from "../../unit/queries/public.ts";
 import type { ObjectQueries } from "../../unit/types/public.ts";
 import type { EditorQueries } from "../session/model.ts";
+import { findConflictDiff, listLiveValues } from "./conflictDiffs.ts";
 import { listDiagnostics } from "./diagnostics.ts";
 import { findHover } from "./hover.ts";
 import { listLenses } from "./lenses.ts";
@@ -47,6 +48,8 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
     tryField: (uri, field) => withFile(uri, undefined, (file) => tryField(context, file, field)),
     compareField: (uri, field) => withFile(uri, undefined, (file) => compareField(context, file, field)),
+    getConflictDiff: (uri, finding) => withFile(uri, undefined, (file) => findConflictDiff(context, file, finding)),
+    listLiveValues: (uri, findings) => withFile(uri, [], (file) => listLiveValues(context, file, findings)),
     hoverAt: (uri, offset, findStanding) => findHover(context, uri, offset, findStanding),
     getDiagnostics: (uri) => listDiagnostics(context, uri),
     getSyntaxError: (uri) => withFile(uri, undefined, (file) => findSyntaxError(context, file)),

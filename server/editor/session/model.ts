@@ -1,3 +1,4 @@
+import type { FieldDiff } from "../../../shared/fieldDiff.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { ProjectConfigProblem } from "../../../shared/manifest/pathRules.ts";
 import type {
@@ -64,7 +65,11 @@ export interface EditorQueries extends ObjectQueries {
    * typed.
    */
   tryField(uri: string, field: ReviewFocus): Promise<TriedField | undefined>;
-  compareField(uri: string, field: ReviewFocus): Promise<FieldComparison | undefined>;
+  compareField(uri: string, field: ReviewFocus): Promise<Omit<FieldComparison, "choices"> | undefined>;
+  /** The lines in which the two sides of one of the file's findings differ. */
+  getConflictDiff(uri: string, finding: FileFinding): Promise<FieldDiff | undefined>;
+  /** The notes for the ends of the lines that these findings contest. */
+  listLiveValues(uri: string, findings: readonly FileFinding[]): Promise<readonly LocatedLiveValue[]>;
   /** Validates the current text of a `.field-ownership.yaml`. Empty for other files. */
   getRulesProblems(uri: string): Promise<readonly ProjectConfigProblem[]>;
   /** Returns the code lenses of each object that is compared with a live object. */
@@ -93,4 +98,9 @@ export interface EditorQueries extends ObjectQueries {
 
 export interface LocatedFieldOwners extends FieldOwners {
   readonly offset: number;
+}
+
+export interface LocatedLiveValue {
+  readonly offset: number;
+  readonly text: string;
 }

@@ -32,6 +32,7 @@ export function applyObstacleToLenses(
     range,
     title: formatNotChecked(reason),
     opens: "menu",
+    ...(obstacle.kind === "notConnected" && { steps: [{ runs: "connect", title: "Connect" }] }),
   });
   if (obstacle.kind === "syntax") {
     const { start, end } = obstacle.documentRange;

@@ -170,7 +170,7 @@ function reportStoredHelmValues(
   // values may set a different value, so only they can tell whether Helm will conflict with that manager.
   const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
   if (takenOverObject !== undefined) {
-    const reason = `an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
+    const reason = `the values of release ${release.name} were not read, and an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
     return { notes: [], gaps: [{ cause: "unknown-input", reason, nextStep, ...unit.declaredAt }] };
   }
   const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>

@@ -16,6 +16,7 @@ export { buildLiveObjectDocument, explainNoLiveObject, previewMigration } from "
 export { buildLiveObjectResponse } from "./liveObjectText.ts";
 export { outlineFileUnits, type PlannedFileUnit, planOpenFile } from "./plans.ts";
 export { compareField } from "./resolutions/compareField.ts";
+export { rankScopes } from "./resolutions/fieldDispute.ts";
 export { type TriedField, tryField } from "./resolutions/fieldTrial.ts";
 export { takeFingerprint } from "./resolutions/fingerprint.ts";
 export { listRemainingSteps, type RemainingStep } from "./resolutions/remainingSteps.ts";

@@ -272,7 +272,7 @@ export interface LocatedLens {
 }
 
 export type LensStep = { readonly title: string } & (
-  | { readonly runs: "menu" }
+  | { readonly runs: "menu" | "connect" }
   /** Runs "Remove Fields I Don't Own" on the unit with this ID or, without `unit`, on the file that shows the lens. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }
   /** The quick fix with this title at this offset. */

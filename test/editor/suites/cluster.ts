@@ -9,6 +9,7 @@ import {
   findings,
   hover,
   open,
+  openHover,
   openLiveObject,
   row,
   squiggles,
@@ -17,7 +18,7 @@ import {
   writeFile,
 } from "./editor.ts";
 import { picture, shows, statusBar } from "./page.ts";
-import { clickLens, showsInPreview } from "./preview.ts";
+import { clickLens, lens, showsInPreview } from "./preview.ts";
 import { removeUnownedSteps } from "./removeUnowned.ts";
 import { acceptReviewAndCopy, showsChosen, showsInReview, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
@@ -76,11 +77,12 @@ export const run: () => Promise<void> = suite({
     await vscode.commands.executeCommand("workbench.action.closePanel");
   },
 
-  "Compare in the field's lens shows theirs beside mine": async () => {
-    await open("web.yaml");
-    await clickLens("Compare");
+  "Compare shows the file with theirs beside mine, with the choices and the file's status": async () => {
+    await openHover(await open("web.yaml"), "replicas:", "theirs", "Compare");
     await shows(".editor.original .view-line", "replicas: 5");
     await showsInPreview("replicas: 3");
+    await shows(`.editor.modified ${lens}`, "Take theirs");
+    assert.equal(await statusBar(), "1 apply conflict · admin");
     await picture("compare");
   },
 

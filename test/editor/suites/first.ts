@@ -1,9 +1,9 @@
 /** The first minutes with the extension. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { extensionId, openHover, squiggles } from "./editor.ts";
-import { brokenPictures, click, picture, shows, webViewText } from "./page.ts";
-import { showsDecoration, showsInPreview } from "./preview.ts";
+import { extensionId, open, openHover, row, settle, squiggles } from "./editor.ts";
+import { brokenPictures, click, cutOffLenses, picture, shows, webViewText } from "./page.ts";
+import { lens, showsDecoration, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
 const conflicts = ["11: replicas", "23: tolerations", "30: image", "33: value"];
@@ -33,6 +33,41 @@ const tests = suite({
     assert.ok(document);
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     await picture("sample");
+  },
+
+  "no lens of the sample is cut off beside the walkthrough": async () => {
+    await vscode.commands.executeCommand("fieldOwnership.openSample");
+    await shows(".gettingStartedContainer", "See why the apply will fail");
+    for (const name of ["storefront", "network-policy", "order-webhook", "settings"]) {
+      const document = await open(`shop/${name}.yaml`, vscode.ViewColumn.One);
+      const lenses = await eventually("its verdict", async () => {
+        const found = await vscode.commands.executeCommand<vscode.CodeLens[]>(
+          "vscode.executeCodeLensProvider",
+          document.uri,
+        );
+        return found.some(({ command }) => /Apply w/.test(command?.title ?? "")) && found;
+      });
+      for (const [line, { command }] of new Map(lenses.map((each) => [each.range.start.line, each]))) {
+        await vscode.commands.executeCommand("revealLine", { lineNumber: line, at: "center" });
+        await shows(lens, command?.title.replace(/^\$\(\w+\) /, "").replace("…", "") ?? "");
+        await settle(document);
+        assert.deepEqual(await cutOffLenses(), []);
+      }
+    }
+  },
+
+  "a lens that is wider than its editor is noticed": async () => {
+    await vscode.commands.executeCommand("fieldOwnership.openSample");
+    await shows(lens, "Conflict with the autoscaler");
+    await vscode.commands.executeCommand("vscode.setEditorLayout", { groups: [{ size: 0.3 }, { size: 0.7 }] });
+    await eventually("the cut", async () => assert.match((await cutOffLenses()).join(), /autoscaler/));
+  },
+
+  "Open Sample is in the Command Palette while a manifest is open": async () => {
+    await open("shop/storefront.yaml");
+    await shows(lens, "Apply will fail");
+    await vscode.commands.executeCommand("workbench.action.quickOpen", ">Field Ownership: Open");
+    await shows(row, "Open Sample");
   },
 
   "the walkthrough's buttons show the owners and the preview of the sample": async () => {

@@ -62,6 +62,9 @@ export const webViewText = (): Promise<string> => ask("webViewText").then(String
 /** The texts that decorations add to lines. They are CSS content, which no selector finds. */
 export const decorationTexts = (): Promise<string> => ask("decorationTexts").then(String);
 
+/** The rows of lenses on screen that reach beyond their editor's text area. */
+export const cutOffLenses = (): Promise<string[]> => ask("cutOffLenses") as Promise<string[]>;
+
 /** The descriptions of pictures that did not load. */
 export const brokenPictures = (): Promise<string[]> => ask("brokenPictures") as Promise<string[]>;
 

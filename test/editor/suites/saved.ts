@@ -76,7 +76,9 @@ export const run: () => Promise<void> = suite({
     for (const [name, file, at, said] of places) {
       const document = await open(file);
       const ours = await hover(document, at, said);
-      assert.ok(ours.split("\n").length <= 4, ours);
+      const [words = "", diff] = ours.split("\n\n").reverse();
+      assert.ok(words.split("\n").length <= 4, ours);
+      assert.equal(diff, name === "conflict" ? "    theirs  5\n    mine    2" : undefined);
       for (const shade of ["light", "dark"] as const) {
         await inTheme(shade);
         await openHover(document, at, said);

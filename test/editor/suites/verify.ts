@@ -38,7 +38,7 @@ const dialog = ".monaco-dialog-box";
 
 /** The verdicts above the objects of the open file, from top to bottom. */
 async function lenses(): Promise<string[]> {
-  const texts = await textsOf('.codelens-decoration:not(:has(a:text-is("Compare"))) a:visible:first-child');
+  const texts = await textsOf('.codelens-decoration:not(:has(a:has-text("Keep mine"))) a:visible:first-child');
   return texts.map((text) => text.trim());
 }
 
@@ -67,7 +67,7 @@ const useContext = (context: string): Thenable<void> =>
     .getConfiguration("fieldOwnership")
     .update("cluster.context", context || undefined, vscode.ConfigurationTarget.Workspace);
 
-const conflict = "❌ Apply will fail (1 apply conflict)";
+const conflict = "Apply will fail (1 apply conflict)";
 const confirmed = `${conflict} · confirmed by the cluster`;
 
 /** Asks for a dry run in the status menu. */

@@ -100,9 +100,14 @@ export const run: () => Promise<void> = suite({
     await showsChosen("replicas", "Leave it to them");
   },
 
-  "a note names the manager of the current line, and the toggle those of all lines": async () => {
+  "contested lines show their live value, a note names the current line's manager, and the toggle all": async () => {
     putCaret(await open("shop/storefront.yaml"), "replicas:");
-    await showsDecoration(/the autoscaler sets this · live 5/);
+    await showsDecoration(/"live: 5"/);
+    await showsDecoration(/"live also has /);
+    const settings = vscode.workspace.getConfiguration("fieldOwnership");
+    await settings.update("owners.liveValues", false, vscode.ConfigurationTarget.Global);
+    await showsDecoration(/^(?![\s\S]*live also has)[\s\S]*the autoscaler sets this · live 5/);
+    await settings.update("owners.liveValues", undefined, vscode.ConfigurationTarget.Global);
     await click(titleButton("Toggle Field Owners"), "");
     await showsDecoration(/this file[\s\S]*▎the autoscaler/);
     await pictures("owners");
@@ -182,7 +187,7 @@ export const run: () => Promise<void> = suite({
     await click(node, "will fail (1 error)");
     await showsLine(/replicas: 3/);
     putCaret(document, "replicas:");
-    await showsDecoration(/prod: kubectl scale sets this · live 5/);
+    await showsDecoration(/"live: 5"/);
     await pictures("overlay-verdicts");
     await openPreview("Apply of prod will fail");
     await cluster.kubectl(["scale", "deployment/api", "-n", "prod", "--replicas=6"]);
@@ -223,7 +228,9 @@ export const run: () => Promise<void> = suite({
       const document = await open("chart/templates/config.yaml");
       await eventually("the template's finding", () => assert.equal(errorsIn("chart/templates/config.yaml"), 1));
       putCaret(document, "level:");
-      await showsDecoration(/\$\(zap\)\[x\]\(command:a\)\\" sets this/);
+      await showsDecoration(/"live: debug"/);
+      await shows(lens, "(zap)[x](command:a)");
+      assert.deepEqual(await textsOf(".codicon-zap"), []);
       await expandFailingObject("ConfigMap blog");
       await shows(`${node} .label-name`, "(zap)");
       await click(statusItem, "1 apply conflict");

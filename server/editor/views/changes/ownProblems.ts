@@ -28,12 +28,17 @@ function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean)
     if (findings.length === planned.findings.length) return [planned];
     const errors = findings.filter(({ severity }) => severity === "error");
     if (errors.length === 0 && planned.action === "fail" && !findings.some(({ dataLoss }) => dataLoss)) return [];
-    const conflicts = errors.filter(({ code }) => code === applyConflict.code).length;
+    const conflicts = errors.filter(({ code }) => code === applyConflict.code);
+    const conflictCount = conflicts.reduce((sum, { fields }) => sum + (fields?.length ?? 1), 0);
     return [
       {
         ...planned,
         findings,
-        extent: { conflicts, errors: errors.length - conflicts, fields: planned.extent?.fields ?? 0 },
+        extent: {
+          conflicts: conflictCount,
+          errors: errors.length - conflicts.length,
+          fields: planned.extent?.fields ?? 0,
+        },
       },
     ];
   }

@@ -1,15 +1,15 @@
 /**
- * Prints the three versions of a contested field for a diff: theirs in the cluster, mine in the files, and the base
- * where it is known.
+ * Prints the two sides of a contested field for one diff: the user's file with their side taken, and the file as it is.
+ * Where that edit cannot be made or shown, the two values are printed alone.
  */
 
 import { sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
+import { redactSecrets } from "../../../../shared/masking/redactSource.ts";
 import { replaceMaskedSecretValues } from "../../../../shared/masking/tokens.ts";
-import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
-import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { FieldComparison, ReviewFocus } from "../../../../shared/protocol/review.ts";
 import { replaceUnsafeCharacters, toSanitizedLine } from "../../../../shared/util/text.ts";
@@ -18,59 +18,56 @@ import type { Dispute } from "../../../checks/resolutions/public.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
 import { findDisputeInApply } from "./fieldDispute.ts";
+import { tryField } from "./fieldTrial.ts";
 
-interface FieldValue {
-  readonly path: FieldPath;
-  readonly value: Value | undefined;
-}
+type Sides = Pick<FieldComparison, "theirs" | "mine">;
 
 /** Undefined if the field is no longer contested. */
 export async function compareField(
   context: QueryContext,
   file: OpenFile,
   focus: ReviewFocus,
-): Promise<FieldComparison | undefined> {
+): Promise<Omit<FieldComparison, "choices"> | undefined> {
   const dispute = await findDisputeInApply(context, file, focus);
   if (dispute === undefined) return undefined;
-  const { snapshot, kind, field, leftovers } = dispute;
-  const { path, live, sent, managers } = field;
-  const liveValues =
-    kind === "extra"
-      ? leftovers.map((leftover) => ({ path: leftover.path, value: leftover.live }))
-      : [{ path, value: live }];
-  const origin = managers.length === 0 ? "" : `, set by ${formatOwnerNames(snapshot, managers)}`;
-  const theirs = printVersion(`Theirs: in the cluster${origin}`, liveValues);
-  const mine = printVersion("Mine: in your files", [{ path, value: sent }]);
-  const diffs = [{ id: "both", title: "Theirs and mine", before: theirs, after: mine }];
-  const base = printBase(dispute);
-  if (base !== undefined)
-    diffs.push(
-      { id: "theirs", title: "What they changed", before: base, after: theirs },
-      { id: "mine", title: "What you changed", before: base, after: mine },
-    );
-  return { title: toSanitizedLine(`Compare ${formatShortFieldPath(path)}`), diffs };
+  const { snapshot, field } = dispute;
+  // Nothing tells which entries of a values file or a kustomization end up in a Secret, so only a manifest is shown.
+  const files = snapshot.rendered === undefined ? await printFiles(context, file, focus) : undefined;
+  const { theirs, mine } = files ?? printValues(dispute);
+  const origin = field.managers.length === 0 ? "" : ` (${formatOwnerNames(snapshot, field.managers, 2)})`;
+  return {
+    title: toSanitizedLine(`${formatShortFieldPath(field.path)}: theirs${origin} ↔ mine`),
+    theirs: sanitizeLines(theirs),
+    mine: sanitizeLines(mine),
+  };
 }
 
-/** Prints the last applied value. Undefined for a Secret, since its older text may not be masked. */
-function printBase({ snapshot, field: { path }, authorship }: Dispute): string | undefined {
-  const { object } = snapshot;
-  if (authorship.changedBy === "unknown" || hasSecretValues(object)) return undefined;
-  const base = findFieldBase(snapshot, path);
-  if (base.kind === "unproven") return undefined;
-  return printVersion(`Base: last applied, by ${base.evidence}`, [{ path, value: base.value ?? undefined }]);
+async function printFiles(context: QueryContext, file: OpenFile, focus: ReviewFocus): Promise<Sides | undefined> {
+  const tried = await tryField(context, file, focus);
+  const edited = tried?.resolutions
+    .find(({ intent }) => intent === "take-theirs")
+    ?.files.find(({ uri }) => uri === file.uri);
+  if (edited === undefined) return undefined;
+  const sides = { theirs: redactSecrets(applyEdits(edited.text, edited.edits)), mine: redactSecrets(edited.text) };
+  return sides.theirs === sides.mine ? undefined : sides;
 }
 
-function printVersion(caption: string, values: readonly FieldValue[]): string {
-  return [`# ${toSanitizedLine(caption)}\n`, ...values.map(printField)].join("");
+function printValues({ kind, field: { path, live, sent }, leftovers }: Dispute): Sides {
+  const liveFields = kind === "extra" ? leftovers : [{ path, live }];
+  return {
+    theirs: liveFields.map((field) => printField(field.path, field.live)).join(""),
+    mine: printField(path, sent),
+  };
 }
 
-function printField({ path, value }: FieldValue): string {
-  const name = formatShortFieldPath(path);
-  if (value === undefined) return `# ${toSanitizedLine(name)} is not set\n`;
-  if (isTooLargeToPrint(value)) return `# ${toSanitizedLine(name)} is too large to show\n`;
-  const text = printYaml(new Map([[name, replaceMaskedSecretValues(sortKeysRecursively(value))]]), {
-    indent: 2,
-    indentSeq: false,
-  });
-  return text.split("\n").map(replaceUnsafeCharacters).join("\n");
+function printField(path: FieldPath, value: Value | undefined): string {
+  if (value === undefined) return "";
+  const shown = isTooLargeToPrint(value)
+    ? "(too large to show)"
+    : replaceMaskedSecretValues(sortKeysRecursively(value));
+  return printYaml(new Map([[formatShortFieldPath(path), shown]]), { indent: 2, indentSeq: false });
+}
+
+function sanitizeLines(text: string): string {
+  return text.split(/\r?\n/).map(replaceUnsafeCharacters).join("\n");
 }

@@ -48,7 +48,11 @@ export async function findDisputeInApply(
  * Sorts the file's scopes by how well they match the unit name. An exact match is not required: the plan of the user's
  * changes says "apps" where an open file may say "apps (clusters/prod)".
  */
-function rankScopes(context: QueryContext, file: OpenFile, { unitName }: ReviewFocus): readonly FixScope[] {
+export function rankScopes(
+  context: QueryContext,
+  file: OpenFile,
+  { unitName }: Pick<ReviewFocus, "unitName">,
+): readonly FixScope[] {
   const getRank = ({ build }: FixScope): number => {
     if (build?.name === unitName) return 0;
     return build?.name.startsWith(`${unitName} (`) ? 1 : 2;

@@ -73,9 +73,7 @@ test("the VS Code client gets command links, and a fix link applies its edit unl
 
 test("other editors get the fix names as plain text", async () => {
   const { lastLine } = await start({});
-  expect(await lastLine()).toBe(
-    "Leave it to them \\(stop setting it, recommended\\) · Take theirs \\(5\\) · Keep mine \\(3\\)…",
-  );
+  expect(await lastLine()).toBe("Keep mine… · Take theirs · ★ Leave it to them");
 });
 
 test("an untrusted workspace gets no links", async () => {

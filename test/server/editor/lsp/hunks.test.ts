@@ -1,9 +1,11 @@
-/** The squiggle, the lens, the hover and the quick fixes name the route or the line that is at stake. */
+/** The squiggle, the live value, the hover and the quick fixes name the route or the line that is at stake. */
 
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { CodeLensRequest } from "vscode-languageserver";
 import { stringify } from "yaml";
+import { type LiveValue, liveValuesRequest } from "../../../../shared/protocol/owners.ts";
+import { reviewCommand } from "../../../../shared/protocol/review.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { applyFileEdits, clickResolution } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
@@ -62,6 +64,10 @@ async function show({ applied, live, file = applied, fieldsV1 }: History, awaite
   const fixes = await editor.fixes(uri, { start, end: start }, diagnostics);
   return {
     message: conflict?.message,
+    allLenses: lenses.flatMap(({ command }) => command ?? []),
+    notes: (
+      await editor.connection.sendRequest<readonly LiveValue[]>(liveValuesRequest, { uri, firstLine: 0, lastLine: 99 })
+    ).map(({ line, text }) => `${print(file).split("\n")[line]?.trim()}   ${text}`),
     lens: lenses.flatMap(({ range, command }) => (range.start.line === start.line && command ? command.title : [])),
     hover: JSON.stringify(await editor.hover(uri, start))
       .replaceAll("\\", "")
@@ -89,12 +95,8 @@ test("Keep mine names the route that was added by hand", async () => {
   const live = createIngress("/api", "/webhooks");
   const { click, ...shown } = await show({ applied: createIngress("/api"), live, fieldsV1: ownsRules });
   expect(shown.message).toContain('is missing the path "/webhooks" of shop.example.com');
-  expect(shown.lens).toEqual([
-    "Blocks the apply",
-    "Keep mine (remove /webhooks)…",
-    "Take theirs (copy to file)",
-    "Compare",
-  ]);
+  expect(shown.lens).toEqual(["Conflict with kubectl edit", "Keep mine…", "Take theirs", "Compare"]);
+  expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
   expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
   expect(shown.titles).toContain("Keep mine: remove /webhooks from rules…");
   expect(await click("Take theirs")).toEqual([print(live)]);
@@ -110,9 +112,9 @@ test("Keep mine counts several lost routes, and leaves out the one that the user
     },
     "Merge",
   );
-  expect(shown.lens).toContain("Keep mine (remove 2 items)…");
+  expect(shown.notes).toEqual(["paths:   live also has /webhooks, /admin"]);
   expect(shown.hover).toContain('which removes the paths "/webhooks" of shop.example.com and "/admin" of');
-  expect(shown.hover).not.toContain("/old");
+  expect(shown.hover).toContain("    theirs  + /webhooksn    theirs  + /adminn    mine    - /old");
 });
 
 function createSettings(poolSize: number, sample: string): Manifest {
@@ -137,14 +139,9 @@ const editedPool = {
 test("two edits of one text are named by their lines, and merge", async () => {
   const shown = await show({ ...editedPool, file: createSettings(10, "0.10") }, "Merge");
   expect(shown.message).toContain('line 2: live "db.pool.size=40", file "db.pool.size=10"; you changed line 7');
-  expect(shown.lens).toEqual([
-    "Blocks the apply",
-    "Merge (keep both, recommended)…",
-    "Keep mine (overwrite line 2)…",
-    "Take theirs (drop my edit)",
-    "Leave it to them (drop my edit)",
-    "Compare",
-  ]);
+  expect(shown.lens).toEqual(["Conflict with kubectl edit", "Keep mine…", "Take theirs…", "★ Merge…", "Compare"]);
+  expect(shown.notes).toEqual(["db.pool.size=10   live: db.pool.size=40"]);
+  expect(shown.hover).toContain("    theirs  db.pool.size=40n    mine    tracing.sample=0.10");
   expect(shown.hover).not.toContain("server.port");
   expect(shown.hover).toContain("Writes their line 2 and your line 7 into your files");
   expect(shown.hover).toContain('Overwrites the live line 2 ("db.pool.size=40") with yours');
@@ -158,20 +155,22 @@ test("two edits of one text are named by their lines, and merge", async () => {
 
 test("Take theirs names the line of a text that only they edited", async () => {
   const { lens, hover, click } = await show(editedPool);
-  expect(lens.slice(1, 3)).toEqual(["Keep mine (overwrite line 2)…", "Take theirs (copy line 2)"]);
+  expect(lens.slice(1, 3)).toEqual(["Keep mine…", "Take theirs"]);
   expect(hover).toContain('Copies the live line 2 ("db.pool.size=40") into your files');
   expect(await click("Take theirs")).toEqual([print(editedPool.live)]);
 });
 
 test("a line that both edited is not merged", async () => {
-  const { lens, hover } = await show({ ...editedPool, file: createSettings(20, "0.05") }, "drop my edit");
-  expect(lens.slice(1, 3)).toEqual(["Keep mine (overwrite line 2)…", "Take theirs (drop my edit)"]);
+  const { lens, allLenses, hover } = await show({ ...editedPool, file: createSettings(20, "0.05") }, "Take theirs…");
+  // The label does not say that the edit is dropped, so the click must not edit at once.
+  expect(allLenses.find(({ title }) => title === "Take theirs…")?.command).toBe(reviewCommand);
   expect(lens.join()).not.toContain("Merge");
   expect(hover).toContain("Your edit of line 2 is dropped");
 });
 
-test("a file that has their line already does not speak of overwriting it", async () => {
-  const { lens, hover } = await show({ ...editedPool, file: createSettings(40, "0.10") }, "force once");
-  expect(lens).toContain("Keep mine (force once, recommended)…");
+test("a file that has their line already is decided, and offers the command", async () => {
+  const { lens, allLenses, hover } = await show({ ...editedPool, file: createSettings(40, "0.10") }, "Merged");
+  expect(lens).toEqual(["Merged with kubectl edit: apply once with force", "Copy the command"]);
+  expect(allLenses[1]?.title).toBe("Decided: copy the command with force");
   expect(hover).toContain("Needs one forced apply, which overwrites nothing of theirs here");
 });

@@ -132,7 +132,7 @@ test("an overlay's entry and the line of its own base are removed in one edit", 
   const { root, fixes, hover, click, review } = await open(files, "prod/kustomization.yaml");
   const editedTexts = { "prod/kustomization.yaml": "resources: [../base]\n", "base/web.yaml": withoutReplicas };
   expect(await click(fixes[0])).toEqual(editedTexts);
-  expect(await hover()).toContain("[Leave it to them");
+  expect(await hover()).toContain("[★ Leave it to them");
   expect(readEditedFiles(root, (await review()).files)).toEqual(editedTexts);
   const otherEditor = await open(files, "prod/kustomization.yaml", false);
   expect(readEditedTexts(otherEditor.root, otherEditor.fixes[0])).toEqual(editedTexts);

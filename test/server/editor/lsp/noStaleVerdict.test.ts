@@ -145,7 +145,7 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
   if (typed.isBroken && isSaved) {
     expect([status?.text, lenses]).toEqual([
       "apply will fail: line 13 does not parse",
-      ["1: ❌ Apply will fail: line 13 does not parse"],
+      ["1: $(error) Apply will fail: line 13 does not parse"],
     ]);
   } else if (typed.isBroken) {
     expect(["information", "notConnected", "unreachable"]).toContain(status?.icon);
@@ -181,7 +181,7 @@ async function expectModel(workspace: EditedRepository, model: Model): Promise<v
   expect(problems.filter((problem) => problem.includes("will fail: the autoscaler"))).toHaveLength(hasConflict ? 1 : 0);
   for (const file of chartFiles) {
     const lenses = await getLenses(file);
-    expect(lenses.filter((lens) => lens.includes("❌"))).toHaveLength(hasConflict ? 1 : 0);
+    expect(lenses.filter((lens) => lens.includes("$(error)"))).toHaveLength(hasConflict ? 1 : 0);
     if (hasHelm) continue;
     expect(lenses).toEqual(["1: Not checked: helm was not found at /missing/helm"]);
     expect(editor.statuses.get(uriOf(file))?.text).toBe("not checked: helm was not found at /missing/helm");
@@ -292,7 +292,9 @@ test.each([
   await type(file, "  replicas: 5\n", markers);
   await notify(file);
   await settle(workspace, async () => {
-    expect(await getLenses(file)).toEqual([expect.stringMatching(/^1: ❌ Apply will fail: line \d+ does not parse$/)]);
+    expect(await getLenses(file)).toEqual([
+      expect.stringMatching(/^1: \$\(error\) Apply will fail: line \d+ does not parse$/),
+    ]);
     expect([...(await getSquiggles(file)), ...(await getProblems())]).toEqual([
       expect.stringMatching(/^\d+: Apply.* will fail/),
     ]);
@@ -394,7 +396,7 @@ test("a template's lens points to another file only while the conflict's squiggl
       const lenses = (await workspace.getLenses(template)).join();
       expect(lenses).toContain("will fail");
       expect(await workspace.getSquiggles(template)).toHaveLength(isInTemplate ? 1 : 0);
-      expect(lenses.includes("Show the conflict in another file")).toBe(!isInTemplate);
+      expect(lenses.includes("1 is in another file")).toBe(!isInTemplate);
     });
   await workspace.open(template);
   await expectConflict(true);

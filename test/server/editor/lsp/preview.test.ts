@@ -53,7 +53,7 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
   const [lens] = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
   expect(lens?.command?.command).toBe(previewApplyCommand);
   const shown = await preview(workspace, lens?.command?.arguments?.[0]);
-  expect(shown.diffs[0]?.after.split("\n")[0]).toBe(lens?.command?.title.replace("❌", "# ✖"));
+  expect(shown.diffs[0]?.after.split("\n")[0]).toBe(lens?.command?.title.replace("$(error)", "# ✖"));
   expect(changedLines(shown)).toEqual([
     "-# Live (live/web.json)",
     "-  replicas: 5",

@@ -4,6 +4,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { CodeLensRequest, type Command } from "vscode-languageserver";
+import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { acceptReviewRequest, compareFieldRequest, type Review } from "../../../../shared/protocol/review.ts";
 import { applyFileEdits, chooseInReview, clickResolution, listRows, requestReview } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
@@ -35,20 +36,23 @@ async function openContested(files: Readonly<Record<string, string>>) {
   return { ...workspace, workspace, uri, diagnostics };
 }
 
-test("the squiggle, the lens, the hover and the quick fixes have the same resolutions in the same order", async () => {
+test("the squiggle, the lens, the hover and the quick fixes have the same resolutions", async () => {
   const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
   expect(diagnostics.map(({ message }) => message)).toEqual([
     "Apply will fail: the autoscaler sets replicas (live 5, file 3). Recommended: leave it to them",
   ]);
-  const labels = ["Leave it to them (stop setting it, recommended)", "Take theirs (5)", "Keep mine (3)…", "Compare"];
+  const labels = ["Keep mine…", "Take theirs", "★ Leave it to them"];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
-  expect(outcome?.title).toBe("Blocks the apply");
+  expect(outcome?.title).toBe("Conflict with the autoscaler");
   expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
     "replicas: [leave] take-theirs keep-mine",
   ]);
   expect(lenses.map(({ title }) => title)).toEqual(labels);
   const hover = JSON.stringify(await editor.hover(uri, replicas)).replaceAll("\\", "");
-  expect([...hover.matchAll(/\[([^\]]*)\]\(command:/g)].map(([, label]) => label).slice(0, 4)).toEqual(labels);
+  expect([...hover.matchAll(/\[([^\]]*)\]\(command:/g)].map(([, label]) => label).slice(0, 4)).toEqual([
+    ...labels,
+    "Compare",
+  ]);
   const fixes = await editor.fixes(uri, { start: replicas, end: replicas }, diagnostics);
   expect(fixes.map(({ title }) => title)).toEqual([
     "Leave it to them: remove replicas from the file (recommended)",
@@ -57,7 +61,7 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
     "Remove fields I don't own…",
   ]);
   expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(
-    lenses.slice(0, 3).map((lens) => lens.arguments),
+    lenses.toReversed().map((lens) => lens.arguments),
   );
   expect((await clickResolution(editor, fixes[0]))?.map(applyFileEdits)).toEqual([
     manifest.replace("  replicas: 3\n", ""),
@@ -70,9 +74,9 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
   const { workspace, editor, uri } = await openContested({ ...plainFiles, "web.yaml": anchored });
   const lenses = await editor.until(
     () => listLensCommands(workspace, uri),
-    (commands) => !commands.some(({ title }) => title.startsWith("Leave")),
+    (commands) => !commands.some(({ title }) => title.includes("Leave")),
   );
-  expect(lenses.map(({ title }) => title)).toEqual(["Blocks the apply", "Keep mine (3)…", "Compare"]);
+  expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the autoscaler", "Keep mine…", "Compare"]);
   expect((await editor.diagnostics(uri))[0]?.message).toMatch(/\. Possible: keep mine$/);
 });
 
@@ -118,9 +122,7 @@ test("the review of a file that a kustomization only lists has the conflicts of 
     files: [{ uri: uriOf("api.yaml") }],
     steps: [{ line: "--force-conflicts" }],
   });
-  expect((await request(compareFieldRequest, { uri, field: findId("api") }))?.diffs[0]?.before).toContain(
-    "replicas: 5",
-  );
+  expect((await request(compareFieldRequest, { uri, field: findId("api") }))?.theirs).toContain("replicas: 5");
 });
 
 test("the review of a plain file warns of a sibling that fails, and covers it on request", async () => {
@@ -183,7 +185,7 @@ test("a row that starts chosen, and the lens's tooltips, say what each choice do
   ];
   const { rows } = await requestReview(editor, { uri });
   expect(rows[0]?.choices.map(({ effect }) => effect)).toEqual(effects);
-  expect((await listLensCommands(workspace, uri)).slice(1, -1).map(({ tooltip }) => tooltip)).toEqual(effects);
+  expect((await listLensCommands(workspace, uri)).slice(1).map(({ tooltip }) => tooltip)).toEqual(effects.toReversed());
 });
 
 test("a take-over differs from keeping mine by the manager's other fields", async () => {
@@ -191,10 +193,10 @@ test("a take-over differs from keeping mine by the manager's other fields", asyn
   expect(await listLensCommands(workspace, uri)).toEqual(
     expect.arrayContaining([
       expect.objectContaining({
-        title: expect.stringMatching(/^Take over \(all fields of Terraform/),
+        title: expect.stringMatching(/Take over…$/),
         tooltip: "Keeps your 3, and makes all fields of Terraform yours",
       }),
-      expect.objectContaining({ title: "Keep mine (3)…", tooltip: "Overwrites the live 5 with your 3" }),
+      expect.objectContaining({ title: "Keep mine…", tooltip: "Overwrites the live 5 with your 3" }),
     ]),
   );
 });
@@ -245,36 +247,51 @@ async function compare(
     () => listLensCommands(workspace, uri, 8),
     ({ length }) => length > 0,
   );
-  const comparison = await workspace.request(compareFieldRequest, lenses.at(-1)?.arguments?.[0]);
-  return { comparison, lenses, review: await requestReview(workspace.editor, { uri }) };
+  const review = await requestReview(workspace.editor, { uri });
+  return {
+    lenses,
+    review,
+    comparison: await workspace.request(compareFieldRequest, { uri, field: `${kind}/shop/web:.data.level` }),
+    liveValues: await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 }),
+    hover: await workspace.editor.hover(uri, { line: 8, character: 6 }),
+  };
 }
 
-test("Compare shows theirs against mine, and each against the base", async () => {
+test("Compare is one diff of the file against the file with their side taken, with the choices", async () => {
   const { comparison } = await compare("ConfigMap", { base: "info", mine: "warn", theirs: "debug" });
-  const readValue = (text: string) => text.split("\n")[1];
-  expect(comparison?.diffs.map(({ title, before, after }) => [title, readValue(before), readValue(after)])).toEqual([
-    ["Theirs and mine", "data.level: debug", "data.level: warn"],
-    ["What they changed", "data.level: info", "data.level: debug"],
-    ["What you changed", "data.level: info", "data.level: warn"],
-  ]);
+  expect(comparison).toMatchObject({
+    title: "data.level: theirs (kubectl edit) ↔ mine",
+    theirs: printConfig("ConfigMap", "debug"),
+    mine: printConfig("ConfigMap", "warn"),
+  });
+  expect(comparison?.choices.map(({ title }) => title).slice(0, 2)).toEqual(["Keep mine…", "Take theirs…"]);
 });
 
-test("the lens of an overwrite names the value that is lost, cut short and without icons", async () => {
-  const { lenses } = await compare("ConfigMap", { base: "info", mine: "info", theirs: `$(check)${"x".repeat(99)}` });
-  const titles = lenses.map(({ title }) => title);
-  expect(titles[0]).toBe("Apply will overwrite their $\u200a(check)xxxxxx…");
-  expect(titles).toContainEqual(expect.stringMatching(/^Take theirs \(\$\u200a\(check\)x{6}…/));
+test("the lens of an overwrite names the manager, cut short and without icons", async () => {
+  const values = { base: "info", mine: "info", theirs: "debug" };
+  const { lenses, liveValues } = await compare("ConfigMap", values, `$(check)${"x".repeat(99)}`);
+  expect(lenses[0]?.title).toMatch(/^Apply will overwrite "\$\u200a\(check\)x{10,15}…$/);
+  expect(liveValues).toEqual([{ line: 8, text: "live: debug" }]);
 });
 
-test("no value of a Secret is in the lens, the comparison or the review", async () => {
+test("a live value cannot leave the hover's code block", async () => {
+  const theirs = "```\n[x](command:a)\n";
+  const { hover } = await compare("ConfigMap", { base: "info\n", mine: "info\n", theirs });
+  const lines = JSON.stringify(hover).split("\\n");
+  expect(lines.filter((line) => line.includes("[x](command:a)"))).toEqual(["    theirs  [x](command:a)"]);
+});
+
+test("no value of a Secret is in the lens, the hover, the line's note, the comparison or the review", async () => {
   const values = { base: btoa("planted-base"), mine: btoa("planted-mine"), theirs: btoa("planted-theirs") };
   const shown = await compare("Secret", values);
-  expect(shown.comparison?.diffs).toHaveLength(1);
+  expect(shown.comparison?.theirs).toContain("data.level");
+  expect(shown.liveValues).toHaveLength(1);
+  expect(JSON.stringify(shown.hover)).toContain("theirs  ");
   expect(shown.review.rows).toHaveLength(1);
   expect(JSON.stringify(shown)).not.toMatch(/planted|cGxhbnRl/);
 });
 
 test("the lens says that overwriting a key which a program has filled in loses data", async () => {
   const { lenses } = await compare("Secret", { base: "", mine: "", theirs: btoa("generated") }, "portal-server");
-  expect(lenses[0]?.title).toBe("Loses data");
+  expect(lenses[0]?.title).toBe('Loses data of "portal-server"');
 });

@@ -79,7 +79,7 @@ test("a warning against forcing another field of the same apply is in the messag
   const offer: Offer = {
     intent: "keep-mine",
     title: "",
-    hint: "",
+    dropsEdit: false,
     effect: "",
     isRecommended: false,
     needsReview: true,

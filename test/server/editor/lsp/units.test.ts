@@ -71,9 +71,9 @@ test.each(["namespace: shop", "# changes nothing"])(
     ]);
     const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
     expect(lenses?.map(({ command }) => command?.title)).toEqual([
-      "❌ Preview prod: 1 apply conflict",
+      "$(error) Preview prod: 1 apply conflict",
       removeUnownedLens,
-      "Show the conflict in another file",
+      "1 is in another file",
     ]);
     const status = await editor.until(
       async () => editor.statuses.get(uri),
@@ -109,13 +109,12 @@ test("a base of several overlays shows the verdict of each", async () => {
   ]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "❌ Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
+    "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     removeUnownedLens,
-    "Blocks the apply",
-    "Leave it to them (stop setting it, recommended)",
-    "Take theirs (5)",
-    "Keep mine (3)…",
-    "Compare",
+    "Conflict with the autoscaler",
+    "Keep mine…",
+    "Take theirs",
+    "★ Leave it to them",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({

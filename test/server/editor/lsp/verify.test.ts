@@ -72,7 +72,7 @@ const untilTitles = (editor: LspClient, ...titles: readonly string[]): Promise<u
     () => titlesOf(editor),
     (found) => JSON.stringify(found) === JSON.stringify(titles),
   );
-const conflicts = "❌ Apply will fail (1 apply conflict)";
+const conflicts = "$(error) Apply will fail (1 apply conflict)";
 const confirmed = `${conflicts} · confirmed by the cluster`;
 const second = manifest.replace("name: web\n", "name: api\n");
 

@@ -125,18 +125,18 @@ test("findings, hovers and fixes are located at the value or the template line",
   const hover = async (name: string, text: string, word: string) =>
     (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await hover(environment, prod, "replicas")).toBe(
-    "Set by the autoscaler · `kube-controller-manager` · scaled it · a controller",
+    "Set by the autoscaler as `kube-controller-manager` · scaled it · a controller",
   );
   expect(await hover(web, template, "replicas")).toBe(
-    "Set by the autoscaler · `kube-controller-manager` · scaled it · a controller",
+    "Set by the autoscaler as `kube-controller-manager` · scaled it · a controller",
   );
   expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
   expect(await hover(web, template, "minReady")).toBe(
-    "Set by kubectl edit · `kubectl-edit` · an edit by hand  \nRemove it from the file and it stays 9",
+    "Set by kubectl edit as `kubectl-edit` · an edit by hand  \nRemove it from the file and it stays 9",
   );
   expect(await hover(web, template, "Deployment")).toMatch(/^Apply will fail/);
   expect(await hover("shop/values.yaml", values, "replicas")).toBe(
-    "store sets 3 instead \\(prod.yaml, line 1\\)  \nSet by the autoscaler · `kube-controller-manager` · scaled it · a controller",
+    "store sets 3 instead \\(prod.yaml, line 1\\)  \nSet by the autoscaler as `kube-controller-manager` · scaled it · a controller",
   );
 
   const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
@@ -357,7 +357,7 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
   open("apps/store.yaml", text);
   await session.waitForLiveReads("apps/store.yaml");
   expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe(
-    "Set by kubectl edit · `kubectl-edit` · an edit by hand",
+    "Set by kubectl edit as `kubectl-edit` · an edit by hand",
   );
 });
 

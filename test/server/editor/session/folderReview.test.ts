@@ -61,7 +61,7 @@ test("with the siblings, force waits for their choices, and the edits and the co
   const edited = await review({ web: "take-theirs", api: "take-theirs" }, true);
   expect(edited.verdict?.text).toBe("After these edits, the apply of web.yaml and api.yaml will succeed");
   expect(edited.furtherFiles?.map((file) => path.basename(file.path))).toEqual(["api.yaml"]);
-  expect((await session.compareField("web.yaml", { field: getRowId("api") }))?.diffs[0]?.before).toContain("theirs");
+  expect((await session.compareField("web.yaml", { field: getRowId("api") }))?.theirs).toContain("theirs");
 });
 
 test("a sibling that does not parse keeps the folder from succeeding", async () => {

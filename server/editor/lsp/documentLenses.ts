@@ -1,0 +1,46 @@
+/** Puts together all lenses of an open file: its verdicts, the offer to clean up an export, and the contested fields. */
+
+import type { CodeLens, Command } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+import { summarize } from "../../unit/plan/public.ts";
+import type { FileFinding, LocatedLens } from "../../unit/types/public.ts";
+import type { Session } from "../session/model.ts";
+import { listExportRows, toVerdictRow } from "./codeLenses.ts";
+import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";
+import { isDecided, listFieldRows, toForcedApplyCommand } from "./fieldLenses.ts";
+import { placeRows } from "./lensRows.ts";
+
+export interface LensSources {
+  readonly lenses: readonly LocatedLens[];
+  readonly findings: readonly FileFinding[];
+  readonly forcedApply: Command | undefined;
+}
+
+export function toDocumentLenses(
+  document: TextDocument,
+  { lenses, findings, forcedApply }: LensSources,
+  fields: ContestedFields,
+): CodeLens[] {
+  return placeRows(
+    document,
+    [...lenses.map((lens) => toVerdictRow(document, lens, forcedApply)), ...listExportRows(document, findings)],
+    listFieldRows(document, findings.filter(isContestedFinding), fields, forcedApply),
+  );
+}
+
+/**
+ * Returns the command that copies the forced apply, if the file's findings decide every conflict of its applies. The
+ * conflicts are counted in the plans, which also have those of other files and those whose finding is suppressed.
+ */
+export async function findForcedApply(
+  session: Session,
+  uri: string,
+  findings: readonly FileFinding[],
+  fields: ContestedFields,
+): Promise<Command | undefined> {
+  const errors = findings.filter(({ severity }) => severity === "error");
+  const decided = errors.filter(isContestedFinding).filter((finding) => isDecided(finding, fields));
+  if (decided.length === 0 || decided.length < errors.length) return undefined;
+  const { extent } = summarize(await session.getPlans(uri, { objectFindings: false }));
+  return extent.errors === 0 && extent.conflicts <= decided.length ? toForcedApplyCommand(uri, decided) : undefined;
+}

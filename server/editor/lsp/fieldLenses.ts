@@ -1,0 +1,150 @@
+/**
+ * Builds the row of lenses above a contested field: the other manager, and then the choices in a fixed order. A decided
+ * conflict shows the decision, and the command that is left.
+ */
+
+import type { Command } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+import { type Intent, sortOffers } from "../../../shared/intents.ts";
+import { composeFindingHeadline, composeFindingMessage } from "../../../shared/ownership/model/finding.ts";
+import { copyApplyCommand, type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { escapeTitle } from "./codeLenses.ts";
+import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
+import type { LensRow } from "./lensRows.ts";
+import { toChoiceCommand, toCompareCommand, toSharedCommand } from "./offers.ts";
+
+/** The lenses are limited, because each takes a line of the editor. The review lists all fields. */
+const maxRows = 50;
+/** A longer row runs off an editor that shares a laptop's screen with the review. */
+const maxRowLength = 76;
+const separatorLength = " | ".length;
+/** These choices give way in a row that is too long, unless recommended. The hover and the quick fixes have them all. */
+const rareIntents: readonly Intent[] = ["leave", "take-over"];
+
+/**
+ * Builds one row for each line that has contested fields. A finding gets none if it is only informational and the apply
+ * does not change its field. `forcedApply` is set if all conflicts of the apply are decided.
+ */
+export function listFieldRows(
+  document: TextDocument,
+  findings: readonly ContestedFinding[],
+  fields: ContestedFields,
+  forcedApply: Command | undefined,
+): readonly LensRow[] {
+  const problems = findings.filter(
+    ({ severity, verdict }) => severity === "error" || severity === "warning" || verdict === "changes",
+  );
+  const lines = [...groupBy(problems, ({ range }) => document.positionAt(range.start).line).values()];
+  return lines.slice(0, maxRows).map((lineFindings) => ({
+    position: document.positionAt(lineFindings[0].range.start),
+    commands: lineFindings.every((finding) => isDecided(finding, fields))
+      ? listDecisionCommands(document.uri, lineFindings[0], forcedApply)
+      : listOpenCommands(document.uri, lineFindings, fields),
+  }));
+}
+
+export function isDecided(finding: ContestedFinding, fields: ContestedFields): boolean {
+  return finding.contested.isMerged || fields.isKept(finding);
+}
+
+/** The command that copies the forced apply. `decided` are all of that apply's conflicts. */
+export function toForcedApplyCommand(uri: string, decided: readonly ContestedFinding[]): Command {
+  const kept = decided.filter(({ contested }) => !contested.isMerged);
+  const scope: ReviewScope = {
+    uri,
+    ...(decided[0] && { focus: toFocus(decided[0]) }),
+    choices: Object.fromEntries(kept.map(({ contested }) => [contested.id, "keep-mine" satisfies Intent])),
+  };
+  return { title: "Copy the command", command: copyApplyCommand, arguments: [scope] };
+}
+
+/** Force overwrites every conflict of an apply, so it is mentioned only once they are all decided. */
+function listDecisionCommands(
+  uri: string,
+  finding: ContestedFinding,
+  forcedApply: Command | undefined,
+): readonly Command[] {
+  const { id, others, isMerged } = finding.contested;
+  const scope: ReviewScope = { uri, focus: toFocus(finding), ...(!isMerged && { choices: { [id]: "keep-mine" } }) };
+  const review = { tooltip: "Review the choices", command: reviewCommand, arguments: [scope] };
+  const decision = escapeTitle(isMerged ? `Merged with ${others}` : `Keeping mine over ${others}`);
+  return forcedApply === undefined
+    ? [
+        { title: decision, ...review },
+        { title: "Resolve the other conflicts…", ...review },
+      ]
+    : [{ title: `${decision}: apply once with force`, ...review }, forcedApply];
+}
+
+function listOpenCommands(
+  uri: string,
+  findings: readonly [ContestedFinding, ...ContestedFinding[]],
+  fields: ContestedFields,
+): readonly Command[] {
+  const finding = findings.find(({ severity }) => severity === "error") ?? findings[0];
+  const scope: ReviewScope = { uri, focus: toFocus(finding) };
+  const others = formatList([...new Set(findings.map(({ contested }) => contested.others))], 2);
+  const heading: Command = {
+    title: escapeTitle(describeOutcome(finding, others)),
+    tooltip: toSanitizedLine(composeFindingHeadline(finding)),
+    command: reviewCommand,
+    arguments: [scope],
+  };
+  if (findings.length > 1) return [heading, toSharedCommand(uri, findings)];
+  const choices = sortOffers(fields.getOffers(finding)).map((offer) => ({
+    command: toChoiceCommand(uri, finding, offer),
+    isRare: rareIntents.includes(offer.intent) && !offer.isRecommended,
+  }));
+  const rareChoices = choices.filter(({ isRare }) => isRare).map(({ command }) => command);
+  const compare = toCompareCommand(uri, finding);
+  // A single live value stands at the end of its line, so there Compare gives way first.
+  const optional = finding.contested.isSingleValue ? [...rareChoices, compare] : [compare, ...rareChoices];
+  return fitRow([heading, ...choices.map(({ command }) => command), compare], optional);
+}
+
+/** Leaves out those of the `optional` commands that the row has no room for. The most important comes first. */
+function fitRow(commands: readonly Command[], optional: readonly Command[]): readonly Command[] {
+  const shown = new Set(commands.filter((command) => !optional.includes(command)));
+  for (const command of optional) if (measureRow([...shown, command]) <= maxRowLength) shown.add(command);
+  return commands.filter((command) => shown.has(command));
+}
+
+function measureRow(commands: readonly Command[]): number {
+  return commands.reduce((length, { title }) => length + title.length + separatorLength, -separatorLength);
+}
+
+/** Says what an apply would do now, since the object's own lens is often scrolled out of view. */
+function describeOutcome(
+  { verdict, severity, isDeferred, operation, contested: { applyEffect } }: ContestedFinding,
+  others: string,
+): string {
+  switch (verdict) {
+    case "fails":
+    case "failsEvenForced":
+    case "failsServerSide":
+      return `${severity === "error" ? "Conflict" : "May conflict"} with ${others}`;
+    case "failsIf":
+    case "mayFail":
+    case "possiblyFails":
+      return `May conflict with ${others}`;
+    case "changes":
+    case "changesRepeatedly":
+    case "possiblyChanges":
+    case "keeps":
+      return applyEffect === undefined
+        ? `Set by ${others}`
+        : composeFindingMessage({ verdict, operation, detail: applyEffect, ...(isDeferred && { isDeferred }) });
+    case "losesData":
+      return `Loses data of ${others}`;
+    case "mayLoseData":
+      return `May lose data of ${others}`;
+    case "reverted":
+      return `Will be undone by ${others}`;
+    case "unsettled":
+      return `Out of sync with ${others}`;
+    default:
+      return `Set by ${others}`;
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Places the rows of lenses in a document. VS Code joins all lenses of a line, so a verdict above a contested line would
+ * push that field's choices out of the window.
+ *
+ * Invariant: no line has both a verdict and a field's choices.
+ */
+
+import type { CodeLens, Command, Position } from "vscode-languageserver";
+import type { TextDocument } from "vscode-languageserver-textdocument";
+
+export interface LensRow {
+  readonly position: Position;
+  readonly commands: readonly Command[];
+}
+
+/** A verdict that moves further is no longer seen together with its field. */
+const maxMovedLines = 20;
+
+/** A verdict moves out of a field's way. Where it cannot, the field is left with its hover and quick fixes. */
+export function placeRows(
+  document: TextDocument,
+  verdictRows: readonly LensRow[],
+  fieldRows: readonly LensRow[],
+): CodeLens[] {
+  const fieldLines = new Set(fieldRows.map(({ position }) => position.line));
+  const takenLines = new Set([...fieldLines, ...verdictRows.map(({ position }) => position.line)]);
+  const placedVerdicts = verdictRows.map((row) => {
+    const line = fieldLines.has(row.position.line) ? findFreeLine(document, row.position.line, takenLines) : undefined;
+    return line === undefined ? row : { ...row, position: { line, character: 0 } };
+  });
+  const verdictLines = new Set(placedVerdicts.map(({ position }) => position.line));
+  return [...placedVerdicts, ...fieldRows.filter(({ position }) => !verdictLines.has(position.line))].flatMap(
+    ({ position, commands }) => commands.map((command) => ({ range: { start: position, end: position }, command })),
+  );
+}
+
+/**
+ * Finds a line below `start`, in the same YAML document. One without indentation is preferred, since a verdict above a
+ * nested key would seem to be about that key.
+ */
+function findFreeLine(document: TextDocument, start: number, takenLines: ReadonlySet<number>): number | undefined {
+  let nestedLine: number | undefined;
+  for (let line = start + 1; line < Math.min(document.lineCount, start + maxMovedLines); line++) {
+    const beginning = document.getText({ start: { line, character: 0 }, end: { line, character: 3 } });
+    if (beginning === "---") break;
+    if (takenLines.has(line)) continue;
+    if (!/^[ \t-]/.test(beginning)) return line;
+    nestedLine ??= line;
+  }
+  return nestedLine;
+}

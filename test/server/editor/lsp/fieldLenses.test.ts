@@ -1,0 +1,122 @@
+/** Where the lenses of contested fields stand, and what they show once the user has decided. */
+import { expect, test } from "vitest";
+import { CodeLensRequest } from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import { placeRows } from "../../../../server/editor/lsp/lensRows.ts";
+import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
+import { acceptReviewRequest, compareFieldRequest } from "../../../../shared/protocol/review.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { requestReview } from "../../../support/review.ts";
+import { liveObject, manifest } from "../../../support/shop.ts";
+import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
+
+function printLive(name: string, time = "2026-01-02T00:00:00Z"): string {
+  return JSON.stringify(liveObject(name))
+    .replace("kube-controller-manager", "kubectl-edit")
+    .replace('"subresource":"scale"', `"time":"${time}"`);
+}
+
+const apiManifest = manifest.replace("name: web\n", "name: api\n");
+const fieldOf = (name: string): string => `Deployment/shop/${name}:.spec.replicas`;
+
+async function listRows({ editor }: TestWorkspace, uri: string): Promise<readonly string[]> {
+  const lenses = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
+  return [...groupBy(lenses, ({ range }) => range.start.line).values()].map((row) =>
+    row.map(({ command }) => command?.title).join(" | "),
+  );
+}
+
+function waitForRow(workspace: TestWorkspace, uri: string, text: string): Promise<readonly string[]> {
+  return workspace.editor.until(
+    () => listRows(workspace, uri),
+    (rows) => rows.some((row) => row.includes(text)),
+  );
+}
+
+async function keepMine({ editor, request }: TestWorkspace, uri: string, names: readonly string[]): Promise<void> {
+  const choices = Object.fromEntries(names.map((name) => [fieldOf(name), "keep-mine"]));
+  const { fingerprint } = await requestReview(editor, { uri, choices });
+  await request(acceptReviewRequest, { uri, choices, fingerprint });
+}
+
+test("after Keep mine the lens offers the command, until the other manager writes again", async () => {
+  const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
+  const uri = await workspace.open("web.yaml");
+  await waitForRow(workspace, uri, "Conflict with kubectl edit");
+  await keepMine(workspace, uri, ["web"]);
+  expect(await waitForRow(workspace, uri, "Keeping mine")).toEqual([
+    "$(error) Apply will fail (1 apply conflict) | Decided: copy the command with force",
+    "Keeping mine over kubectl edit: apply once with force | Copy the command",
+  ]);
+  workspace.write("live/web.json", printLive("web", "2026-01-03T00:00:00Z"));
+  await workspace.editor.connection.sendNotification("workspace/didChangeWatchedFiles", {
+    changes: [{ uri: workspace.uriOf("live/web.json"), type: 2 }],
+  });
+  expect((await waitForRow(workspace, uri, "Conflict with kubectl edit")).join()).not.toContain("force");
+});
+
+test("a decided conflict does not mention force while another file of the apply has an open one", async () => {
+  const workspace = await startWorkspace({
+    "kustomization.yaml": "namespace: shop\nresources: [web.yaml, api.yaml]\n",
+    "web.yaml": manifest,
+    "api.yaml": apiManifest,
+    "live/web.json": printLive("web"),
+    "live/api.json": printLive("api"),
+  });
+  const uri = await workspace.open("web.yaml");
+  await waitForRow(workspace, uri, "Conflict with kubectl edit");
+  await keepMine(workspace, uri, ["web"]);
+  const rows = await waitForRow(workspace, uri, "Keeping mine");
+  expect(rows.at(-1)).toBe("Keeping mine over kubectl edit | Resolve the other conflicts…");
+  expect(rows.join()).not.toContain("force");
+});
+
+test("each contested line has its live value, and a base has that of its overlay", async () => {
+  const workspace = await startWorkspace({
+    "live/web.json": printLive("web"),
+    "base/web.yaml": manifest,
+    "base/kustomization.yaml": "resources:\n- web.yaml\n",
+    "prod/kustomization.yaml": "namespace: shop\nresources:\n- ../base\n",
+  });
+  const uri = await workspace.open("base/web.yaml");
+  await waitForRow(workspace, uri, "Conflict with");
+  expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([
+    { line: 6, text: "live: 5" },
+  ]);
+  expect(await workspace.request(compareFieldRequest, { uri, field: fieldOf("web") })).toMatchObject({
+    theirs: "replicas: 5\n",
+    mine: "replicas: 3\n",
+  });
+});
+
+test("Compare masks a Secret that stands in the same file", async () => {
+  const secret =
+    "---\napiVersion: v1\nkind: Secret\nmetadata: {name: web, namespace: shop}\nstringData: {key: planted}\n";
+  const workspace = await startWorkspace({ ...plainFiles, "web.yaml": manifest + secret });
+  const uri = await workspace.open("web.yaml");
+  await waitForRow(workspace, uri, "Conflict with");
+  const comparison = await workspace.request(compareFieldRequest, { uri, field: fieldOf("web") });
+  expect(comparison?.theirs).toMatch(/replicas: 5\n.*kind: Secret/s);
+  expect(JSON.stringify(comparison)).not.toContain("planted");
+});
+
+function place(text: string, fieldLines: readonly number[]): readonly string[] {
+  const toRow = (line: number, title: string) => ({
+    position: { line, character: 0 },
+    commands: [{ title, command: "" }],
+  });
+  const document = TextDocument.create("file:///values.yaml", "yaml", 1, text);
+  const fieldRows = fieldLines.map((line) => toRow(line, "field"));
+  return placeRows(document, [toRow(0, "verdict")], fieldRows).map(
+    ({ range, command }) => `${range.start.line} ${command?.title}`,
+  );
+}
+
+test.each([
+  ["stays above a line without a conflict", "name: a\nreplicas: 2\n", [1], ["0 verdict", "1 field"]],
+  ["moves to the next key", "replicas: 2\nimage:\n  tag: a\n", [0], ["1 verdict", "0 field"]],
+  ["passes nested and contested lines", "list:\n- a\ntag: a\nname: a\n", [0, 2], ["3 verdict", "0 field", "2 field"]],
+  ["does not enter the next document", "{replicas: 2}\n---\nname: a\n", [0], ["0 verdict"]],
+])("a verdict never shares a line with a field's choices: it %s", (_, text, fieldLines, expected) => {
+  expect(place(text, fieldLines)).toEqual(expected);
+});
