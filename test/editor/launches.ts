@@ -15,6 +15,7 @@ import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareDay } from "./dayWorkspace.ts";
 import { commitAll, pretendPushed } from "./git.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
+import { prepareSituations } from "./situations/workspace.ts";
 import { prepareViews } from "./viewsWorkspace.ts";
 
 const repository = path.resolve(import.meta.dirname, "../..");
@@ -343,6 +344,19 @@ export const launches: readonly Launch[] = [
   withTools("views", prepareViews),
   withTools("charts", prepareCharts),
   withTools("day", prepareDay),
+];
+
+/** These run only if they are named, since their result is for a reader to judge. */
+export const launchesOnRequest: readonly Launch[] = [
+  {
+    suite: "situations",
+    trusted: true,
+    installers: [buildKubernetes, buildDeployers],
+    prepare: async ({ workspace, aside }) => {
+      const programs = [await prepareSituations(workspace, aside), process.env.PATH].join(path.delimiter);
+      return { env: { KUBECONFIG: path.join(aside, "none"), PATH: programs } };
+    },
+  },
 ];
 
 /** Applies a file to a new server, and returns the created object as JSON. */

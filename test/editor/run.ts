@@ -21,7 +21,7 @@ import { type Actions, startBridge } from "./bridge.ts";
 import { codeServer } from "./codeServer.ts";
 import { desktop, downloadDesktop } from "./desktop.ts";
 import type { Editor } from "./editor.ts";
-import { type Launch, launches } from "./launches.ts";
+import { type Launch, launches, launchesOnRequest } from "./launches.ts";
 import type { Page } from "./playwright.ts";
 
 interface Installed {
@@ -83,7 +83,7 @@ function fail(what: string): void {
 }
 
 function findLaunch(name: string): Launch {
-  const launch = launches.find(({ suite }) => suite === name);
+  const launch = [...launches, ...launchesOnRequest].find(({ suite }) => suite === name);
   if (launch === undefined) throw new Error(`there is no suite ${name}`);
   return launch;
 }

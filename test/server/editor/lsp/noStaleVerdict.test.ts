@@ -153,7 +153,8 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
   } else if (context === "prod" || !isUp) {
     expect(status?.text).toBe(context === "prod" ? "not connected · prod" : "test unreachable");
     const reason = context === "prod" ? "not connected to prod" : "test unreachable";
-    expect(lenses.filter((lens) => lens !== `1: Not checked: ${reason}`)).toEqual([]);
+    const expected = [`1: Not checked: ${reason}`, ...(context === "prod" ? ["1: Connect"] : [])];
+    expect(lenses.filter((lens) => !expected.includes(lens))).toEqual([]);
   } else {
     expect(lenses).toEqual([
       typed.tag === 1 ? "1: Apply would change nothing" : "1: Apply would change 1 field and restart pods",
@@ -269,7 +270,7 @@ test("a switch of context drops the plan of a changed file, also while that is c
   await useContext("prod");
   await viewWith(/^since HEAD · no cluster\n/);
   await settle(workspace, async () => {
-    expect(await getLenses("web.yaml")).toEqual(["1: Not checked: not connected to prod"]);
+    expect(await getLenses("web.yaml")).toEqual(["1: Not checked: not connected to prod", "1: Connect"]);
     expect(await getStatus("web.yaml")).toMatchObject({ icon: "notConnected", text: "not connected · prod" });
   });
   await close("web.yaml");

@@ -57,6 +57,26 @@ test("an overlay that still fails on an old conflict gets no tick", async () => 
   });
 });
 
+test("the status of the user's changes names its file, and the old conflicts that it does not count", async () => {
+  const { type, editor } = await start(overlay);
+  await type("plain/web.yaml", "replicas: 3", "replicas: 4");
+  const { text } = await editor.until(
+    async () => editor.statuses.get(changesStatusUri) ?? { text: "" },
+    (status) => status.text.includes("1 apply conflict"),
+  );
+  expect(text).toMatch(/^plain: 1 apply conflict.* · 1 more already there/);
+});
+
+test("a conflict in a plain manifest is named by that file wherever another file is open", async () => {
+  const { type, editor } = await start();
+  await type("plain/web.yaml", "replicas: 3", "replicas: 4");
+  const { text } = await editor.until(
+    async () => editor.statuses.get(changesStatusUri) ?? { text: "" },
+    (status) => status.text.includes("1 apply conflict"),
+  );
+  expect(text).toMatch(/^plain(?:\/web\.yaml)?: 1 apply conflict/);
+});
+
 test("an old conflict that blocks an edit says so, and a new one counts", async () => {
   const { type, viewWith, getTree, getStatus, getLenses } = await start();
   await type("plain/web.yaml", "web:1", "web:2");
