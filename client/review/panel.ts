@@ -7,6 +7,7 @@ import { randomUUID } from "node:crypto";
 import * as vscode from "vscode";
 import { renderReview } from "./markup.ts";
 import type { ReviewAction, ReviewState } from "./model.ts";
+import { reviewScript } from "./script.ts";
 import { reviewStyle } from "./style.ts";
 
 export interface ReviewPanel {
@@ -22,26 +23,6 @@ interface PanelListeners {
 
 /** The web view's type. A keybinding in package.json refers to it. */
 const viewType = "fieldOwnership.review";
-
-/** The web view's script. When it replaces the markup, it restores the focus and the expanded groups. */
-const script = `
-const vscode = acquireVsCodeApi();
-const main = document.querySelector("main");
-window.addEventListener("message", ({ data }) => {
-  const focusedKey = document.activeElement?.dataset.key;
-  const openKeys = [...main.querySelectorAll("details[open]")].map((details) => details.dataset.key);
-  main.innerHTML = data;
-  for (const element of main.querySelectorAll("[data-key]")) {
-    if (openKeys.includes(element.dataset.key)) element.open = true;
-    if (element.dataset.key === focusedKey) element.focus({ preventScroll: true });
-  }
-});
-main.addEventListener("click", ({ target }) => {
-  const action = target.closest("button")?.dataset.action;
-  if (action !== undefined) vscode.postMessage(JSON.parse(action));
-});
-vscode.postMessage({ kind: "ready" });
-`;
 
 export function openReviewPanel(title: string, { onAction, onFocusChange, onClose }: PanelListeners): ReviewPanel {
   const options = { enableScripts: true, enableForms: false, localResourceRoots: [] };
@@ -65,10 +46,11 @@ export function openReviewPanel(title: string, { onAction, onFocusChange, onClos
 <html lang="en">
 <head>
 <meta charset="utf-8">
+<title>Review</title>
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'; script-src 'nonce-${nonce}'">
 <style nonce="${nonce}">${reviewStyle}</style>
 </head>
-<body><main></main><script nonce="${nonce}">${script}</script></body>
+<body><main></main><div id="announcement" class="unseen" role="status"></div><script nonce="${nonce}">${reviewScript}</script></body>
 </html>`;
   return {
     show(state) {

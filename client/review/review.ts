@@ -95,8 +95,12 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
 
   async function choose(open: OpenReview, rowId: string, choice: string): Promise<void> {
     const { state, scope } = open;
-    open.scope = { ...scope, choices: { ...scope.choices, [rowId]: choice } };
-    const rows = state.review.rows.map((row) => (row.id === rowId ? { ...row, chosen: choice, remarks: [] } : row));
+    const { coupledIds = [] } = state.review.rows.find(({ id }) => id === rowId) ?? {};
+    const otherChoices = Object.entries(scope.choices ?? {}).filter(([id]) => !coupledIds.includes(id));
+    open.scope = { ...scope, choices: { ...Object.fromEntries(otherChoices), [rowId]: choice } };
+    const rows = state.review.rows.map((row) =>
+      row.id === rowId ? { ...row, chosen: choice, warnings: [], remarks: [], settlement: undefined } : row,
+    );
     show(open, { ...state, phase: "checking", review: { ...state.review, rows } });
     await refresh(open);
   }

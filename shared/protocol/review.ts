@@ -3,6 +3,7 @@
  * proposed edits. "Remove Fields I Don't Own", Preview Apply and taking over a field all use the same review.
  */
 
+import type { FieldDiff } from "../fieldDiff.ts";
 import type { Intent } from "../intents.ts";
 import type { RequestType, TextPosition, TextRange } from "../messages.ts";
 
@@ -59,6 +60,10 @@ export interface UnitChoice {
 
 export interface Review {
   readonly title: string;
+  /** How much is left to decide: "1 of 5 conflicts is open". */
+  readonly heading: string;
+  /** What is reviewed, and against which cluster: "orders.yaml · prod-eu". */
+  readonly subject: string;
   /** The id of the unit, to be sent with further requests. */
   readonly unit: string;
   readonly unitName?: string | undefined;
@@ -68,6 +73,8 @@ export interface Review {
   readonly rows: readonly ReviewRow[];
   /** What the apply will change in the cluster once the user has carried out `steps`, most serious first. */
   readonly consequences: readonly string[];
+  /** The same in one line: "1 traffic change · pods restart · 2 other changes". */
+  readonly consequenceSummary: string;
   readonly files: readonly EditedFile[];
   /**
    * The URIs of the open files that the verdict depends on. They must be saved, because an apply reads them from disk.
@@ -86,23 +93,33 @@ export interface VerdictAfterEdits {
   readonly text: string;
 }
 
+/** One question: a field, or the contested fields whose values are valid only together. */
 export interface ReviewRow {
   readonly id: string;
+  /** The ids of the row's other fields. They follow the choice for `id`, unless they have one of their own. */
+  readonly coupledIds: readonly string[];
   readonly name: string;
   /** The object's display name, such as "Deployment shop/web". */
   readonly object: string;
-  /** Who else sets the field, and to what. */
-  readonly detail: string;
+  /** Who else wrote a contested field, such as "kubectl edit", and that manager's last write in RFC 3339. */
+  readonly writer?: string | undefined;
+  readonly writtenAt?: string | undefined;
+  readonly diff: FieldDiff;
+  /** Whether Compare shows more than `diff`, as for a text or a list. */
+  readonly isComparable: boolean;
   readonly choices: readonly ReviewChoice[];
   readonly chosen?: string | undefined;
-  /**
-   * Sentences that say what the chosen resolution does. If none is chosen, they say who changed the field, or why no
-   * resolution is offered.
-   */
+  /** The harm that the chosen resolution does. */
+  readonly warnings: readonly string[];
+  /** What else the lines do not show, such as an edit of another file. */
   readonly remarks: readonly string[];
+  /** Why a resolution is not among the choices, one sentence each. */
+  readonly obstacles: readonly string[];
   readonly isContested: boolean;
   /** Whether the apply fails until the field has a choice. */
   readonly needsChoice: boolean;
+  /** Set if force takes nothing from anybody. This sentence then stands in place of the lines and choices. */
+  readonly settlement?: string | undefined;
   /** The heading under which rows that need no attention are folded. */
   readonly group?: string | undefined;
 }
@@ -110,10 +127,8 @@ export interface ReviewRow {
 export interface ReviewChoice {
   readonly id: string;
   readonly label: string;
-  /** A longer form of `label` that says what the choice does, such as "Remove replicas from the file". */
-  readonly title: string;
-  /** What a resolution does, shown beside its button. */
-  readonly effect?: string | undefined;
+  /** What the choice does, for its tooltip and for a screen reader: "Copies the live 5 into your files". */
+  readonly effect: string;
   readonly isRecommended: boolean;
 }
 
@@ -132,8 +147,8 @@ export interface ReviewStep {
   readonly kind: "command" | "option" | "undo" | "instruction";
   readonly text: string;
   /**
-   * The text for the user to copy. A patch command gets it only once the review is accepted, because the patch file is
-   * not written until then.
+   * The text for the user to copy. A command with a patch gets it only once the review is accepted, because the patch
+   * file is not written until then.
    */
   readonly line?: string | undefined;
 }

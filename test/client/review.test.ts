@@ -7,18 +7,25 @@ const row: ReviewRow = {
   id: "r",
   name: "image",
   object: "Deployment web",
-  detail: "",
+  coupledIds: [],
+  diff: { lines: [], omittedCount: 0 },
+  isComparable: false,
   choices: [],
+  warnings: [],
   remarks: [],
+  obstacles: [],
   isContested: true,
   needsChoice: false,
 };
 const review: Review = {
   title: "Review",
+  heading: "1 conflict is decided",
+  subject: "web.yaml",
   unit: "u",
   verdict: { outcome: "succeeds", text: "The apply will succeed" },
   rows: [row],
   consequences: [],
+  consequenceSummary: "",
   files: [],
   sourceUris: [],
   steps: [],
@@ -30,6 +37,8 @@ const toState = (change: Partial<Review>, fileNames: readonly string[] = []): Re
   fileNames,
 });
 const failing = { verdict: { outcome: "fails", text: "" }, rows: [{ ...row, needsChoice: true }] } as const;
+const theirLine = { side: "theirs", change: "changed", text: "web:2", lostBy: ["keep-mine"], hunkIndex: 0 } as const;
+const myLine = { ...theirLine, side: "mine", text: "web:1", lostBy: ["take-theirs"] } as const;
 const command = { kind: "command", text: "Run", line: "kubectl patch" } as const;
 const option = { kind: "option", text: "Force", line: "--force-conflicts" } as const;
 
@@ -58,17 +67,41 @@ test("the copied line has the commands, and neither their undo nor a bare option
   expect(joinLinesToCopy([option])).toBe("--force-conflicts");
 });
 
+test.each([
+  [undefined, []],
+  ["keep-mine", ["web:2"]],
+  ["take-theirs", ["web:1"]],
+])("the choice %s strikes through %j, and says so to a screen reader", (chosen, lost) => {
+  const diff = { lines: [theirLine, myLine], omittedCount: 0 };
+  const markup = renderReview(toState({ rows: [{ ...row, diff, chosen }] }));
+  expect([...markup.matchAll(/, dropped<\/span><\/span> <code><del>([^<]*)/g)].map(([, text]) => text)).toEqual(lost);
+});
+
+test("the buttons keep their order, whichever is recommended", () => {
+  const toChoice = (id: string) => ({ id, label: id, effect: "", isRecommended: id === "leave" });
+  const markup = renderReview(toState({ rows: [{ ...row, choices: ["leave", "keep-mine", "merge"].map(toChoice) }] }));
+  expect(markup).toMatch(/>keep-mine<.*>merge<.*★<\/span>leave</);
+});
+
 test.each(["open", "done", "outdated"] as const)(
   "text from files and clusters never becomes markup in a review that is %s",
   (phase) => {
     const text = `"'><img src=x>`;
-    const choices = [{ id: text, label: text, title: text, effect: text, isRecommended: true }];
-    const hostileRow = { ...row, id: text, name: text, object: text, detail: text, choices, remarks: [text] };
+    const choices = [{ id: text, label: text, effect: text, isRecommended: true }];
+    const line = { ...theirLine, label: text, text: text + text + text, highlight: { start: 14, end: 28 } };
+    const hostileRow = {
+      ...row,
+      ...{ id: text, name: text, object: text, writer: text, writtenAt: text, isComparable: true, choices },
+      ...{ diff: { lines: [line], omittedCount: 1 }, warnings: [text], remarks: [text], obstacles: [text] },
+    };
     const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({ ...step, text, line: text }));
     const hostile = {
       verdict: { ...review.verdict, text },
+      heading: text,
+      subject: text,
+      consequenceSummary: text,
       folderWarning: text,
-      rows: [hostileRow, { ...hostileRow, group: text }],
+      rows: [hostileRow, { ...hostileRow, group: text, settlement: text, chosen: "remove" }],
       consequences: Array(9).fill(text),
       steps,
     };

@@ -17,6 +17,7 @@ export interface Locator {
   allInnerTexts(): Promise<string[]>;
   click(options: Patience): Promise<void>;
   hover(options: Patience): Promise<void>;
+  evaluate(read: (element: Readonly<Record<string, unknown>>) => unknown): Promise<unknown>;
 }
 
 interface Frame {
@@ -28,6 +29,7 @@ export interface Page extends Frame {
   readonly mouse: { move(x: number, y: number): Promise<void> };
   goto(url: string, options: Patience): Promise<unknown>;
   evaluate(script: string): Promise<string>;
+  setViewportSize(size: { readonly width: number; readonly height: number }): Promise<void>;
   screenshot(options: { readonly path: string }): Promise<unknown>;
   /** The page and all that is embedded in it, such as web views. */
   frames(): readonly { evaluate(script: string): Promise<string> }[];

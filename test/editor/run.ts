@@ -213,6 +213,14 @@ function actions(page: Page, clusterRequests: readonly string[]): Actions {
       await locateInWebView(selector, text).click({ timeout: Number(timeout) });
       await page.mouse.move(0, 0);
     },
+    measureInWebView: (selector) =>
+      locateInWebView(selector).evaluate(({ clientWidth, clientHeight, scrollWidth, scrollHeight }) => ({
+        width: clientWidth,
+        height: clientHeight,
+        scrollWidth,
+        scrollHeight,
+      })),
+    sizeWindow: (width, height) => page.setViewportSize({ width: Number(width), height: Number(height) }),
     standsStill: () => page.evaluate(standsStillScript),
     picture: (name) => page.screenshot({ path: path.join(screenshots, `${name}.png`) }),
     webViewText: async () => (await inFrames("document.body.innerText")).join("\n"),

@@ -33,6 +33,7 @@ export { checkSnapshot } from "./checkSnapshot.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
+export { getDisputeWords } from "./disputeWords.ts";
 export { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
 export {
   type FieldToLeave,
@@ -49,7 +50,7 @@ export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { listProposals } from "./proposals.ts";
-export { orderIntents } from "./recommendation.ts";
+export { findHarmlessForce, orderIntents } from "./recommendation.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";

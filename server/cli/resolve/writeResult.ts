@@ -1,9 +1,10 @@
 /** Writes the edits and the patch files of the chosen resolutions, and says what is left to do. */
 
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
-import { patchFolder, writeCommandFiles } from "../../commit/migrate/public.ts";
+import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { listRemainingSteps, type RemainingStep, takeFingerprint } from "../../unit/queries/public.ts";
 import type { Preview } from "../../unit/types/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import type { AdvisedCommand, PatchCommand } from "../../../shared/ownership/model/finding.ts";
-import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { composeCommandLine, patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { escapeInvisibleCharacters } from "../../checks/printers/public.ts";
 import { type WriteProblem, writeNewFile } from "./newFile.ts";
 
@@ -15,8 +15,6 @@ export interface PatchFile extends Pick<PatchCommand, "object" | "lineWithoutPat
   readonly name: string;
   readonly text: string;
 }
-
-export const patchFolder = "ownership-patches";
 
 /** With `.json`, `kubectl apply -R`, Flux and Argo CD would take a patch for a manifest. */
 const patchExtension = ".json-patch";

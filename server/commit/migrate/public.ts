@@ -1,7 +1,7 @@
 /** What other groups may use of this folder: planning a migration or a retirement, and its commands. */
 
 export { writeUndoScript } from "./commands.ts";
-export { type PastableCommand, patchFolder, writeCommandFiles } from "./patchFiles.ts";
+export { type PastableCommand, writeCommandFiles } from "./patchFiles.ts";
 export {
   describeMigrationVerdict,
   describeUncheckedInputs,

@@ -47,7 +47,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     });
     if (removal === undefined || text !== document.getText())
       return { problem: "The file has changed. Open the review again" };
-    const content = buildReviewContent(removal);
+    const content = buildReviewContent(removal, path.basename(toFilePath(uri) ?? uri));
     if (content === undefined) return explainEmptyReview(removal, focus !== undefined);
     const { edits, furtherFiles = [], sourceUris } = removal;
     const files = [{ path: toFilePath(uri) ?? uri, uri, text, edits }, ...furtherFiles].filter(

@@ -1,28 +1,14 @@
-/** Builds the review's content: its verdict, one row for each field, and the consequences of the choices. */
+/** Builds the review's content: its heading, its rows, the verdict, and the consequences of the choices. */
 
-import { labelIntent } from "../../../shared/intents.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
-import {
-  keepChoice,
-  type Review,
-  type ReviewProblem,
-  type ReviewRow,
-  removeChoice,
-} from "../../../shared/protocol/review.ts";
-import { capitalize, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import type { Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
+import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
-import { describeAuthor, describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
-import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../unit/types/public.ts";
+import type { Consequence } from "../../checks/rules/public.ts";
+import { summarizeEffects } from "../../unit/queries/public.ts";
+import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
+import { listReviewRows } from "./reviewRows.ts";
 
-type ReviewContent = Pick<
-  Review,
-  "title" | "unit" | "unitName" | "verdict" | "folderWarning" | "rows" | "consequences"
->;
-
-const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {
-  serverSet: "Server-set metadata and status",
-  default: "Defaults that the server fills in again",
-};
+type ReviewContent = Omit<Review, "files" | "sourceUris" | "steps" | "fingerprint">;
 
 export function getRemoveUnownedTitle({ isExportedLiveObject }: UnownedFieldRemoval): string {
   return isExportedLiveObject ? "Turn into a manifest" : "Remove fields I don't own";
@@ -32,21 +18,39 @@ export function hasRows({ fields, disputes }: UnownedFieldRemoval): boolean {
   return disputes.length > 0 || fields.some(({ state }) => state !== "locked");
 }
 
-/** Undefined if there is nothing to choose. */
-export function buildReviewContent(removal: UnownedFieldRemoval): ReviewContent | undefined {
-  const { unit, unitName, verdict, fields, disputes, isExportedLiveObject } = removal;
+/** Undefined if there is nothing to choose. `fileName` is that of the file from which the review was opened. */
+export function buildReviewContent(removal: UnownedFieldRemoval, fileName: string): ReviewContent | undefined {
+  const { unit, unitName, clusterName, verdict, siblings, isExportedLiveObject } = removal;
   if (verdict === undefined || !hasRows(removal)) return undefined;
-  const disputedIds = new Set(disputes.map(({ fieldId }) => fieldId));
-  const rows = [...disputes.map(toDisputeRow), ...fields.filter(({ id }) => !disputedIds.has(id)).map(toRemovalRow)];
+  const rows = listReviewRows(removal);
+  const name = unitName ?? formatList([fileName, ...(siblings?.areIncluded ? siblings.names : [])]);
+  const consequences = listConsequences(removal).map(toSanitizedLine);
   return {
     title: isExportedLiveObject ? "Turn into a manifest" : "Review",
+    heading: composeHeading(removal, rows),
+    subject: toSanitizedLine(clusterName === undefined ? name : `${name} · ${clusterName}`),
     unit,
     unitName: unitName && toSanitizedLine(unitName),
     verdict: { ...verdict, text: toSanitizedLine(verdict.text) },
     folderWarning: describeOmittedSiblings(removal),
-    rows: rows.map(sanitizeRow),
-    consequences: listConsequences(removal).map(toSanitizedLine),
+    rows,
+    consequences,
+    consequenceSummary: countConsequences(removal),
   };
+}
+
+/** Counts fields, as the status bar and kubectl do, even where two of them share a row. */
+function composeHeading({ disputes, fields }: UnownedFieldRemoval, rows: readonly ReviewRow[]): string {
+  if (disputes.length === 0)
+    return `${formatCount(fields.filter(({ state }) => state === "ticked").length, "field")} to remove`;
+  const noun = disputes.every(({ finding }) => finding.dispute.kind === "conflict") ? "conflict" : "contested field";
+  const total = formatCount(disputes.length, noun);
+  const openCount = rows
+    .filter(({ isContested, chosen }) => isContested && chosen === undefined)
+    .reduce((sum, { coupledIds }) => sum + 1 + coupledIds.length, 0);
+  if (openCount > 0 && openCount < disputes.length)
+    return `${openCount} of ${total} ${openCount === 1 ? "is" : "are"} open`;
+  return `${total} ${disputes.length === 1 ? "is" : "are"} ${openCount === 0 ? "decided" : "open"}`;
 }
 
 function describeOmittedSiblings({ siblings }: UnownedFieldRemoval): string | undefined {
@@ -54,78 +58,21 @@ function describeOmittedSiblings({ siblings }: UnownedFieldRemoval): string | un
   return toSanitizedLine(`If you apply the whole folder, it still fails on ${formatList(siblings.names)}`);
 }
 
-function toDisputeRow({ id, headline, finding }: ReviewedDispute): ReviewRow {
-  const { dispute, contested, fields = [finding.path] } = finding;
-  const choices = dispute.resolutions.map(({ intent, isRecommended }) => {
-    const label = labelIntent(intent);
-    const offer = contested?.offers.find((candidate) => candidate.intent === intent);
-    return { id: intent, label, title: offer?.title ?? label, effect: offer?.effect, isRecommended };
-  });
-  const name = formatList(fields.map(formatShortFieldPath));
-  return {
-    id,
-    name,
-    object: formatObjectKey(finding.object),
-    detail: headline,
-    choices,
-    chosen: dispute.chosen,
-    remarks: listDisputeRemarks(finding),
-    isContested: true,
-    needsChoice: finding.severity === "error" && dispute.chosen === undefined && choices.length > 0,
-  };
-}
-
-function listDisputeRemarks({ dispute, advice }: ReviewedDispute["finding"]): readonly string[] {
-  const chosen = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
-  if (chosen !== undefined) {
-    // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
-    const edits = chosen.editTexts.length === 0 ? [] : [`In your files: ${chosen.editTexts.join(", and ")}`];
-    // Show what the resolution's commands do. Taking over an object may require a command first, without which the
-    // former deployer would later delete the object.
-    const commandPreviews = chosen.commands.flatMap(({ preview = [], fixedPreview }) => fixedPreview ?? preview);
-    return [...edits, ...commandPreviews, ...describeCaveats(chosen).map(capitalize)];
-  }
-  const remarks = [...dispute.failures].map(
-    ([intent, reason]) => `"${labelIntent(intent)}" is not possible: ${reason}`,
-  );
-  const lead = dispute.resolutions.length === 0 ? advice : describeKnownAuthor(dispute);
-  return lead === undefined ? remarks : [lead, ...remarks];
-}
-
-/**
- * Describes who changed the field. Returns undefined if that is unknown: the review's row already names the other
- * manager, and a remark such as "not known" would seem to contradict the row.
- */
-function describeKnownAuthor(dispute: ReviewedDispute["finding"]["dispute"]): string | undefined {
-  const { evidence } = dispute;
-  const author = dispute.changedBy === "unknown" ? undefined : describeAuthor({ ...dispute, evidence: undefined });
-  return author === undefined || evidence === undefined ? author : `${author} (evidence: ${evidence})`;
-}
-
-function toRemovalRow({ id, name, object, reason, cause, state, isSafeToRemove }: LocatedUnownedField): ReviewRow {
-  const row = { id, name, object, detail: reason, remarks: [], isContested: false, needsChoice: false };
-  if (state === "locked") return { ...row, choices: [], group: "Cannot be removed" };
-  const choices = [
-    { id: removeChoice, label: "Remove", title: `Remove ${name} from the file`, isRecommended: isSafeToRemove },
-    { id: keepChoice, label: "Keep", title: `Keep ${name} in the file`, isRecommended: false },
-  ];
-  return {
-    ...row,
-    choices,
-    chosen: state === "ticked" ? removeChoice : keepChoice,
-    group: reason === "" ? groupsByCause[cause] : undefined,
-  };
-}
-
-function sanitizeRow(row: ReviewRow): ReviewRow {
-  return {
-    ...row,
-    name: toSanitizedLine(row.name),
-    object: toSanitizedLine(row.object),
-    detail: toSanitizedLine(row.detail),
-    choices: row.choices.map((choice) => ({ ...choice, title: toSanitizedLine(choice.title) })),
-    remarks: row.remarks.map(toSanitizedLine),
-  };
+/** Sums up the consequences, gravest first: "1 traffic change · pods restart · 2 other changes". */
+function countConsequences({ preview, fields, verdict }: UnownedFieldRemoval): string {
+  const consequences = preview?.effects.flatMap((effects) => effects.consequences) ?? [];
+  const count = (...categories: readonly Consequence["category"][]): number =>
+    consequences.filter(({ category }) => categories.includes(category)).length;
+  const parts = (["data", "permissions", "traffic"] as const)
+    .filter((category) => count(category) > 0)
+    .map((category) => formatCount(count(category), `${category} change`));
+  if (count("restart") > 0) parts.push("pods restart");
+  const otherCount = count("value", "bookkeeping");
+  if (otherCount > 0) parts.push(formatCount(otherCount, parts.length === 0 ? "change" : "other change"));
+  if (parts.length === 0) parts.push(verdict?.outcome === "succeeds" ? "No live value changes" : "no known change");
+  const lackCount = fields.filter(({ state, lack }) => state === "ticked" && lack !== undefined).length;
+  if (lackCount > 0 && parts.length === 1) parts.push(`a new cluster lacks ${formatCount(lackCount, "field")}`);
+  return parts.join(" · ");
 }
 
 function listConsequences({ preview, fields, problems, verdict }: UnownedFieldRemoval): readonly string[] {

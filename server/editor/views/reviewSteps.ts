@@ -32,9 +32,10 @@ function toReviewStep(step: RemainingStep, removal: UnownedFieldRemoval): Review
     case "prerequisite":
       return { kind: "instruction", text: step.text };
     case "command": {
-      const { purpose, lacksContext } = step.command;
-      const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}`;
-      return { kind: "command", text, line: step.line };
+      const { purpose, lacksContext, effect, patch, line } = step.command;
+      const folder = effect.kind === "installPlugin" ? ", in the repository's top folder" : "";
+      const text = `Run the command to ${purpose}${lacksContext ? ", against its cluster" : ""}${folder}`;
+      return { kind: "command", text, line: step.line ?? (patch === undefined ? line : undefined) };
     }
     case "apply":
       return toApplyStep(step.text, removal);
@@ -43,12 +44,14 @@ function toReviewStep(step: RemainingStep, removal: UnownedFieldRemoval): Review
 
 function toApplyStep(
   text: string,
-  { preview, applyLine, verdict, unitName, siblings }: UnownedFieldRemoval,
+  { preview, applyLine, isHelmRelease, verdict, unitName, siblings }: UnownedFieldRemoval,
 ): ReviewStep | undefined {
   const { commands = [], options = [] } = preview ?? {};
   if (options.length === 0)
     return commands.length > 0 && verdict?.outcome !== "fails" ? { kind: "instruction", text } : undefined;
-  if (applyLine !== undefined) return { kind: "command", text, line: applyLine };
+  // The editor knows a release's values files, but not a flag such as `--set` that a pipeline may add.
+  const reminder = isHelmRelease ? ". Add any other flags that you deploy with" : "";
+  if (applyLine !== undefined) return { kind: "command", text: text + reminder, line: applyLine };
   // Tell the user to use the option only for the reviewed files. If it were added to the apply of a whole folder, it
   // would also affect files that were not reviewed.
   const scope = unitName === undefined ? ` (${siblings?.areIncluded ? "these files" : "this file"} only)` : "";

@@ -167,6 +167,7 @@ function toOpenFileRemoval(scope: FixScope, version: number, { files, ...removal
     }),
     unit: getUnitId(scope),
     unitName: build?.name,
+    isHelmRelease: build?.release !== undefined,
     edits: files.find((edited) => edited.path === path)?.edits ?? [],
     furtherFiles: files.filter((edited) => edited.path !== path),
     sourceUris: [

@@ -46,6 +46,8 @@ export interface UnitRemoval {
   readonly preview?: Preview | undefined;
   /** The whole command of the apply, if it needs an option and is known. */
   readonly applyLine?: string | undefined;
+  /** The kubeconfig context of the live objects. Absent if they are saved ones. */
+  readonly clusterName?: string | undefined;
   /** Absent if the edits were not simulated. */
   readonly verdict?: VerdictAfterEdits;
 }
@@ -55,9 +57,26 @@ export interface ReviewedDispute {
   readonly id: string;
   /** The field's ID in the list of unowned fields, in case it is listed there too. */
   readonly fieldId: string;
-  /** A description of the dispute for its row in the review. The row's heading already names the field. */
-  readonly headline: string;
+  readonly objectId: string;
+  /** The ID of the field whose choice decides this one too, since their values are valid only together. */
+  readonly leadId: string | undefined;
+  /** The other managers' names, and the time of their last write. */
+  readonly writer: string;
+  readonly writtenAt: string | undefined;
+  /** Names the items or keys that only the live value has: "/webhooks", or "3 rules". */
+  readonly theirItems: string | undefined;
+  readonly hasAllTheirChanges: boolean;
+  /** Undefined unless the chosen resolution edits files. */
+  readonly edit: ReviewedEdit | undefined;
   readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
+}
+
+export interface ReviewedEdit {
+  readonly paths: readonly string[];
+  /** Whether it edits only the plain manifest that is reviewed. */
+  readonly isInOpenFile: boolean;
+  /** Whether it does no more than write the field's value, or delete the field from a plain manifest. */
+  readonly isPlain: boolean;
 }
 
 /** The removal as seen from an open file. */
@@ -66,6 +85,7 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly unit: string;
   /** The name of that unit; undefined for a plain manifest. */
   readonly unitName: string | undefined;
+  readonly isHelmRelease: boolean;
   /** Set if nothing is planned, because the user must first choose among these units. */
   readonly choices?: readonly UnitChoice[];
   /** The edits that remove the ticked fields, in text order. */

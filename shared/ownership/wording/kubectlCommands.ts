@@ -121,6 +121,9 @@ export function composeCommandLine(words: readonly string[]): string | undefined
   return line === undefined || unsafeCharacterPattern.test(line) ? undefined : line;
 }
 
+/** The folder into which the patches of commands are written. */
+export const patchFolder = "ownership-patches";
+
 /**
  * Builds the parts of a `kubectl patch` command that sends a JSON patch. Returns undefined if the object's name is not
  * safe on a command line.

@@ -1,6 +1,7 @@
 /** From a chart that nothing configures to the verdict of each release, by mouse. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
+import { conflictReviewSteps } from "./conflictReview.ts";
 import { contestedFieldSteps } from "./contestedFields.ts";
 import { agreeToConnect, chooseInMenu, open, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { firstFixSteps } from "./firstFixes.ts";
@@ -76,4 +77,5 @@ export const run: () => Promise<void> = suite({
   ...leaveToOwnerSteps,
   ...firstFixSteps,
   ...contestedFieldSteps,
+  ...conflictReviewSteps,
 });

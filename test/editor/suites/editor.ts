@@ -192,7 +192,11 @@ export async function openLiveObject(file: string, text: string): Promise<vscode
   });
 }
 
-const themes = { light: ["Default Light Modern", ".vs"], dark: ["Default Dark Modern", ".vs-dark"] } as const;
+const themes = {
+  light: ["Default Light Modern", ".vs"],
+  dark: ["Default Dark Modern", ".vs-dark"],
+  contrast: ["Default High Contrast", ".hc-black"],
+} as const;
 
 export async function inTheme(shade: keyof typeof themes): Promise<void> {
   const [theme, mark] = themes[shade];

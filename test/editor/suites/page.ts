@@ -53,6 +53,15 @@ export const textsInWebView = (selector: string): Promise<string[]> =>
 export const clickInWebView = (selector: string, text: string): Promise<unknown> =>
   ask("clickInWebView", selector, text, String(patience));
 
+/** The size of an element of the web view, and that of its content, in pixels. */
+export const measureInWebView = (selector: string): Promise<ElementSize> =>
+  ask("measureInWebView", selector) as Promise<ElementSize>;
+
+type ElementSize = Readonly<Record<"width" | "height" | "scrollWidth" | "scrollHeight", number>>;
+
+export const sizeWindow = (width: number, height: number): Promise<unknown> =>
+  ask("sizeWindow", String(width), String(height));
+
 /** Saves a screenshot under out/screenshots. */
 export const picture = (name: string): Promise<unknown> => ask("picture", name);
 

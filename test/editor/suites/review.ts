@@ -11,8 +11,8 @@ const toRowSelector = (field: string): string => `section.row[aria-label*=${JSON
 const isReviewOpen = (): boolean =>
   vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs).some(({ input }) => input instanceof vscode.TabInputWebview);
 
-/** Waits until the verdict at the top of the review says this. */
-export const showsVerdict = (text: string): Promise<unknown> => showsInWebView("header", text);
+/** Waits until the verdict in the review's footer says this. */
+export const showsVerdict = (text: string): Promise<unknown> => showsInWebView("footer .verdict", text);
 
 /** Waits until the review says this anywhere. */
 export const showsInReview = (text: string): Promise<unknown> => showsInWebView("main", text);

@@ -1,4 +1,4 @@
-/** Composes the full command of a forced apply for a unit that kubectl applies. Other tools get only an option name. */
+/** Composes the full command of a forced apply for a unit that kubectl applies. */
 
 import path from "node:path";
 import { composeForcedKubectlApply, type SavedFile } from "../../../checks/fixes/public.ts";

@@ -30,7 +30,8 @@ export function addPostRendererSteps(preview: Preview, objects: readonly UnitObj
   const installation = build.rendering.helmMajor === 3 ? [] : composeInstallation(formatPath(path.dirname(plugin)));
   return {
     ...preview,
-    commands: [...preview.commands, ...installation],
+    // The installation comes first: chained after another command, its `||` would hide that command's failure.
+    commands: [...installation, ...preview.commands],
     options: takesFlags ? [...preview.options, option] : preview.options,
   };
 }

@@ -1,11 +1,7 @@
-/**
- * Decides which disputes the removal of unowned fields covers, and which resolution each of them gets.
- * Invariant: in a review, only a recommended resolution is chosen for the user.
- */
+/** Decides which disputes the removal of unowned fields covers, and their resolutions if there is no review. */
 
-import { type Intent, intents } from "../../../../shared/intents.ts";
 import { chooseForUnowned, identifyDispute } from "../../../checks/resolutions/public.ts";
-import type { LocatedUnownedField, ReviewRequest } from "../../types/unowned.ts";
+import type { LocatedUnownedField } from "../../types/unowned.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
 import type { Steps } from "../resolutions/trial.ts";
 import { listDisputes, type UnitDispute, type UnitObject } from "../resolutions/unitObjects.ts";
@@ -36,29 +32,18 @@ export function selectDisputes(
   });
 }
 
-function isInScope({ object: { located } }: UnitDispute, { objects }: LineRemovalOptions): boolean {
+export function isInScope({ object: { located } }: UnitDispute, { objects }: LineRemovalOptions): boolean {
   return objects?.some(({ summary }) => summary.id === located.summary.id) ?? true;
 }
 
-/**
- * Chooses the resolution of a dispute, with or without a review. If the disputed field is also in the list of unowned
- * fields, `row` is its entry there.
- */
-export async function chooseResolution(
+/** If the disputed field is also in the list of unowned fields, `row` is its entry there. */
+export async function chooseUnasked(
   unitObjects: readonly UnitObject[],
   target: UnitDispute,
   row: LocatedUnownedField | undefined,
   earlier: Steps,
-  options: LineRemovalOptions,
+  { skipsCommands }: LineRemovalOptions,
 ): Promise<ResolvedDispute> {
-  const { review, skipsCommands } = options;
-  if (review !== undefined)
-    return resolveDispute(
-      unitObjects,
-      target,
-      { tries: "all", choose: () => readChoice(review, target, options) },
-      earlier,
-    );
   const wanted = chooseForUnowned(target.dispute, row?.isSafeToRemove === true);
   const resolved = await resolveDispute(
     unitObjects,
@@ -72,14 +57,4 @@ export async function chooseResolution(
   const lacksCommand = skipsCommands === true && choice?.proposal.liveChange !== undefined;
   if (!(choice?.hasSideEffects || choice?.hasDrawback || isPinned || lacksCommand)) return resolved;
   return { target, choice: undefined, finding: { ...finding, dispute: { ...finding.dispute, chosen: undefined } } };
-}
-
-function readChoice(
-  { choices }: ReviewRequest,
-  target: UnitDispute,
-  options: LineRemovalOptions,
-): Intent | "recommended" | undefined {
-  const choice = choices.get(identifyDispute(target.dispute));
-  if (choice !== undefined) return intents.find((intent) => intent === choice);
-  return isInScope(target, options) ? "recommended" : undefined;
 }

@@ -4,11 +4,12 @@
  */
 
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { explainNotLeaving, identifyDispute, toWrittenPath } from "../../../checks/resolutions/public.ts";
+import { explainNotLeaving, toWrittenPath } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -17,12 +18,13 @@ import type { FileEdits } from "../../types/fileEdits.ts";
 import type { LocatedUnownedField, UnitRemoval } from "../../types/unowned.ts";
 import type { FixScope } from "../leaveFields.ts";
 import { composeApplyLine } from "../resolutions/applyLine.ts";
+import { composeHelmLine } from "../resolutions/helmLine.ts";
 import type { ResolvedDispute } from "../resolutions/resolveDispute.ts";
 import { listScopeObjects } from "../resolutions/scopePlan.ts";
 import { noSteps, type Steps, tryChoices } from "../resolutions/trial.ts";
-import type { UnitDispute, UnitObject } from "../resolutions/unitObjects.ts";
+import { getSnapshot, type UnitDispute, type UnitObject } from "../resolutions/unitObjects.ts";
 import { findSourceFile } from "../sourceFiles.ts";
-import { chooseResolution, maxDisputes, selectDisputes } from "./disputeChoices.ts";
+import { chooseUnasked, maxDisputes, selectDisputes } from "./disputeChoices.ts";
 import {
   getFieldId,
   type LineRemoval,
@@ -32,7 +34,8 @@ import {
   unparsedMessage,
 } from "./lineRemovals.ts";
 import { leavePendingFields } from "./pendingFields.ts";
-import { composeRowHeadline } from "./rowHeadline.ts";
+import { type ChosenDispute, chooseInReview } from "./reviewedChanges.ts";
+import { toReviewedDispute } from "./reviewedDispute.ts";
 import { judgeApply, type ReviewExtent } from "./verdict.ts";
 
 /**
@@ -60,24 +63,29 @@ export async function planUnitRemoval(
     ];
 
   const removed = toSteps(removal);
-  const resolved: ResolvedDispute[] = [];
-  for (const target of disputes.filter((dispute) => !isRemoved(dispute, removal.fields))) {
-    const row = removal.fields.find(({ id }) => id === getDisputedFieldId(target));
-    resolved.push(await chooseResolution(objects, target, row, removed, options));
-  }
+  const { review } = options;
+  const targets = disputes.filter((dispute) => !isRemoved(dispute, removal.fields));
+  const resolved: ChosenDispute[] = [];
+  if (review !== undefined) resolved.push(...(await chooseInReview(objects, targets, removed, { ...options, review })));
+  else
+    for (const target of targets) {
+      const row = removal.fields.find(({ id }) => id === getDisputedFieldId(target));
+      resolved.push(await chooseUnasked(objects, target, row, removed, options));
+    }
   if (removal.fields.length + resolved.length === 0) return removal;
   const resolvedByFieldId = new Map(resolved.map((result) => [getDisputedFieldId(result.target), result]));
   return {
     ...removal,
     fields: removal.fields.map((field) => followResolution(field, resolvedByFieldId.get(field.id))),
-    disputes: resolved.map((result) => ({
-      id: identifyDispute(result.target.dispute),
-      fieldId: getDisputedFieldId(result.target),
-      headline: composeRowHeadline(result),
-      finding: result.finding,
-    })),
-    ...(await combineSteps(scope, extent, objects, resolved, removed, options.review !== undefined)),
+    disputes: resolved.map((result) => toReviewedDispute(result, getDisputedFieldId(result.target), scope)),
+    clusterName: findClusterName(objects),
+    ...(await combineSteps(scope, extent, objects, resolved, removed, review !== undefined)),
   };
+}
+
+function findClusterName([object]: readonly UnitObject[]): string | undefined {
+  const live = object && getSnapshot(object)?.live;
+  return getCommandContext(live && "source" in live ? live.source : undefined).context;
 }
 
 function getDisputedFieldId({ object, dispute }: UnitDispute): string {
@@ -131,7 +139,7 @@ async function combineSteps(
   scope: FixScope,
   extent: ReviewExtent,
   objects: readonly UnitObject[],
-  resolved: readonly ResolvedDispute[],
+  resolved: readonly ChosenDispute[],
   removed: Steps,
   isReviewed: boolean,
 ): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">> {
@@ -142,23 +150,32 @@ async function combineSteps(
   if ("failure" in trial)
     return { files: [], verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` } };
   const steps = trial.hasOpenConflict ? { ...trial.steps, options: [] } : trial.steps;
-  const preview = trial.hasOpenConflict ? { ...trial.preview, options: [] } : trial.preview;
+  // Force waits for the open conflicts. A post-renderer's flags must not, or forcing those would undo its patch.
+  const options = trial.preview.options
+    .filter(({ enablesEdits }) => !trial.hasOpenConflict || enablesEdits)
+    .map((option) => (option.enablesEdits ? { ...option, text: "the post-renderer" } : option));
+  const preview = { ...trial.preview, options };
   const verdict =
     (isReviewed ? askForChoices(resolved) : undefined) ??
     (await judgeApply(scope, extent, steps, preview.options, preview.effects));
   return {
     files: steps.files,
     preview,
-    applyLine: composeApplyLine([scope, ...extent.siblings], steps.options),
+    applyLine:
+      composeApplyLine([scope, ...extent.siblings], steps.options) ??
+      (options.length === 0 ? undefined : composeHelmLine(scope, options)),
     verdict,
   };
 }
 
 /** Undefined unless the apply fails for a field that has choices, of which none is taken. */
-function askForChoices(resolved: readonly ResolvedDispute[]): VerdictAfterEdits | undefined {
+function askForChoices(resolved: readonly ChosenDispute[]): VerdictAfterEdits | undefined {
   const open = resolved.filter(
-    ({ choice, finding }) =>
-      choice === undefined && finding.severity === "error" && finding.dispute.resolutions.length > 0,
+    ({ choice, finding, leadId }) =>
+      choice === undefined &&
+      leadId === undefined &&
+      finding.severity === "error" &&
+      finding.dispute.resolutions.length > 0,
   );
   if (open.length === 0) return undefined;
   const names = new Set(open.map(({ finding }) => formatShortFieldPath(finding.path)));

@@ -199,7 +199,7 @@ test("if removing the line would take another field with it, that is not offered
   expect(fixes.map(({ title }) => title).join()).not.toContain("Leave it to them");
   const shown = await review();
   expect(listRows(shown)).toEqual(["replicas: take-theirs keep-mine"]);
-  expect(shown.rows[0]?.remarks.join()).toContain("no value of the chart is known to remove it");
+  expect(shown.rows[0]?.obstacles.join()).toContain("no value of the chart is known to remove it");
   const forced = await review({ [shown.rows[0]?.id ?? ""]: "keep-mine" });
   expect(forced.steps).toMatchObject([{ kind: "option", line: expect.stringContaining("--force-conflicts") }]);
   expect(forced.consequences).toContainEqual(expect.stringContaining("replicas from 5 to 2"));

@@ -149,6 +149,7 @@ test("a take-over ends in a short command, whose patch and undo are written only
   });
   const shown = await chooseInReview(editor, { uri }, { replicas: "take-over" });
   expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these steps, the apply will succeed" });
+  expect(shown.rows[0]?.remarks.at(-1)).toBe("Writes its patch to ownership-patches/ in your workspace");
   expect(shown.rows[0]?.remarks[0]).toContain(
     'first make it let go without deleting the object: run "terraform state rm"',
   );
@@ -205,7 +206,7 @@ test("an edit after the review was shown changes its fingerprint", async () => {
   const { editor, uri } = await openContested(plainFiles);
   const shown = await requestReview(editor, { uri });
   expect(listRows(shown)).toEqual(["replicas: [leave] take-theirs keep-mine"]);
-  expect(shown.rows[0]?.remarks).toEqual(["In your files: remove replicas"]);
+  expect(shown.rows[0]?.remarks).toEqual(["Removes it from the file"]);
   expect(shown.consequences).toEqual(["No live value changes", "A new cluster would lack replicas (defaults to 1)"]);
   expect((await requestReview(editor, { uri })).fingerprint).toBe(shown.fingerprint);
   await editor.change(uri, manifest.replace("web:1", "web:2"));

@@ -81,10 +81,3 @@ test.each([
   const { verdict, siblings } = await review({ web: "take-theirs" });
   expect([verdict?.text, siblings]).toEqual([`After these edits, ${subject} will succeed`, undefined]);
 });
-
-test("a row does not repeat a long path", async () => {
-  const { review } = await openFolder({});
-  expect((await review({})).disputes.map(({ headline }) => headline)).toEqual([
-    '"ops" sets a (live "theirs", file "ours")',
-  ]);
-});

@@ -130,7 +130,7 @@ export function listTemplateEdits(field: RenderedField, release: Release): reado
     [key],
     true,
   );
-  const instruction = `print it in ${templateName} only without ${key}, and set that in ${path.basename(location.file)}`;
+  const instruction = `add the switch ${key} to the template ${templateName}, and turn it on in ${path.basename(location.file)}`;
   return texts === undefined ? [removal] : [{ instruction, texts, neutralFile: file }, removal];
 }
 

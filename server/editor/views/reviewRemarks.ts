@@ -1,0 +1,99 @@
+/** Words what the lines of a review's row do not show: a harm, an edit of another file, a later conflict. */
+
+import path from "node:path";
+import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
+import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
+import { droppedEditWords } from "../../checks/resolutions/public.ts";
+import type { Consequence } from "../../checks/rules/public.ts";
+import { describeCaveats } from "../../unit/queries/public.ts";
+import type { Resolution, ReviewedDispute } from "../../unit/types/public.ts";
+
+function findChosen({ finding: { dispute } }: ReviewedDispute): Resolution | undefined {
+  return dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
+}
+
+/** Undefined unless the chosen force takes nothing from anybody. */
+export function describeSettlement({ finding: { dispute }, hasAllTheirChanges }: ReviewedDispute): string | undefined {
+  if (!dispute.needsNoQuestion || dispute.chosen !== "keep-mine") return undefined;
+  return hasAllTheirChanges
+    ? "Your file has all their changes, so force keeps them"
+    : "Force takes nothing from anybody";
+}
+
+/** Lists the harm that the chosen resolution does to its own field. The footer has the consequences of all choices. */
+export function listWarnings(reviewed: ReviewedDispute): readonly string[] {
+  const chosen = findChosen(reviewed);
+  if (chosen === undefined) return [];
+  const { object, path: ownPath, fields = [ownPath] } = reviewed.finding;
+  const harms = chosen.effects
+    .filter((effects) => effects.object.kind === object.kind && effects.object.name === object.name)
+    .flatMap(({ consequences }) => consequences)
+    .filter((consequence) => fields.some((field) => pathsOverlap(field, consequence.path)))
+    .flatMap((consequence) => describeHarm(consequence, reviewed, chosen) ?? []);
+  return [...harms, ...(chosen.dropsEdit ? [droppedEditWords.remark] : [])].map(capitalize);
+}
+
+/** Undefined for a value that is only replaced with another, since the lines show both. */
+function describeHarm(
+  { category, change, text, isDestructive }: Consequence,
+  { theirItems }: ReviewedDispute,
+  { intent }: Resolution,
+): string | undefined {
+  if (isDestructive) return text;
+  if (category !== "data" && category !== "permissions" && category !== "traffic") return undefined;
+  if (change?.after === undefined) return text;
+  const overwrites = intent === "keep-mine" || intent === "take-over";
+  return overwrites && theirItems !== undefined ? `${category}: removes ${theirItems}` : undefined;
+}
+
+/** `members` are the fields of one row. */
+export function listRemarks(members: readonly ReviewedDispute[]): readonly string[] {
+  const remarks = members.flatMap((member) => {
+    const chosen = findChosen(member);
+    if (chosen === undefined) return member.leadId === undefined ? describeOpenField(member) : [];
+    return [
+      ...describeEdits(member, chosen),
+      ...describeNewFiles(member, chosen),
+      ...describeCommands(chosen),
+      ...describeCaveats({ ...chosen, dropsEdit: false }),
+    ];
+  });
+  return [...new Set(remarks)].map(capitalize);
+}
+
+/** The lines of a plain conflict speak for themselves. Other findings need their sentence. */
+function describeOpenField({ finding }: ReviewedDispute): readonly string[] {
+  const { dispute, verdict, advice } = finding;
+  const headline = composeShortHeadline(finding);
+  if (dispute.resolutions.length === 0 || dispute.adoption !== undefined)
+    return advice === undefined ? [headline] : [headline, advice];
+  if (dispute.hunks.length === 0) return [headline];
+  if (dispute.kind === "conflict" && (verdict === "fails" || verdict === "failsServerSide")) return [];
+  if (dispute.kind === "overwrite" && verdict === "changes") return ["otherwise the apply overwrites theirs"];
+  return [headline];
+}
+
+function describeEdits({ edit }: ReviewedDispute, { intent, editTexts }: Resolution): readonly string[] {
+  if (edit === undefined) return [];
+  // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
+  if (!edit.isPlain) return [`in your files: ${editTexts.join(", and ")}`];
+  if (!edit.isInOpenFile) return [`edits ${formatList(edit.paths.map((file) => path.basename(file)))}`];
+  return intent === "leave" ? ["removes it from the file"] : [];
+}
+
+function describeNewFiles({ edit }: ReviewedDispute, { files }: Resolution): readonly string[] {
+  const created = files.filter((file) => file.text === "" && edit?.paths.includes(file.path)).map((file) => file.path);
+  const [topmost] = created.toSorted((a, b) => path.dirname(a).length - path.dirname(b).length);
+  if (topmost === undefined) return [];
+  const folder = `${formatCount(created.length, "file")} in ${path.basename(path.dirname(topmost))}/`;
+  return [`creates ${created.length === 1 ? path.basename(topmost) : folder}, for you to commit`];
+}
+
+function describeCommands({ commands }: Resolution): readonly string[] {
+  // Taking over an object may require a step first, without which the former deployer would later delete the object.
+  const previews = commands.flatMap(({ preview = [], fixedPreview }) => fixedPreview ?? preview);
+  const hasPatch = commands.some(({ patch }) => patch !== undefined);
+  return hasPatch ? [...previews, `writes its patch to ${patchFolder}/ in your workspace`] : previews;
+}
