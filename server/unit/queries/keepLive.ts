@@ -84,7 +84,7 @@ function toChoices(object: UnitObject, fields: readonly ChosenField[]): readonly
   return [...groupBy(fields, ({ dispute }) => dispute).values()]
     .map(([field]) => ({ field, rank: getRank(field) }))
     .sort((a, b) => a.rank - b.rank)
-    .map(({ field: { dispute, proposal } }) => ({ object, dispute, proposal, isUnreviewed: true }));
+    .map(({ field: { dispute, proposal } }) => ({ object, dispute, proposal, isUnasked: true }));
 }
 
 function describeKept(

@@ -22,7 +22,7 @@ export interface ResolutionRequest {
   readonly tries: "all" | "needed";
   /** The intent to put into the recipe. With `recommended`, the field stays open if no resolution is recommended. */
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
-  /** Set if nobody reviews the choice, as with `fix`. It then never adds a post-renderer to the deployment. */
+  /** Set if nobody reviews the choice, as with `fix`. It becomes the `isUnasked` of each `Choice`. */
   readonly isUnasked?: true;
   /** Is called before each search of a chart, which may take seconds. `position` starts at 1. */
   readonly onChartSearch?: (position: number, fieldCount: number) => void;

@@ -84,7 +84,7 @@ export async function resolveDispute(
     intent !== undefined;
     intent = listNeededIntents().find(isOpenToTrial)
   ) {
-    const result = await tryIntent(objects, { ...target, mayPostRender: !request.isUnasked }, intent, earlier);
+    const result = await tryIntent(objects, { ...target, isUnasked: request.isUnasked }, intent, earlier);
     if ("failure" in result) failures.set(intent, result.failure);
     else passed.set(intent, result);
   }
@@ -150,7 +150,7 @@ function needsReview({ choice, trial: { preview } }: PassedProposal): boolean {
 /** Tries an intent's proposals until one passes. */
 async function tryIntent(
   objects: readonly UnitObject[],
-  target: UnitDispute & Pick<Choice, "mayPostRender">,
+  target: UnitDispute & Pick<Choice, "isUnasked">,
   intent: Intent,
   earlier: Steps | undefined,
 ): Promise<PassedProposal | SimulationFailure> {

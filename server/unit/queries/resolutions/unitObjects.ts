@@ -33,10 +33,11 @@ export interface UnitDispute {
 /** One proposal for one dispute. */
 export interface Choice extends Omit<UnitDispute, "finding"> {
   readonly proposal: Proposal;
-  /** Set if nobody reviews the edit. It may then neither change a file of other units, nor add a need for force. */
-  readonly isUnreviewed?: true;
-  /** Whether its edit may be a post-renderer, whose plugin and flags the user must then be told. */
-  readonly mayPostRender?: boolean;
+  /**
+   * Set if nobody reviews the edit, as with `fix`. It may then not change a file of other units, add a need for force, or
+   * add a post-renderer.
+   */
+  readonly isUnasked?: true | undefined;
 }
 
 /** Whether a choice also decides the field of another dispute. */

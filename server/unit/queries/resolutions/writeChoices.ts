@@ -143,7 +143,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const objectIndex = (build?.file ?? file).parts.indexOf(object.located.yamlDocument);
   const targets = listFieldChanges(choice).map((field) => ({ snapshot, objectIndex, field }));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
-  const isReviewed = choice.isUnreviewed !== true;
+  const isReviewed = !choice.isUnasked;
   const kept = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
     : keepLiveValues(
@@ -154,7 +154,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
           earlierTexts,
           mayEditSharedFiles: isReviewed,
           mayMoveFlags: isReviewed,
-          mayPostRender: choice.mayPostRender === true,
+          mayPostRender: isReviewed,
         },
         targets,
       ));
@@ -193,7 +193,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     field,
     new Map([...collectUnrenderedTexts(object.scope.context, unit), ...earlierTexts]),
     listBuildSnapshots(object.scope.context.analysis, object.scope.build),
-    choice,
+    { mayPostRender: !choice.isUnasked },
   );
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, removalPlace, drawback, otherUnitNames, sideEffects } = result;
