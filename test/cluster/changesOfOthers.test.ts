@@ -336,3 +336,55 @@ test("that rule is advised if the Application is in another repository", async (
   ]);
   expect((await run("resolve")).stdout).toMatch(advice);
 });
+
+const replacedTypes = [
+  [
+    "probe",
+    createDeployment({ livenessProbe: { httpGet: { path: "/health", port: 80 } } }),
+    inContainer({ livenessProbe: { httpGet: null, tcpSocket: { port: 80 }, periodSeconds: 7 } }),
+    inContainer({ livenessProbe: { httpGet: { path: "/health" }, periodSeconds: 7 } }),
+  ],
+  [
+    "volume",
+    createDeployment({}, { volumes: [{ name: "conf", configMap: { name: "conf" } }] }),
+    inPod({ volumes: [{ name: "conf", configMap: null, secret: { secretName: "conf" } }] }),
+    inPod({ volumes: [{ name: "conf", configMap: { name: "conf" } }] }),
+  ],
+] as const;
+
+test.each(replacedTypes)("keep-mine restores the type of a %s in one rollout", async (name, object, edit, expected) => {
+  const { apply, patch, get, runJson, runShell } = await deploy(`kept-${name}`, [object], "--server-side");
+  await patch("deployment", "strategic", edit);
+  const { metadata } = await get("deployment");
+  const { steps, succeeds } = await runJson(`resolve --choose ${name === "probe" ? "httpGet" : "configMap"}=keep-mine`);
+  expect({ steps, succeeds }).toMatchObject({ steps: [{ kind: "command" }], succeeds: true });
+  await runShell(steps[0].command);
+  await apply();
+  await apply();
+  expect(await get("deployment")).toMatchObject({ ...expected, metadata: { generation: metadata.generation + 1 } });
+  expect((await runJson("check")).findings).not.toContainEqual(expect.objectContaining({ severity: "error" }));
+});
+
+test("force ends a conflict over a notation with an update, but not with a manager that applies again", async () => {
+  const createQuota = (memory: string) => ({
+    apiVersion: "v1",
+    kind: "ResourceQuota",
+    spec: { hard: { memory, pods: "9" } },
+  });
+  const { apply, patch, kubectl, runJson } = await deploy("notation", [createQuota("1024Mi")], "--server-side");
+  for (const memory of ["2Gi", "1Gi"]) await patch("quota", "merge", { spec: { hard: { memory } } });
+  expect((await runJson("resolve")).fields).toMatchObject([{ chosen: "keep-mine" }]);
+  await apply("--force-conflicts");
+  await patch("quota", "merge", { spec: { hard: { memory: "1Gi" } } });
+  await apply();
+
+  const theirs = stringify({ ...createQuota("1Gi"), metadata: { name: "web" } });
+  const applyTheirs = () => kubectl("apply --server-side --field-manager tuner -f -", theirs);
+  await applyTheirs();
+  await apply("--force-conflicts");
+  await applyTheirs();
+  expect(await kubectl("apply --server-side -f app 2>&1 || true")).toContain('conflict with "tuner"');
+  expect((await runJson("resolve --yes --write")).fields).toMatchObject([{ chosen: "take-theirs" }]);
+  await applyTheirs();
+  await apply();
+});

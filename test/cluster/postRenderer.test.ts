@@ -106,6 +106,32 @@ test("the flags are given while another conflict is open, so forcing that keeps 
   expect(await shell("kubectl get secret serving -o jsonpath={.data}")).toContain("Y2VydA==");
 });
 
+test("another unit's force is not listed beside those flags", { timeout }, async () => {
+  const { shell, write, run, namespace } = await installRelease("helm4");
+  write(
+    "store/Chart.yaml",
+    "apiVersion: v2\nname: store\nversion: 1.0.0\ndependencies:\n- {name: queue, version: 1.0.0}\n",
+  );
+  await shell("mkdir store/charts && cp queue-1.0.0.tgz store/charts");
+  write(
+    ".field-ownership.yaml",
+    `paths:\n- {path: store/**, values: [prod.yaml], release: queue, namespace: ${namespace}}\n`,
+  );
+  const printExtra = (size: string) =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: extra}\ndata: {size: ${size}}\n`;
+  write("extra.yaml", printExtra("small"));
+  await shell("kubectl apply --server-side -f extra.yaml");
+  await shell(`kubectl patch configmap extra -p '{"data":{"size":"big"}}'`);
+  await shell(`${fillCertificate} && ${editSetting("mode", "edited")}`);
+  const line = "resolve -f store -f extra.yaml --server-side --choose-all queue=leave --choose size=keep-mine";
+  const { stdout: blocked, stderr } = await run(line);
+  expect(blocked, stderr).toMatch(/Apply \S+ with --post-renderer\S+ \S+ from now on\n/);
+  expect(blocked.slice(blocked.indexOf("Next:"))).not.toContain("--force-conflicts");
+  const decided = (await run(`${line} --choose mode=take-theirs`)).stdout;
+  expect(decided).toMatch(/pply extra\.yaml once with --force-conflicts/);
+  expect(decided).toMatch(/pply \S+ with --post-renderer/);
+});
+
 test("Helm 4 leaves a Secret's keys to its controller", { timeout }, async () => {
   const { shell, upgrade, runOnChart, followSteps, namespace } = await installRelease("helm4");
   await shell(fillCertificate);

@@ -17,6 +17,7 @@ import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import { findHarmlessForce } from "./recommendation.ts";
+import type { OptionText } from "./steps.ts";
 
 export interface IntentWords {
   /** For a menu, where the words follow the intent's label. */
@@ -320,9 +321,8 @@ export const droppedEditWords = {
 export function describeOptionStep({
   text,
   isPermanent,
-}: {
-  readonly text: string;
-  readonly isPermanent: boolean;
-}): string {
-  return isPermanent ? `apply with ${text} from now on` : `apply once with ${text}`;
+  unitName,
+}: Pick<OptionText, "text" | "isPermanent" | "unitName">): string {
+  const apply = unitName === undefined ? "apply" : `apply ${unitName}`;
+  return isPermanent ? `${apply} with ${text} from now on` : `${apply} once with ${text}`;
 }

@@ -29,6 +29,7 @@ import type { FieldConflict } from "../../../shared/ownership/prediction/predict
 import { findContestedField, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { findInvalidFields } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
@@ -107,6 +108,14 @@ export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid"
   if (kind !== "conflict") return undefined;
   if (findInvalidFields(snapshot).some(({ path }) => isAtOrBelow(path, field.path))) return "invalid";
   return findExclusiveFieldPairs(snapshot).some(({ path }) => isAtOrBelow(path, field.path)) ? "excluded" : undefined;
+}
+
+/** Why a live field that excludes the file's rules out `keep-mine`, phrased to end a sentence. */
+export function explainUnkeptExclusion(dispute: Dispute): string | undefined {
+  if (dispute.kind !== "excluded" && findForceObstacle(dispute) !== "excluded") return undefined;
+  const pair = findExclusiveFieldPairs(dispute.snapshot).find(({ path }) => isAtOrBelow(path, dispute.field.path));
+  if (pair === undefined || listProposals(dispute, "keep-mine").length > 0) return undefined;
+  return `this apply does not remove the live ${formatShortFieldPath(pair.stays)}. Change both fields in one kubectl edit`;
 }
 
 /**

@@ -49,7 +49,7 @@ export {
 export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
-export { listProposals } from "./proposals.ts";
+export { explainUnkeptExclusion, listProposals } from "./proposals.ts";
 export { findHarmlessForce, orderIntents } from "./recommendation.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";

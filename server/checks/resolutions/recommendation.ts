@@ -16,6 +16,7 @@ import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { isCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
@@ -87,8 +88,8 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (needsUsersJudgement(dispute)) return [];
   const harmlessForce = findHarmlessForce(dispute);
   if (harmlessForce === "ownEntry") return ["keep-mine", "take-over"];
-  // The live spelling comes first, since it needs no force, and also holds if the other manager applies again.
-  if (harmlessForce === "sameValue") return ["take-theirs", "keep-mine"];
+  if (harmlessForce === "sameValue")
+    return mayRestoreSpelling(dispute) ? ["take-theirs", "keep-mine"] : ["keep-mine", "take-theirs"];
   if (sendsLiveValue(dispute))
     return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   switch (authorship.changedBy) {
@@ -113,6 +114,20 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
       // that manager, unless the user would lose an edit or their own list items.
       return habit === "rewrites" && !mayDropOwnEdit(dispute) && !holdsOwnItems(dispute) ? ["leave"] : [];
   }
+}
+
+/**
+ * Whether the conflict over a notation may return after force, so that only the live spelling holds. A manager that
+ * applies its value again shares the field again. A custom resource is stored as it is sent, so a program's update with
+ * its own spelling takes the field back.
+ */
+function mayRestoreSpelling(dispute: Dispute): boolean {
+  const { snapshot, field, habit } = dispute;
+  if (hasStoppedDeploying(dispute)) return false;
+  return (
+    field.managers.some(({ operation }) => operation === "Apply") ||
+    (habit !== "hand" && !isBuiltInKind(snapshot.object))
+  );
 }
 
 function needsUsersJudgement(dispute: Dispute): boolean {

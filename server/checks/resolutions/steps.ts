@@ -78,6 +78,8 @@ export interface OptionText {
   readonly isPermanent: boolean;
   /** Set if the edits have no effect without it. It forces nothing, and so need not wait for open conflicts. */
   readonly enablesEdits?: boolean;
+  /** Set if the option is listed beside the applies of other units, which must not get it. */
+  readonly unitName?: string;
 }
 
 /**

@@ -13,6 +13,7 @@ import { getInitialReplicas } from "./leaveField.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import {
+  findHarmlessForce,
   isSpecificToLiveObject,
   mayDropOwnEdit,
   mayWidenAccess,
@@ -84,6 +85,9 @@ function mayLoseOwnEdit(dispute: Dispute, intent: Intent): boolean {
   return dropsOwnEdit(dispute, intent, false) || (!dispute.authorship.hasOwnEdit && mayDropOwnEdit(dispute));
 }
 
+/** These commands only edit files, so they write the live spelling also where one forced apply is recommended. */
 function findRecommendation(dispute: Dispute): Intent | undefined {
-  return recommendIntent(dispute, (intent) => listProposals(dispute, intent).length > 0);
+  const isAvailable = (intent: Intent): boolean => listProposals(dispute, intent).length > 0;
+  const prefersSpelling = findHarmlessForce(dispute) === "sameValue" && isAvailable("take-theirs");
+  return recommendIntent(dispute, (intent) => isAvailable(intent) && !(prefersSpelling && intent === "keep-mine"));
 }

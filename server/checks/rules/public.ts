@@ -13,7 +13,14 @@
 
 export { adviseApplyingChartCrds } from "./advice/charts.ts";
 export { describeDataLostByDeletion, findAbandonedClaims } from "./advice/dataLoss.ts";
-export { adviseOnManualEdit, findForceDamage, findOpenConflict, isInjectedValue } from "./advice/force.ts";
+export {
+  adviseOnManualEdit,
+  type ConflictingObject,
+  findForceDamage,
+  findOpenConflict,
+  isInjectedValue,
+  type OpenConflict,
+} from "./advice/force.ts";
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
 export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";
 export { hasPlatformOptOut } from "./advice/platforms.ts";

@@ -5,6 +5,7 @@ import { type Intent, intents } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { isPathNamed } from "../../checks/fixes/public.ts";
+import { findOpenConflict } from "../../checks/rules/public.ts";
 import type { DisputeReport, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
 import { requireChoice, UsageError } from "../flags/flags.ts";
 
@@ -30,6 +31,16 @@ export function listDisputedFields(plans: readonly Plan[]): readonly DisputedFie
 
 export function failsApply({ finding, dispute }: DisputedField): boolean {
   return dispute.kind === "conflict" || finding.severity === "error";
+}
+
+/** The name of a conflict that a comment or a setting hides. */
+export function findSuppressedConflict(plans: readonly Plan[]): string | undefined {
+  const conflict = findOpenConflict(plans.flatMap(({ objects }) => objects));
+  return conflict?.isSuppressed ? conflict.name : undefined;
+}
+
+export function describeSuppressedStep(name: string): string {
+  return `Stop ignoring the conflict on ${name}, and choose for it: force would overwrite it too`;
 }
 
 /** Such as `Deployment/shop/web:.spec.replicas`. */

@@ -11,6 +11,7 @@ import { labelIntent } from "../../../shared/intents.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import { describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
 import type { Plan, Preview } from "../../unit/types/public.ts";
@@ -19,7 +20,7 @@ import type { PlanRun } from "../model.ts";
 import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
-import { failsApply, listDisputedFields, namesField } from "./choices.ts";
+import { failsApply, findSuppressedConflict, listDisputedFields, namesField } from "./choices.ts";
 import { toJsonHunk } from "./hunkJson.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
 import { describeDisputedField, describeLeftOutField, findLineNumber } from "./resolutionText.ts";
@@ -28,6 +29,10 @@ import { judgeResult, type Verdict } from "./verdict.ts";
 export interface CombinedResult {
   readonly fields: readonly DisputedField[];
   readonly openFields: readonly DisputedField[];
+  /** The name of a conflict without a finding. It cannot be chosen for, and force would overwrite it. */
+  readonly suppressedConflict: string | undefined;
+  /** Whether an apply fails for a field that is not decided. Only options that enable an edit are then listed. */
+  readonly isBlocked: boolean;
   readonly preview: Preview;
   /** Why the choices cannot be carried out together. The preview is then empty. */
   readonly problem: string | undefined;
@@ -38,9 +43,9 @@ export function combineResult(run: PlanRun): CombinedResult {
   const { plans, getFileName } = run;
   const fields = listDisputedFields(plans);
   const openFields = fields.filter(({ dispute }) => dispute.chosen === undefined);
-  const recipes = plans.flatMap((plan) =>
-    plan.recipe?.kind === "tried" ? withoutEarlyOptions(plan.recipe, plan, openFields) : [],
-  );
+  const suppressedConflict = findSuppressedConflict(plans);
+  const isBlocked = suppressedConflict !== undefined || openFields.some(failsApply);
+  const recipes = listRecipes(plans, isBlocked);
   const [failure] = plans.flatMap(({ recipe, unit }) =>
     recipe?.kind === "failed" ? `in ${unit.name}, ${recipe.reason}` : [],
   );
@@ -62,15 +67,28 @@ export function combineResult(run: PlanRun): CombinedResult {
     lookupFiles: collect(({ lookupFiles }) => lookupFiles),
     publicTexts: collect(({ publicTexts }) => publicTexts),
     commands: [...new Map(collect(({ commands }) => commands).map((command) => [command.line, command])).values()],
-    options: [...new Map(collect(({ options }) => options).map((option) => [option.text, option])).values()],
+    options: [
+      ...new Map(collect(({ options }) => options).map((option) => [describeOptionStep(option), option])).values(),
+    ],
     effects: collect(({ effects }) => effects),
   };
-  return { fields, openFields, preview, problem, verdict: judgeResult(run, openFields, problem === undefined) };
+  const verdict = judgeResult(run, openFields, problem === undefined);
+  return { fields, openFields, suppressedConflict, isBlocked, preview, problem, verdict };
 }
 
-function withoutEarlyOptions(recipe: Preview, plan: Plan, openFields: readonly DisputedField[]): Preview {
-  const isBlocked = openFields.some((field) => field.plan === plan && failsApply(field));
-  return isBlocked ? { ...recipe, options: recipe.options.filter(({ enablesEdits }) => enablesEdits) } : recipe;
+/**
+ * The options of all units are printed as one step, so one unit's force also waits for the conflicts of another. Beside
+ * a post-renderer, whose flags fit only its own release, each option names its unit.
+ */
+function listRecipes(plans: readonly Plan[], isBlocked: boolean): readonly Preview[] {
+  const tried = plans.flatMap(({ recipe, unit }) => (recipe?.kind === "tried" ? { recipe, unitName: unit.name } : []));
+  const namesUnits = plans.length > 1 && tried.some(({ recipe }) => recipe.options.some((one) => one.enablesEdits));
+  return tried.map(({ recipe, unitName }) => ({
+    ...recipe,
+    options: recipe.options
+      .filter(({ enablesEdits }) => enablesEdits || !isBlocked)
+      .map((option) => (namesUnits ? { ...option, unitName } : option)),
+  }));
 }
 
 /** The open choices, the diff, and what the apply then changes. */

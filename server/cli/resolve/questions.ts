@@ -4,7 +4,7 @@ import type { Intent } from "../../../shared/intents.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { printLine, sanitizeLine } from "../terminal/printable.ts";
-import { type DisputedField, type FieldGroup, groupCoupledFields } from "./choices.ts";
+import { type DisputedField, type FieldGroup, groupCoupledFields, identifyField } from "./choices.ts";
 import { describeDisputedField } from "./resolutionText.ts";
 
 type Ask = NonNullable<CliEnvironment["ask"]>;
@@ -52,7 +52,9 @@ export async function askForChoices(
     else {
       const { intent, coversManager } = answer;
       const covered = coversManager ? sameManagerGroups.filter(([other]) => offers(other, intent)) : [];
-      answered.push({ groups: [group, ...covered], intent });
+      const answeredGroups = [group, ...covered];
+      const deleted = laterGroups.filter(([other]) => answeredGroups.some(([own]) => deletes(own, intent, other)));
+      answered.push({ groups: [...answeredGroups, ...deleted], intent });
     }
   }
 }
@@ -60,6 +62,12 @@ export async function askForChoices(
 function listIntentsById({ groups, intent }: AnsweredGroups): readonly (readonly [string, Intent])[] {
   if (intent === undefined) return [];
   return groups.flat().flatMap((field) => (offers(field, intent) ? [[field.id, intent] as const] : []));
+}
+
+/** Whether the field's resolution, a take-over, deletes the other field. */
+function deletes({ finding, dispute }: DisputedField, intent: Intent | undefined, other: DisputedField): boolean {
+  const { deletedPaths = [] } = dispute.resolutions.find((resolution) => resolution.intent === intent) ?? {};
+  return offers(other, intent) && deletedPaths.some((path) => identifyField({ ...finding, path }) === other.id);
 }
 
 function offers({ dispute }: DisputedField, intent: Intent | undefined): boolean {

@@ -14,7 +14,7 @@ import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
-import { listDisputedFields } from "./choices.ts";
+import { describeSuppressedStep, findSuppressedConflict, listDisputedFields } from "./choices.ts";
 
 /** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
 export const maxTriedDisputes = 25;
@@ -60,6 +60,8 @@ export function printRecipeSteps({ plans, getFileName }: PlanRun, resolveCommand
   const steps: string[] = [];
   if (otherErrorCount > 0)
     steps.push(`Correct the ${otherErrorCount === 1 ? "other error" : `${otherErrorCount} other errors`} above`);
+  const suppressedConflict = findSuppressedConflict(plans);
+  if (suppressedConflict !== undefined) steps.push(describeSuppressedStep(suppressedConflict));
   if (isTried) steps.push(...listSteps(fields, getFileName));
   else steps.push(`Choose for ${formatCount(conflictCount, "conflict")}, or take the recommendations`);
   const unitCount = new Set(fields.map(({ plan }) => plan)).size;

@@ -10,7 +10,7 @@ import type { Preview } from "../../unit/types/public.ts";
 import { writeRewrites } from "../fix/rewrites.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { failsApply } from "./choices.ts";
+import { describeSuppressedStep } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult } from "./combinedResult.ts";
 import { describeApplyAfterSteps, describeRunWithoutChoices } from "./verdict.ts";
@@ -84,7 +84,7 @@ export function printNextSteps(run: PlanRun, result: CombinedResult, written: Wr
 }
 
 function describeNextSteps(
-  { openFields, preview, verdict: { otherErrorCount, leftOutFields } }: CombinedResult,
+  { openFields, suppressedConflict, isBlocked, preview, verdict: { otherErrorCount, leftOutFields } }: CombinedResult,
   written: WrittenResult | undefined,
 ): readonly string[] {
   const steps: string[] = [];
@@ -103,7 +103,8 @@ function describeNextSteps(
     steps.push(`Follow the help above for ${formatCount(leftOutFields.length, "field")} without choices`);
   if (otherErrorCount > 0)
     steps.push(`Correct ${formatCount(otherErrorCount, "other error")}: see kubectl ownership check`);
-  const namesApply = !openFields.some(failsApply) || preview.options.some(({ enablesEdits }) => enablesEdits);
+  if (suppressedConflict !== undefined) steps.push(describeSuppressedStep(suppressedConflict));
+  const namesApply = !isBlocked || preview.options.length > 0;
   const remainingSteps = listRemainingSteps(preview, written?.commands ?? []);
   return [...steps, ...remainingSteps.filter(({ kind }) => kind !== "apply" || namesApply).map(describeStep)];
 }

@@ -125,10 +125,14 @@ const unparsedReason: NotCheckedReason = {
 };
 const noExtent: ApplyExtent = { conflicts: 0, errors: 0, fields: 0 };
 
-function measureExtent(snapshot: Snapshot, action: PlanAction): Pick<ObjectOutcome, "extent" | "restartsPods"> {
+function measureExtent(
+  snapshot: Snapshot,
+  action: PlanAction,
+): Pick<ObjectOutcome, "extent" | "conflictPaths" | "restartsPods"> {
   if (action === "fail") {
     const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
-    return { extent: { ...noExtent, errors, conflicts: predict(snapshot).conflicts.length } };
+    const conflictPaths = predict(snapshot).conflicts.map(({ path }) => path);
+    return { extent: { ...noExtent, errors, conflicts: conflictPaths.length }, conflictPaths };
   }
   // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as
   // removed.

@@ -9,13 +9,19 @@ import {
   verdictsOfChanges,
   warn,
 } from "../../../shared/ownership/model/finding.ts";
-import { findOpenConflict, ignoredEdit, removesObject, sharedObject } from "../../checks/rules/public.ts";
+import {
+  findOpenConflict,
+  ignoredEdit,
+  type OpenConflict,
+  removesObject,
+  sharedObject,
+} from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan, PredictedUnit, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 export function toPlan({ deployment, forceDamage, isSetAside, links: _, ...run }: PredictedUnit): Plan {
-  const openConflict = findOpenConflict(run.objects.flatMap(({ findings }) => findings));
+  const openConflict = findOpenConflict(run.objects);
   function toPlannedObject(object: PlannedObject): PlannedObject {
     if (object.findings.length === 0 && object.fate === undefined) return object;
     const findings = object.findings.flatMap(
@@ -44,12 +50,17 @@ function wordForOtherCluster(failure: UnitFinding): UnitFinding {
 
 /**
  * Replaces a finding's advice to force the apply, if forcing would do damage anywhere in the same apply. `damage`
- * describes what forcing would destroy, and is undefined if forcing is safe. Advice that calls force harmless is also
- * replaced while there is an `openConflict`.
+ * describes what forcing would destroy, and is undefined if forcing is safe. An `openConflict` also rules out advice that
+ * calls force harmless, and all advice to force if that conflict is suppressed.
  */
-export function withSafeAdvice<F extends Finding>(finding: F, damage: string | undefined, openConflict?: string): F {
+export function withSafeAdvice<F extends Finding>(
+  finding: F,
+  damage: string | undefined,
+  openConflict?: OpenConflict,
+): F {
   const { adviceWithoutForce, forceDamage, isForceHarmless } = finding;
-  const harm = damage ?? (isForceHarmless && openConflict && `overwrite ${openConflict}`);
+  const mustWait = openConflict !== undefined && (isForceHarmless || openConflict.isSuppressed);
+  const harm = damage ?? (mustWait ? `overwrite ${openConflict.name}` : undefined);
   if (harm === undefined || adviceWithoutForce === undefined) return finding;
   // If forcing does damage through this finding itself, its advice already warns about that.
   if (forceDamage !== undefined) return finding;

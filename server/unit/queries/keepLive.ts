@@ -16,14 +16,20 @@ import {
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { type ChosenField, type OmittedField, selectLiveFields } from "../../checks/fixes/public.ts";
-import { describeOption } from "../../checks/resolutions/public.ts";
+import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
 import { type FixScope, isEditedInPlace } from "./leaveFields.ts";
 import { makePassingChoices } from "./resolutions/chooseMany.ts";
 import { listScopeObjects } from "./resolutions/scopePlan.ts";
 import type { TriedChoice } from "./resolutions/trial.ts";
-import { type Choice, getSnapshot, listDisputes, type UnitObject } from "./resolutions/unitObjects.ts";
+import {
+  type Choice,
+  findUndecidedConflict,
+  getSnapshot,
+  listDisputes,
+  type UnitObject,
+} from "./resolutions/unitObjects.ts";
 
 /** Limits the choices for a rendered unit in one run, since each one renders the unit at least once. */
 const maxRenderedChoices = 50;
@@ -53,6 +59,8 @@ export async function planKeepLiveRewrites(
     objects,
     isEditedInPlace(scope) ? choices : choices.slice(0, maxRenderedChoices),
   );
+  const madeChoices = [...results.values()].flatMap((result) => ("failure" in result ? [] : result));
+  const openConflict = findUndecidedConflict(objects, madeChoices);
   const untried = { failure: `only ${maxRenderedChoices} fields are tried at a time. Run the command again` };
   const outcomes = selections.flatMap(({ snapshot, chosen, omitted }) => [
     ...omitted.map((field) => ({ file: noFile, outcome: describeOmitted(snapshot, field) })),
@@ -65,7 +73,7 @@ export async function planKeepLiveRewrites(
         };
       // One value may set several fields, so an earlier edit may have made this change too.
       const file = result.editedPaths?.[0] ?? steps.files.at(-1)?.path ?? noFile;
-      return { file, outcome: describeKept(field, result, chosen) };
+      return { file, outcome: describeKept(field, result, chosen, openConflict?.name) };
     }),
   ]);
   const outcomesByFile = groupBy(outcomes, ({ file }) => file);
@@ -91,6 +99,7 @@ function describeKept(
   { path, live, sent, managers, isMoving }: ChosenField,
   { dispute: { snapshot }, proposal, otherChanges = [] }: TriedChoice,
   chosen: readonly ChosenField[],
+  openConflictName: string | undefined,
 ): KeepLiveOutcome {
   const { writes = [], coupled = [], displaced = [], options = [] } = proposal;
   const value = writes.find((write) => equalPaths(write.path, path))?.value ?? live;
@@ -98,7 +107,11 @@ function describeKept(
     (other) => !chosen.some((field) => equalPaths(field.path, other)),
   );
   const changedNames = [...unchosenPaths.map(formatShortFieldPath), ...otherChanges];
-  const warnings = options.map((option) => `apply once with ${describeOption(snapshot, option, options).text}`);
+  const warnings = options.map((option) =>
+    openConflictName === undefined
+      ? describeOptionStep(describeOption(snapshot, option, options))
+      : `it needs one forced apply. Don't force yet: that would also overwrite ${openConflictName}`,
+  );
   if (isMoving)
     warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
   if (changedNames.length > 0) warnings.push(`the edit also changes ${formatList(changedNames)}`);

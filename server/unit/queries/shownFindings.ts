@@ -2,7 +2,7 @@
 
 import { findForceDamage, findOpenConflict } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
-import { listObjectFindings } from "../analysis/fileObjects.ts";
+import { listConflictingObjects, listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import { listChartLineNotes, listFindingsFromFile } from "../builds/sourceLocations.ts";
@@ -29,7 +29,7 @@ export function listShownFindings(
     if (findings.every(({ adviceWithoutForce }) => adviceWithoutForce === undefined)) return findings;
     const appliedFindings = listObjectFindings(analysis, appliedFile);
     const damage = findForceDamage(appliedFindings);
-    const openConflict = findOpenConflict(appliedFindings);
+    const openConflict = findOpenConflict(listConflictingObjects(analysis, appliedFile));
     return findings.map((finding) => withSafeAdvice(finding, damage, openConflict));
   }
 

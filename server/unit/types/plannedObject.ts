@@ -102,6 +102,8 @@ export interface ObjectOutcome {
   /** Why the object was not checked. Present if and only if `action` is `notChecked` or `outOfScope`. */
   readonly notChecked?: NotCheckedReason;
   readonly extent: ApplyExtent;
+  /** The fields on which the apply conflicts, whether or not a finding reports them. */
+  readonly conflictPaths?: readonly FieldPath[];
   /** Whether the update changes the pod template. */
   readonly restartsPods?: true;
   /** The reasons why the real result may differ from the predicted `action`. Each becomes a gap of the plan. */

@@ -60,6 +60,8 @@ export interface Resolution extends Preview {
   readonly dropsEdit: boolean;
   /** The object's other contested fields that it decides too, since their values are valid only together. */
   readonly coupledPaths: readonly FieldPath[];
+  /** The paths of the object's other findings whose fields its take-over deletes, so that they need no question. */
+  readonly deletedPaths: readonly FieldPath[];
   readonly nextApply: NextApply;
   readonly laterEdit: LaterEdit;
   /** The apply's other conflicts, which the steps either leave open or force too. */

@@ -223,3 +223,43 @@ describe("a program that applied a copy of the whole object", () => {
     expect((await setUpCopy(settledLive).runJson("check")).findings).toEqual([]);
   });
 });
+
+/** A command is built only for a live object that its patch can be tied to. */
+function setUpWithIdentity(text: string, liveText: string) {
+  const workspace = setUp(text, liveText);
+  const object = JSON.parse(printLive(text, liveText));
+  Object.assign(object.metadata, { uid: "a1", resourceVersion: "7" });
+  writeFileSync(path.join(workspace.root, "live.json"), JSON.stringify(object));
+  return workspace;
+}
+
+describe("a take-over that deletes the field of another finding", () => {
+  const setUpLeftover = () =>
+    setUpWithIdentity(
+      "kind: ConfigMap\nmetadata:\n  labels:\n    mode: fast\ndata:\n  size: big\n  tier: web\n",
+      "metadata:\n  labels:\n    mode: slow # @helm\ndata:\n  size: big # @helm @ci\n  tier: web # @helm @ci\n  debug: 'on' # @helm\n",
+    );
+
+  test("answers that question too", async () => {
+    const { code, stdout } = await setUpLeftover().run("resolve --write", answering("1"));
+    expect(stdout).toMatch(/\(1\/2\) .*mode.*\n(?:.*\n)+ +deletes data\.debug/);
+    expect(stdout).not.toContain("(2/2)");
+    expect(code).toBe(0);
+  });
+
+  test("leaves no field open after a flag, unless another flag keeps it", async () => {
+    const { runJson } = setUpLeftover();
+    expect(await runJson("resolve --choose mode=take-over")).toMatchObject({ open: 0, resolved: true });
+    const { fields } = await runJson("resolve --choose mode=take-over --choose debug=take-theirs");
+    expect(fields.map(({ chosen }: { chosen: string }) => chosen).sort()).toEqual(["take-over", "take-theirs"]);
+  });
+});
+
+test("a replaced probe has no keep-mine under a client-side apply, and resolve says why", async () => {
+  const { root } = setUpWithIdentity(
+    `${settled}        livenessProbe:\n          httpGet: {port: 80}\n`,
+    `${settledLive}        livenessProbe:\n          tcpSocket:\n            port: 80 # @kubectl-edit=Update\n`,
+  );
+  const { stdout } = await cli("resolve -f web.yaml --live live.json --apply-with client-side", { cwd: root });
+  expect(stdout).toMatch(/this apply does not remove the live .*tcpSocket\. Change both fields in one kubectl edit/);
+});

@@ -65,17 +65,40 @@ describe("a file that has every hunk of the other manager", () => {
 });
 
 describe("while another object of the apply has an open conflict", () => {
-  test("force is not recommended, and the advice says why", async () => {
-    const [finding] = (await setUpText(merged, "").runJson("check")).findings;
+  const ignoreComment = " # field-ownership-ignore: apply-conflict it is being tried out";
+  const states = [
+    ["reported", ""],
+    ["suppressed", ignoreComment],
+  ];
+
+  test.each(states)("force is not recommended, and the advice says why, if that conflict is %s", async (_, comment) => {
+    const [finding] = (await setUpText(merged, comment).runJson("check")).findings;
     expect(finding.advice).toContain("Don't force yet: that would also overwrite data.mode");
     expect(finding.advice).not.toContain("--force-conflicts");
     expect(listRecommended(finding)).toEqual([]);
   });
 
-  test.each([
-    ["reported", ""],
-    ["suppressed", " # field-ownership-ignore: apply-conflict it is being tried out"],
-  ])("--yes does not force, if that conflict is %s", async (state, comment) => {
+  test("no force is advised or listed as a step beside a suppressed conflict, even for a merge", async () => {
+    const { run, runJson } = setUpText(base.replace("30", "60"), ignoreComment);
+    const step = "Stop ignoring the conflict on data.mode";
+    const [finding] = (await runJson("check")).findings;
+    expect(finding.advice).toContain("Don't force yet: that would also overwrite data.mode");
+    expect(finding.advice).not.toContain("--force-conflicts");
+    expect((await run("check")).stdout).toContain(`1. ${step}`);
+    const { code, stdout } = await run("resolve --yes");
+    expect(stdout).toContain(step);
+    expect(stdout).not.toContain("--force-conflicts");
+    expect(code).toBe(1);
+    expect((await runJson("resolve --yes")).steps).toMatchObject([{ kind: "edit" }]);
+  });
+
+  test("fix --keep-live names no flag for its merge", async () => {
+    const { stdout, stderr } = await setUpText(base.replace("30", "60"), "").run("fix --keep-live");
+    expect(stdout + stderr).toContain("Don't force yet: that would also overwrite data.mode");
+    expect(stdout + stderr).not.toContain("--force-conflicts");
+  });
+
+  test.each(states)("--yes does not force, if that conflict is %s", async (state, comment) => {
     const { fields, steps } = await setUpText(merged, comment).runJson("resolve --yes");
     expect(fields).toMatchObject(state === "reported" ? [{ chosen: null }, { chosen: null }] : [{ chosen: null }]);
     expect(JSON.stringify(steps)).not.toContain("force");
@@ -118,15 +141,23 @@ describe("a conflict with our own older entry", () => {
   });
 });
 
-test.each([
-  ["can be edited", "1024Mi", "take-theirs"],
-  ["cannot be edited", "&size 1024Mi\n    limits.memory: *size", "keep-mine"],
-])("a value in another notation is respelled, or else forced: the file %s", async (_, size, intent) => {
-  const { runJson } = setUp(
-    `kind: ResourceQuota\nspec:\n  hard:\n    memory: ${size}\n`,
-    "spec:\n  hard:\n    memory: 1Gi # @kubectl-edit=Update\n",
-  );
-  const [field] = (await runJson("resolve")).fields;
-  expect(listRecommended(field)).toEqual([intent]);
-  expect(field.chosen).toBe(intent === "keep-mine" ? intent : null);
+describe("a value in another notation", () => {
+  const setUpQuota = (owner: string, size = "1024Mi") =>
+    setUp(`kind: ResourceQuota\nspec:\n  hard:\n    memory: ${size}\n`, `spec:\n  hard:\n    memory: 1Gi # ${owner}\n`);
+
+  test.each([
+    ["an edit by hand", "@kubectl-edit=Update", "1024Mi", "keep-mine"],
+    ["a manager that may apply it again", "@tuner", "1024Mi", "take-theirs"],
+    ["such a manager, if the file cannot be edited", "@tuner", "&size 1024Mi\n    limits.memory: *size", "keep-mine"],
+  ])("is forced unasked, unless only the live spelling holds: %s", async (_, owner, size, intent) => {
+    const [field] = (await setUpQuota(owner, size).runJson("resolve")).fields;
+    expect(listRecommended(field)).toEqual([intent]);
+    expect(field.chosen).toBe(intent === "keep-mine" ? intent : null);
+  });
+
+  test.each(["fix", "fix --unowned"])("is still respelled by %s, which cannot force", async (command) => {
+    const { run, read } = setUpQuota("@kubectl-edit=Update");
+    await run(`${command} --write`);
+    expect(read()).toContain("memory: 1Gi");
+  });
 });

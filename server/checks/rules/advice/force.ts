@@ -3,7 +3,7 @@
  * apply, so one such conflict rules it out for the whole apply.
  */
 
-import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { deletesClaims } from "../../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import type { Advice, Finding } from "../../../../shared/ownership/model/finding.ts";
@@ -16,6 +16,7 @@ import {
 } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { isEmptySecretValue, listFilledSecretKeys, wasWrittenByPerson } from "./secrets.ts";
 
 /** An injector's string that is longer than this is taken to be a certificate or a key rather than a setting. */
@@ -54,13 +55,40 @@ export function findForceDamage(findings: readonly Pick<Finding, "forceDamage">[
   return findings.find(({ forceDamage }) => forceDamage !== undefined)?.forceDamage;
 }
 
-/** The name of a field that a forced apply would take from another manager. */
-export function findOpenConflict(findings: readonly Finding[]): string | undefined {
-  const conflict = findings.find(({ code, isForceHarmless }) => conflictCodes.includes(code) && !isForceHarmless);
-  return conflict && formatShortFieldPath(conflict.path);
+/** An object of an apply. `conflictPaths` come from the prediction, so no setting or comment hides one. */
+export interface ConflictingObject {
+  readonly conflictPaths?: readonly FieldPath[] | undefined;
+  readonly findings: readonly Pick<Finding, "path" | "isForceHarmless">[];
 }
 
-const conflictCodes: readonly string[] = ["apply-conflict", "self-conflict"];
+export interface OpenConflict {
+  readonly name: string;
+  /** Set if it has no finding, so that the user cannot weigh it against any advice to force. */
+  readonly isSuppressed: boolean;
+}
+
+/**
+ * Finds an undecided field that a forced apply of these objects would take from another manager. A suppressed conflict
+ * comes first.
+ */
+export function findOpenConflict<Applied extends ConflictingObject>(
+  objects: readonly Applied[],
+  isDecided: (object: Applied, path: FieldPath) => boolean = () => false,
+): OpenConflict | undefined {
+  let reported: OpenConflict | undefined;
+  for (const object of objects) {
+    const { conflictPaths = [], findings } = object;
+    if (conflictPaths.length === 0) continue;
+    const findingsByPath = groupBy(findings, ({ path }) => printPath(path));
+    for (const path of conflictPaths) {
+      const ownFindings = findingsByPath.get(printPath(path));
+      if (ownFindings?.some(({ isForceHarmless }) => isForceHarmless) || isDecided(object, path)) continue;
+      if (ownFindings === undefined) return { name: formatShortFieldPath(path), isSuppressed: true };
+      reported ??= { name: formatShortFieldPath(path), isSuppressed: false };
+    }
+  }
+  return reported;
+}
 
 /**
  * Pairs advice that recommends a forced apply with the advice to show instead if any finding of that apply has a

@@ -15,7 +15,7 @@ import type { Rule } from "../rule.ts";
  *
  * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's
  * command. Otherwise `kubectl ownership resolve` writes the other field into your file in place of yours, or gives the
- * command that removes the other field, if that can go alone. If it cannot, change both fields in the live object once
+ * command that lets a server-side apply remove the other field. Failing that, change both fields in the live object once
  * with `kubectl patch` or `kubectl edit`, or have the other field removed where it comes from.
  */
 export const excludedField: Rule = {

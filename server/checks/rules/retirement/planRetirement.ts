@@ -252,6 +252,25 @@ interface StepRequest extends Pick<Retirement, "entries" | "withheld"> {
   readonly snapshot: Snapshot;
   readonly applier: DecidedApplier;
   readonly target: KubectlObjectTarget;
+  /** If set, only these fields and those below them are moved. */
+  readonly only?: FieldSet;
+}
+
+/**
+ * Plans the patch that passes these fields alone to a server-side applier, whose next apply then deletes them. Their
+ * managers keep all other fields.
+ */
+export function planRemovalByApply(
+  snapshot: Snapshot,
+  target: KubectlObjectTarget,
+  fields: readonly Pick<RemovedField, "path">[],
+  withheld: readonly WithheldField[],
+): RetirementStep | undefined {
+  const { applier } = snapshot;
+  if (!applier.decided || applier.with !== "server-side" || !isWholeObjectKnown(snapshot)) return undefined;
+  const entries = target.live.managedFields.filter((entry) => !isCurrentEntry(applier, entry));
+  const only = fieldSetFromPaths(fields.map(({ path }) => path));
+  return planMerge({ snapshot, applier, target, entries, withheld, only });
 }
 
 /**
@@ -259,14 +278,14 @@ interface StepRequest extends Pick<Retirement, "entries" | "withheld"> {
  * only its paths that also exist in the manifest's version are moved. Its other paths are listed in `withheld` and stay
  * with the old entry, so that no field loses its manager.
  */
-function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest): RetirementStep | undefined {
+function planMerge({ snapshot, applier, target, entries, withheld, only }: StepRequest): RetirementStep | undefined {
   const { object, policy } = snapshot;
   const ownEntry = target.live.managedFields.find((entry) => isCurrentEntry(applier, entry));
   const withheldFields = fieldSetFromPaths(withheld.flatMap(({ path }) => listOwnedSpellings(snapshot, path)));
   const changes: EntryChange[] = [];
   let passedFields = emptySet;
   for (const entry of entries) {
-    if (isAnonymous(snapshot, entry)) {
+    if (only === undefined && isAnonymous(snapshot, entry)) {
       // Drop an anonymous entry (such as `before-first-apply`) only if the applier has an entry of its own, so that the
       // object is not left without managedFields. If the applier has no entry yet, its first apply must be forced
       // instead.
@@ -278,7 +297,8 @@ function planMerge({ snapshot, applier, target, entries, withheld }: StepRequest
     const uncertainLabels = [...iteratePaths(entry.fields)].filter(
       (path) => ownEntry !== undefined && !has(ownEntry.fields, path) && isOwnTrackingKey(applier.manager, path),
     );
-    const passed = difference(recursiveDifference(entry.fields, withheldFields), fieldSetFromPaths(uncertainLabels));
+    const movable = only ? difference(entry.fields, recursiveDifference(entry.fields, only)) : entry.fields;
+    const passed = difference(recursiveDifference(movable, withheldFields), fieldSetFromPaths(uncertainLabels));
     const remaining = difference(entry.fields, passed);
     if (isEmpty(passed)) continue;
     passedFields = union(passedFields, passed);

@@ -19,6 +19,7 @@ import {
   describeContestedField,
   dropsOwnEdit,
   explainMergeObstacle,
+  explainUnkeptExclusion,
   findAdoption,
   listDisputeHunks,
   listProposals,
@@ -31,10 +32,10 @@ import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../leaveFields.ts";
-import { countConflicts, hasOpenConflict } from "./openConflicts.ts";
 import type { Steps, Trial, TriedChoice } from "./trial.ts";
 import { tryChoices } from "./trial.ts";
 import type { Choice, UnitDispute, UnitObject } from "./unitObjects.ts";
+import { deletesToo, findUndecidedConflict, listDisputes } from "./unitObjects.ts";
 
 interface PassedProposal {
   readonly choice: TriedChoice;
@@ -68,7 +69,8 @@ export async function resolveDispute(
   const wanted = request.choose(finding);
   const listRisky = (): readonly Intent[] =>
     [...passed].filter(([, result]) => !isSafeToRecommend(result)).map(([intent]) => intent);
-  const prematureIntents: readonly Intent[] = finding.isForceHarmless && hasOpenConflict(objects) ? ["keep-mine"] : [];
+  const prematureIntents: readonly Intent[] =
+    finding.isForceHarmless && findUndecidedConflict(objects) !== undefined ? ["keep-mine"] : [];
   const advise = (): AdvisedIntents =>
     selectAdvisedIntents(dispute, { failures, risky: [...listRisky(), ...prematureIntents] });
   // Each trial of a chart's value runs Helm, so advice that only points to the values is given without one.
@@ -99,12 +101,16 @@ export async function resolveDispute(
     return result === undefined ? [] : toResolution(objects, result, intent === recommended);
   });
   const choice = chosen && passed.get(chosen)?.choice;
+  const allFailures = new Map(failures);
   const mergeObstacle = explainMergeObstacle(dispute);
+  if (mergeObstacle !== undefined) allFailures.set("merge", mergeObstacle);
+  const exclusion = explainUnkeptExclusion(dispute);
+  if (exclusion !== undefined) allFailures.set("keep-mine", exclusion);
   const report: DisputeReport = {
     ...describeDispute(dispute),
     hunks: listDisputeHunks(dispute),
     resolutions,
-    failures: mergeObstacle === undefined ? failures : new Map(failures).set("merge", mergeObstacle),
+    failures: allFailures,
     needsNoQuestion,
     chosen: choice?.proposal.intent,
   };
@@ -186,10 +192,23 @@ function toResolution(
   isRecommended: boolean,
 ): Resolution {
   const { proposal, dispute, nextApply, laterEdit } = choice;
-  const otherConflicts = Math.max(0, countConflicts(objects) - Number(dispute.kind === "conflict"));
+  const conflictCount = objects.reduce((sum, { planned }) => sum + (planned.extent?.conflicts ?? 0), 0);
+  const otherConflicts = Math.max(0, conflictCount - Number(dispute.kind === "conflict"));
   const { intent, coupled: coupledPaths = [] } = proposal;
   const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
-  return { ...trial.preview, intent, isRecommended, dropsEdit, coupledPaths, nextApply, laterEdit, otherConflicts };
+  const others = intent === "take-over" ? listDisputes(choice.object) : [];
+  const deletedPaths = others.filter((other) => deletesToo(choice, other)).map(({ finding }) => finding.path);
+  return {
+    ...trial.preview,
+    intent,
+    isRecommended,
+    dropsEdit,
+    coupledPaths,
+    deletedPaths,
+    nextApply,
+    laterEdit,
+    otherConflicts,
+  };
 }
 
 function describeDispute(

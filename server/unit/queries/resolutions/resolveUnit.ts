@@ -1,12 +1,13 @@
+import type { Intent } from "../../../../shared/intents.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
-import { hasOpenConflict } from "./openConflicts.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 import { tryChoices } from "./trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "./unitObjects.ts";
-import { decidesToo, listDisputes, listUnitObjects } from "./unitObjects.ts";
+import { decidesToo, deletesToo, findUndecidedConflict, listDisputes, listUnitObjects } from "./unitObjects.ts";
 
 export interface ResolvedUnit {
   /** Returns an object of the unit with the reports of its disputes. */
@@ -29,7 +30,7 @@ export async function resolveUnit(
   const objects = listUnitObjects(scopes);
   const resolved = await resolveDisputes(objects, request);
   const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
-  const choices = resolved.flatMap(({ choice }) => choice ?? []);
+  const choices = listChoices(resolved);
   return {
     complete: (object) => ({
       ...object,
@@ -46,39 +47,39 @@ async function resolveDisputes(
 ): Promise<readonly ResolvedDispute[]> {
   const targets = objects.flatMap(listDisputes);
   const contested = targets.filter(({ finding }) => !finding.isForceHarmless);
-  const resolved = [...(await resolveCoupledDisputes(objects, contested, request))];
-  const mayForceUnasked = !hasOpenConflict(
-    objects,
-    resolved.flatMap(({ choice }) => choice ?? []),
-  );
-  for (const target of targets.filter(({ finding }) => finding.isForceHarmless))
-    resolved.push(await resolveDispute(objects, target, { ...request, mayForceUnasked }));
-  const positions = new Map(targets.map((target, index) => [target, index]));
-  return resolved.sort((a, b) => (positions.get(a.target) ?? 0) - (positions.get(b.target) ?? 0));
-}
-
-/** A field without a choice of its own takes theirs if another choice writes its live value. */
-async function resolveCoupledDisputes(
-  objects: readonly UnitObject[],
-  targets: readonly UnitDispute[],
-  request: ResolutionRequest,
-): Promise<readonly ResolvedDispute[]> {
-  const isChart = targets.some(({ object }) => object.scope.build?.release !== undefined);
+  const isChart = contested.some(({ object }) => object.scope.build?.release !== undefined);
   const searchSlots = createSemaphore(isChart ? maxConcurrentChartSearches : 1);
   const resolved = await Promise.all(
-    targets.map((target, index) =>
+    contested.map((target, index) =>
       searchSlots.run(() => {
-        if (isChart) request.onChartSearch?.(index + 1, targets.length);
+        if (isChart) request.onChartSearch?.(index + 1, contested.length);
         return resolveDispute(objects, target, request);
       }),
     ),
   );
-  const couplingChoices = resolved.flatMap(({ choice }) => (choice?.proposal.coupled === undefined ? [] : choice));
-  for (const [index, { target, choice }] of resolved.entries()) {
-    if (choice === undefined && couplingChoices.some((other) => decidesToo(other, target)))
-      resolved[index] = await resolveDispute(objects, target, { ...request, choose: () => "take-theirs" });
+  await chooseImplied("take-theirs", decidesToo);
+  const mayForceUnasked = findUndecidedConflict(objects, listChoices(resolved)) === undefined;
+  for (const target of targets.filter(({ finding }) => finding.isForceHarmless))
+    resolved.push(await resolveDispute(objects, target, { ...request, mayForceUnasked }));
+  await chooseImplied("take-over", deletesToo);
+  const positions = new Map(targets.map((target, index) => [target, index]));
+  return resolved.sort((a, b) => (positions.get(a.target) ?? 0) - (positions.get(b.target) ?? 0));
+
+  /** A field without a choice of its own gets the intent that another choice carries out for it anyway. */
+  async function chooseImplied(
+    intent: Intent,
+    implies: (choice: Choice, other: UnitDispute) => boolean,
+  ): Promise<void> {
+    const choicesByObject = groupBy(listChoices(resolved), ({ object }) => object);
+    for (const [index, { target, choice }] of resolved.entries()) {
+      if (choice === undefined && choicesByObject.get(target.object)?.some((other) => implies(other, target)))
+        resolved[index] = await resolveDispute(objects, target, { ...request, choose: () => intent });
+    }
   }
-  return resolved;
+}
+
+function listChoices(resolved: readonly ResolvedDispute[]): readonly Choice[] {
+  return resolved.flatMap(({ choice }) => choice ?? []);
 }
 
 async function combineChoices(objects: readonly UnitObject[], choices: readonly Choice[]): Promise<Recipe> {

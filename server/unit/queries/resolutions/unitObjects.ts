@@ -3,8 +3,10 @@
 import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
-import { findDispute, mayBeDisputed } from "../../../checks/resolutions/public.ts";
+import { findDispute, listProposals, mayBeDisputed } from "../../../checks/resolutions/public.ts";
+import { findOpenConflict, type OpenConflict } from "../../../checks/rules/public.ts";
 import { getObjectId } from "../../../repository/deployers/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { LocatedObject } from "../../openFiles/openFile.ts";
@@ -45,6 +47,27 @@ export function decidesToo({ object, proposal }: Choice, other: Omit<UnitDispute
   return (
     other.object === object && proposal.coupled?.some((path) => equalPaths(path, other.dispute.field.path)) === true
   );
+}
+
+/** Finds a conflict that force would harm, and that none of the `choices` decides. */
+export function findUndecidedConflict(
+  objects: readonly UnitObject[],
+  choices: readonly Choice[] = [],
+): OpenConflict | undefined {
+  const choicesByObject = groupBy(choices, ({ object }) => object.planned);
+  return findOpenConflict(
+    objects.map(({ planned }) => planned),
+    (planned, path) =>
+      choicesByObject.get(planned)?.some(({ dispute }) => equalPaths(dispute.field.path, path)) === true,
+  );
+}
+
+/** Whether a take-over also deletes the fields of another dispute, whose own take-over would retire the same entries. */
+export function deletesToo({ object, dispute, proposal: { liveChange } }: Choice, other: UnitDispute): boolean {
+  if (liveChange?.kind !== "retire" || other.object !== object) return false;
+  if (other.dispute === dispute || other.dispute.leftovers.length === 0) return false;
+  const otherChange = listProposals(other.dispute, "take-over")[0]?.liveChange;
+  return otherChange?.kind === "retire" && otherChange.entries.every((entry) => liveChange.entries.includes(entry));
 }
 
 /** Leaves out the objects that the unit no longer sends. */
