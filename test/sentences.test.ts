@@ -33,20 +33,12 @@ const exceptionsByReason: Readonly<Record<string, readonly string[]>> = {
     "server/cli/reports/writeReport.ts message.split",
     "server/commit/migrate/scripts.ts formatObjectKey.replace",
     "server/editor/queries/hover.ts summary.split",
-    "server/editor/store/obstacles.ts shortReason.split",
     "server/editor/views/changes/tree.ts fullHeadline.includes",
   ],
   "fills in a template": ["server/commit/explain/parseErrors.ts reason.replace"],
   "looks for the user's own names, values or paths, in a text that may quote a tool": [
-    "server/commit/causes/evidence.ts detail.match",
     "server/commit/changes/compareBuilds.ts message.replaceAll",
     "server/io/cluster/transport/requestLog.ts message.includes",
-  ],
-  "looks for a released flag or command, which is never reworded": [
-    "server/cli/reports/markdown.ts nextStep.exec",
-    "server/commit/explain/failedCommand.ts advice.match",
-    "server/editor/views/unitTree.ts nextStep.includes",
-    "server/editor/views/unitTree.ts nextStep.split",
   ],
 };
 

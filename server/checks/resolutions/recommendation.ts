@@ -121,13 +121,9 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
  * applies its value again shares the field again. A custom resource is stored as it is sent, so a program's update with
  * its own spelling takes the field back.
  */
-function mayRestoreSpelling(dispute: Dispute): boolean {
-  const { snapshot, field, habit } = dispute;
-  if (hasStoppedDeploying(dispute)) return false;
-  return (
-    field.managers.some(({ operation }) => operation === "Apply") ||
-    (habit !== "hand" && !isBuiltInKind(snapshot.object))
-  );
+function mayRestoreSpelling({ snapshot, field, habit }: Dispute): boolean {
+  if (field.managers.some(({ operation }) => operation === "Apply")) return true;
+  return habit !== "hand" && habit !== "former" && !isBuiltInKind(snapshot.object);
 }
 
 function needsUsersJudgement(dispute: Dispute): boolean {

@@ -8,15 +8,18 @@
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
+import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
 import {
   composeAdvice,
   composeFindingMessage,
   type Finding,
   type FindingStatement,
+  verdictsOfFailures,
   warn,
 } from "../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { softenFindingForUnknownInputs } from "../../../shared/ownership/prediction/unknownInputs.ts";
@@ -27,6 +30,7 @@ import {
   findPendingCrdCaveat,
   pendingCrdAdvice,
 } from "../../../shared/ownership/refusals/outcome.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
@@ -137,7 +141,8 @@ function runRules(
       );
       const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
       if (draft === undefined) return;
-      const finding = { ...draft, origin: { snapshot, finding: ruleFinding } };
+      const causeTexts = draft.causeTexts ?? listRefusedChanges(snapshot, draft);
+      const finding = { ...draft, ...(causeTexts && { causeTexts }), origin: { snapshot, finding: ruleFinding } };
       const { consequence } = ruleFinding;
       if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
         findingsByField.set(key, { ...existingFinding, detail: `${existingFinding.detail}, so ${consequence}` });
@@ -146,6 +151,20 @@ function runRules(
     });
   }
   return findingsByField;
+}
+
+const maxCauseTexts = 100;
+
+/** The scalars in which the live and the sent value of a refused field differ. Undefined for any other finding. */
+function listRefusedChanges(
+  { object, live, kind }: Snapshot,
+  { path, severity, verdict, managers }: Draft,
+): readonly string[] | undefined {
+  const isRefusal = managers.length === 0 && (severity === "error" || verdictsOfFailures.includes(verdict));
+  if (!isRefusal || path.length === 0 || hasSecretValues(object)) return undefined;
+  const before = new Set(listScalarTexts(valueAtPath(getUpToDateLiveObject(live), path, kind.type)));
+  const after = new Set(listScalarTexts(valueAtPath(object.value, path, kind.type)));
+  return [...before, ...after].filter((text) => before.has(text) !== after.has(text)).slice(0, maxCauseTexts);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** `--fetch` and `--mirror`: the command line's consent to download remote charts and bases. */
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { createSourceResolver, type FetchPolicy, type RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
@@ -55,6 +56,9 @@ export function createCliSourceResolver(
   const policy = fetchPolicy ?? { allowedHosts: [], mirrors: {} };
   // The advice repeats the hosts that are allowed already, since a redirect needs them too.
   const allowedHosts = policy.allowedHosts === "all" ? [] : policy.allowedHosts;
-  const onConsentNeeded = (host: string): string => `Add --fetch, or --fetch=${[...allowedHosts, host].join(",")}`;
+  const onConsentNeeded = (host: string): NextStep => {
+    const hosts = [...allowedHosts, host];
+    return { text: `Add --fetch, or --fetch=${hosts.join(",")}`, flag: "fetch", hosts };
+  };
   return createSourceResolver({ policy, roots, env, onConsentNeeded });
 }

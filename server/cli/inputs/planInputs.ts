@@ -3,6 +3,7 @@
 import path from "node:path";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { openOwnershipService } from "../../commit/planner/public.ts";
@@ -317,7 +318,7 @@ function explainUnrenderable({ objects, findings, gaps }: Plan): string | undefi
   const gap = gaps.find(({ cause }) => cause !== "encrypted" && cause !== "stale");
   if (failure !== undefined) return failure.detail;
   if (gap === undefined) return undefined;
-  return gap.nextStep === undefined ? gap.reason : `${gap.reason}. ${gap.nextStep}`;
+  return gap.nextStep === undefined ? gap.reason : `${gap.reason}. ${formatNextStep(gap.nextStep)}`;
 }
 
 function hasProblems(plan: Plan): boolean {

@@ -5,6 +5,7 @@ import path from "node:path";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { composeMessageWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
@@ -194,7 +195,7 @@ function draftStatement(
 }
 
 function draftNotChecked(gap: Omit<NotCheckedReason, "cause"> & SourceLocation, subject: string): AnnotationDraft {
-  const statement = gap.nextStep === undefined ? gap.reason : `${gap.reason}. ${gap.nextStep}`;
+  const statement = gap.nextStep === undefined ? gap.reason : `${gap.reason}. ${formatNextStep(gap.nextStep)}`;
   return draftStatement(notCheckedCode, locateStart(gap), subject, statement);
 }
 

@@ -7,6 +7,7 @@ import type { ManagedFieldsEntry, PredictionCertainty } from "../../../shared/ap
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { composeAdviceWithCommand, type Severity } from "../../../shared/ownership/model/finding.ts";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier, ApplyMethod, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -56,6 +57,8 @@ export interface JsonReport {
   readonly preexisting?: readonly JsonPreexistingProblems[];
 }
 
+type JsonReason = Omit<NotCheckedReason, "nextStep"> & { readonly nextStep?: string };
+
 interface JsonPreexistingProblems extends Pick<JsonUnit, "id" | "name" | "notChecked"> {
   readonly findings: readonly JsonFinding[];
   readonly leftOut: readonly JsonLeftOut[];
@@ -69,15 +72,15 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   /** The operation that the deployer decides to start, such as an upgrade, and why. Absent for an ordinary apply. */
   readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason" | "verdict"> & { readonly manual?: true };
   readonly objects: readonly (JsonLocation &
-    Partial<NotCheckedReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
+    Partial<JsonReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
   /** Effects of the apply beyond `objects` that were not checked. */
-  readonly notChecked: readonly (JsonLocation & NotCheckedReason)[];
+  readonly notChecked: readonly (JsonLocation & JsonReason)[];
   /** The objects that the change edits or removes, and that the apply leaves alone. Absent if there are none. */
   readonly unapplied?: readonly Omit<UnappliedChange, "note">[];
   /** Assumptions that the result rests on. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The unchecked effects that the user has accepted as out of scope. Absent if there are none. */
-  readonly outOfScope?: readonly (JsonLocation & NotCheckedReason)[];
+  readonly outOfScope?: readonly (JsonLocation & JsonReason)[];
   readonly summary: ActionCounts;
 }
 
@@ -201,7 +204,7 @@ function toJsonProblems(run: PlanRun, plan: Plan): JsonPreexistingProblems {
   const { id, name, notChecked } = toJsonUnit(run, plan);
   const objectGaps = plan.objects.flatMap((object) =>
     object.action === "notChecked" && object.notChecked
-      ? { ...toJsonLocation(run, plan, object), ...object.notChecked }
+      ? { ...toJsonLocation(run, plan, object), ...toJsonReason(object.notChecked) }
       : [],
   );
   return { id, name, findings, notChecked: [...notChecked, ...objectGaps], leftOut };
@@ -215,9 +218,9 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     shortReason: _,
     unlistedGenerators: __,
     ...explanation
-  }: Gap): JsonLocation & NotCheckedReason => ({
+  }: Gap): JsonLocation & JsonReason => ({
     ...toJsonLocation(run, plan, { file, range }),
-    ...explanation,
+    ...toJsonReason(explanation),
   });
   return {
     id,
@@ -235,7 +238,7 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
       ...(isUncertain(plannedObject) && { uncertain: true }),
       ...(plannedObject.isDeletedFirst && { deletedFirst: true }),
       ...toJsonLocation(run, plan, plannedObject),
-      ...plannedObject.notChecked,
+      ...(plannedObject.notChecked && toJsonReason(plannedObject.notChecked)),
     })),
     ...(plan.unapplied && {
       unapplied: plan.unapplied.map(({ object, file, change }) => ({
@@ -249,6 +252,10 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     ...(plan.outOfScope.length > 0 && { outOfScope: plan.outOfScope.map(toJsonGap) }),
     summary: countActions([plan]),
   };
+}
+
+function toJsonReason({ nextStep, ...reason }: NotCheckedReason): JsonReason {
+  return { ...reason, ...(nextStep !== undefined && { nextStep: formatNextStep(nextStep) }) };
 }
 
 function toJsonDecision({ action, cause, reason, verdict, isManual }: UnitDecision): NonNullable<JsonUnit["decision"]> {

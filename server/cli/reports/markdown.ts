@@ -134,7 +134,7 @@ function isIdle(plan: Plan): boolean {
 /** Names the `--fetch` flag that would render all unfetched units. Shown outside the folded "not checked" section. */
 function describeUnfetched(plans: readonly Plan[]): readonly string[] {
   const listHosts = ({ gaps }: Plan): readonly string[] =>
-    gaps.flatMap(({ nextStep = "" }) => /--fetch=(\S+)/.exec(nextStep)?.[1]?.split(",") ?? []);
+    gaps.flatMap(({ nextStep }) => (typeof nextStep === "object" ? (nextStep.hosts ?? []) : []));
   const unfetched = plans.filter((plan) => listHosts(plan).length > 0);
   if (unfetched.length === 0) return [];
   const flag = `--fetch=${[...new Set(unfetched.flatMap(listHosts))].join(",")}`;

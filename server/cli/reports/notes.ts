@@ -2,6 +2,7 @@
  * The deduplicated notes that `check` prints on stderr: which field manager it assumed, and what it could not check.
  */
 
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { Applier } from "../../../shared/ownership/model/snapshot.ts";
 import {
   describeLikelyApplier,
@@ -167,6 +168,6 @@ function noteSkippedDocuments(plan: Plan, getFileName: PlanRun["getFileName"]): 
       label: uncheckedReasons.has(reason) ? "not checked" : "not compared",
       subject: `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`,
       reason,
-      suffix: nextStep === undefined ? "" : `. ${nextStep}`,
+      suffix: nextStep === undefined ? "" : `. ${formatNextStep(nextStep)}`,
     }));
 }

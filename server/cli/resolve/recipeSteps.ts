@@ -17,7 +17,7 @@ import type { DisputedField } from "./choices.ts";
 import { describeSuppressedStep, findSuppressedConflict, listDisputedFields } from "./choices.ts";
 
 /** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
-export const maxTriedDisputes = 25;
+const maxTriedDisputes = 25;
 
 /**
  * Creates the request for the resolutions that `check` reports. It chooses the recommended resolution for each conflict

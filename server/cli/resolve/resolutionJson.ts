@@ -140,7 +140,7 @@ function diffAsEdits(
   return edits;
 }
 
-export function toJsonConsequence(
+function toJsonConsequence(
   object: ObjectKey,
   { category, path, change, text, isUncertain }: Consequence,
 ): JsonConsequence {

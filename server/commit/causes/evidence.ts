@@ -71,12 +71,13 @@ export function weighForDeletion(edit: Edit, deletion: Deletion): number {
   return isNewPatch || (origins.length === 0 && isSourcePath(keys) && after !== undefined) ? 2 : fallback;
 }
 
-/** Weighs an edit by whether it is below the failing field, or has names and values that the failure quotes. */
+/** Weighs an edit by whether it is below the failing field, or has names and values that the failure is about. */
 export function createFailureWeigher(
-  { object, path: field, detail, causeKeys, projectRule }: PlanFinding,
+  { object, path: field, causeTexts = [], causeKeys, projectRule }: PlanFinding,
   canReach: (edit: Edit) => boolean,
 ): (edit: Edit) => number {
-  const words = new Set(detail.toLowerCase().match(/[\w@-]+(?:[.:][\w@-]+)*/g));
+  const texts = [...causeTexts, object?.name, object?.namespace, projectRule?.project, projectRule?.namespace];
+  const words = new Set(texts.flatMap((text) => text?.toLowerCase().match(/[\w@-]+(?:[.:][\w@-]+)*/g) ?? []));
   const isWord = (word: string): boolean => words.has(word);
   const isQuoted = (value: Value | undefined): boolean =>
     value !== undefined && typeof value !== "object" && String(value).toLowerCase().split("/").every(isWord);

@@ -10,6 +10,7 @@ import {
   type StorageValue,
 } from "../../../shared/ownership/consequences/data/chartStorage.ts";
 import { composeAdvice, type FindingStatement, rewordFinding } from "../../../shared/ownership/model/finding.ts";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { capitalize, formatList, lowerFirst } from "../../../shared/util/text.ts";
 import { reinstallsRelease, removesObject } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -77,7 +78,7 @@ export function withUnknownData<F extends PlanFinding>(finding: F, releases: rea
   if (first === undefined || finding.verdict === "keeps") return finding;
   const { message, nextStep } = first.problem;
   const advice = {
-    ...composeAdvice(finding, nextStep && `To see what is deleted: ${lowerFirst(nextStep)}`),
+    ...composeAdvice(finding, nextStep && `To see what is deleted: ${lowerFirst(formatNextStep(nextStep))}`),
     command: finding.command,
   };
   if (storing.length === 0) {
@@ -136,7 +137,7 @@ export async function findDroppedStorage(
       verdict: "mayLoseData",
       dataLoss: true,
       detail: `delete the claims of release ${former.name}: ${cause}, and ${problem.message}`,
-      advice: `Back up the data first${problem.nextStep ? `. To see what is deleted: ${lowerFirst(problem.nextStep)}` : ""}`,
+      advice: `Back up the data first${problem.nextStep ? `. To see what is deleted: ${lowerFirst(formatNextStep(problem.nextStep))}` : ""}`,
     };
     const draft = { ...statement, rule: removesObject, ...unit.declaredAt };
     const { file } = unit.declaredAt;

@@ -9,7 +9,7 @@ import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { existingHook } from "../../checks/rules/public.ts";
 import type { Plan, PlanOptions } from "../../unit/types/public.ts";
 import { adviseOnConflict, adviseOnExistingHook } from "./conflictAdvice.ts";
-import { acceptsOptionsIn } from "./failedCommand.ts";
+import { acceptsOption } from "./failedCommand.ts";
 import {
   chooseSources,
   type ErrorSourceMatch,
@@ -61,8 +61,8 @@ function explainError(error: ApplyError, matches: readonly ErrorSourceMatch[]): 
   const subject = "isSentence" in cause ? "" : describeSubject(error);
   // Prefer the advice of a single matching finding, which was checked against the live object. That advice is written
   // for the file's deployer, so skip it if it names options that the failed command lacks.
-  const findingAdvice = matches.length === 1 ? matches[0]?.advice : undefined;
-  const isFindingUsable = findingAdvice !== undefined && acceptsOptionsIn(findingAdvice, command);
+  const { advice: findingAdvice, option } = (matches.length === 1 ? matches[0] : undefined) ?? {};
+  const isFindingUsable = findingAdvice !== undefined && (option === undefined || acceptsOption(command, option));
   const predicate = "manager" in cause ? describeOwner(cause) : cause.reason;
   return {
     summary: toSanitizedLine(`${subject} ${predicate}`.trim()),

@@ -13,6 +13,8 @@ export interface FailedCommand {
  * command lacks, or that is not known, is absent.
  */
 export interface CommandOptions {
+  /** Set if the command spells these options as one of the deployers that the findings advise on. */
+  readonly syntax?: "flags" | "terraform" | "pulumi";
   readonly forceConflicts?: string;
   readonly takeOwnership?: string;
   readonly skipHooks?: string;
@@ -23,6 +25,7 @@ export interface CommandOptions {
 }
 
 const helmOptions: CommandOptions = {
+  syntax: "flags",
   // `helm install`, `upgrade` and `rollback` accept both flags. Other commands write only hooks.
   forceConflicts: "--server-side=true --force-conflicts (affects the whole release)",
   takeOwnership: "--take-ownership",
@@ -30,7 +33,11 @@ const helmOptions: CommandOptions = {
   upgradeOrInstall: "helm upgrade --install",
 };
 const crdInstallOptions: CommandOptions = { ...helmOptions, skipCrds: "--skip-crds" };
-const kubectlOptions: CommandOptions = { forceConflicts: "--force-conflicts", serverSide: "--server-side" };
+const kubectlOptions: CommandOptions = {
+  syntax: "flags",
+  forceConflicts: "--force-conflicts",
+  serverSide: "--server-side",
+};
 const unknownToolOptions: CommandOptions = {
   forceConflicts: "your tool's force option (in kubectl, --force-conflicts)",
 };
@@ -73,11 +80,14 @@ const helmWrappers: OptionsByPattern = [
 const otherTools: OptionsByPattern = [
   [
     /pulumi\.com\/(?:patchForce`|registry)|Server-Side Apply field conflict/,
-    { forceConflicts: 'the annotation pulumi.com/patchForce: "true"' },
+    { syntax: "pulumi", forceConflicts: 'the annotation pulumi.com/patchForce: "true"' },
   ],
   [/field Terraform tried to update/, { forceConflicts: "force = true" }],
-  [/kubernetes_manifest/, { forceConflicts: "force_conflicts = true in the field_manager block" }],
-  [/failed to run apply/, { forceConflicts: "force_conflicts = true", serverSide: "server_side_apply = true" }],
+  [/kubernetes_manifest/, { syntax: "terraform", forceConflicts: "force_conflicts = true in the field_manager block" }],
+  [
+    /failed to run apply/,
+    { syntax: "terraform", forceConflicts: "force_conflicts = true", serverSide: "server_side_apply = true" },
+  ],
   // An Argo CD sync with this error already uses server-side apply. Only its migration step is client-side, so advise
   // turning that step off.
   [/perform client-side apply migration/, { serverSide: "the sync option ClientSideApplyMigration=false" }],
@@ -124,9 +134,13 @@ function selectHookOptions({ skipHooks }: CommandOptions, event: string): Comman
   return skipHooks === undefined || event.startsWith("test") ? {} : { skipHooks };
 }
 
-/** Whether the command may have every option that this advice names. */
-export function acceptsOptionsIn(advice: string, { options }: FailedCommand): boolean {
-  const acceptedText = Object.values(options).join(" ");
-  const namedOptions = advice.match(/--(?:force-conflicts|take-ownership)|force_conflicts|patchForce/g) ?? [];
-  return options === unknownToolOptions || namedOptions.every((option) => acceptedText.includes(option));
+/** An option that a finding's advice names, as the file's deployer spells it. */
+export interface AdvisedOption {
+  readonly name: "forceConflicts" | "takeOwnership";
+  readonly syntax: NonNullable<CommandOptions["syntax"]>;
+}
+
+/** Whether the command may have this option. */
+export function acceptsOption({ options }: FailedCommand, { name, syntax }: AdvisedOption): boolean {
+  return options === unknownToolOptions || (options[name] !== undefined && options.syntax === syntax);
 }

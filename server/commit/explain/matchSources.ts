@@ -1,21 +1,24 @@
 /**
  * Finds the source lines that an error is about: by the object's name if the error has one, and by manager and path.
  */
+
 import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath, printPathElement } from "../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { composeAdviceWithCommand, describeCommandOrPreview } from "../../../shared/ownership/model/finding.ts";
+import { getForceConflictsOption } from "../../../shared/ownership/owners/managers.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ApplyErrorSourceLocation } from "../../../shared/protocol/explain.ts";
 import { findBundledKindByName, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { unreadableOwners } from "../../checks/rules/public.ts";
+import { releaseOwnership, unreadableOwners } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { toFileLocation } from "../../unit/plan/public.ts";
-import type { Plan, PlannedObject } from "../../unit/types/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
+import type { AdvisedOption } from "./failedCommand.ts";
 import type { ApplyError, ApplyFailure, PartialObjectIdentity } from "./parseErrors.ts";
 
 export interface ErrorSourceMatch {
@@ -26,6 +29,7 @@ export interface ErrorSourceMatch {
    */
   readonly matchStrength: number;
   readonly advice: string | undefined;
+  readonly option: AdvisedOption | undefined;
 }
 
 /** An object that a failure may be about. */
@@ -125,7 +129,27 @@ function findErrorSourceInObject(
     isCertain,
   };
   const matchStrength = exactFinding ? 4 : finding ? 3 : isOwnedByManager ? 2 : 1;
-  return { source, matchStrength, advice: finding && composeAdviceWithCommand(finding, describeCommandOrPreview) };
+  return {
+    source,
+    matchStrength,
+    advice: finding && composeAdviceWithCommand(finding, describeCommandOrPreview),
+    option: finding && findAdvisedOption(finding, plan, plannedObject),
+  };
+}
+
+const syntaxByTool = { kubectl: "flags", helm: "flags", terraform: "terraform", pulumi: "pulumi" } as const;
+
+function findAdvisedOption(
+  finding: PlanFinding,
+  { unit }: Plan,
+  { applier }: PlannedObject,
+): AdvisedOption | undefined {
+  // A deployer object, such as a HelmRelease, has a setting instead of the flag.
+  if (finding.code === releaseOwnership.code && unit.deployer === undefined)
+    return { name: "takeOwnership", syntax: "flags" };
+  const advisesForce = finding.adviceWithoutForce !== undefined && finding.forceDamage === undefined;
+  const tool = advisesForce && applier?.decided ? getForceConflictsOption(applier.manager)?.tool : undefined;
+  return tool && { name: "forceConflicts", syntax: syntaxByTool[tool] };
 }
 
 /** Returns the longest prefix of a printed path that exists in the object. */

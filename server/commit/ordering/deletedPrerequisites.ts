@@ -55,6 +55,7 @@ export function reportDeletedPrerequisites(
         unitName: run.unit.name,
         verdict: "failsIf",
         detail: `once ${describeUnitByKind(origin)} has deleted ${formatObjectKey(deleted.object)}, which ${formatObjectKey(user.object)} needs`,
+        causeTexts: [deleted.object.kind, deleted.object.name],
         advice: `Keep the ${isNamespace ? "Namespace" : "CRD"}, or remove its objects too`,
       } as const;
       const rule = isNamespace ? namespaceMissing : unknownKind;

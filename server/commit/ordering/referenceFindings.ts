@@ -134,6 +134,7 @@ export function wordBrokenReferences(
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",
       detail: `${consequenceByUser[reference.user]}: ${cause}${fillerNote ?? ""}`,
+      causeTexts: [reference.kind, reference.name],
       advice:
         suggestion === undefined
           ? remedy

@@ -7,6 +7,7 @@
 
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
@@ -296,7 +297,7 @@ export function createUnitPlacer(
     }
     const competitor = (await getOutline(unit)).errorCodes.size > 0 ? competitorsById.get(unit.id) : undefined;
     if (competitor === undefined) return { ...planned, selection, plan };
-    const note = `${unit.name} and ${competitor} apply the same objects, so one may be for another cluster. ${adviseOnOtherCluster({ evidence: "rival" })}`;
+    const note = `${unit.name} and ${competitor} apply the same objects, so one may be for another cluster. ${formatNextStep(adviseOnOtherCluster({ evidence: "rival" }))}`;
     return { ...planned, selection, plan: withNote(plan, note) };
   };
 }

@@ -1,5 +1,7 @@
 /** Accounts for the units and files that yield no planned object, so that none of them goes unreported. */
+
 import path from "node:path";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { buildFails, unusedFile } from "../../checks/rules/public.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { getUnitEntryFile, type RenderedUnit, type Workspace } from "../../repository/catalog/public.ts";
@@ -147,7 +149,9 @@ export function withRefusedDocuments(
     if (finding !== undefined) findings.push(finding);
     return finding?.severity === "error";
   }
-  const gaps = plan.gaps.filter((gap) => gap.cause !== "invalid-input" || !report(gap, gap.reason, gap.nextStep));
+  const gaps = plan.gaps.filter(
+    (gap) => gap.cause !== "invalid-input" || !report(gap, gap.reason, gap.nextStep && formatNextStep(gap.nextStep)),
+  );
   const leftOut = plan.leftOut.filter(
     (document) =>
       !document.isNoObject ||

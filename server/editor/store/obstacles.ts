@@ -5,6 +5,7 @@
  * the obstacle is more recent. Only a predicted failure or deletion stays visible.
  */
 
+import { truncate } from "../../../shared/util/text.ts";
 import { createSyntaxFinding, summarize } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { RepositoryComparison } from "../background/model.ts";
@@ -68,10 +69,8 @@ function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
 
 const maxReasonLength = 60;
 
-/** Cuts a reason at its first colon, since advice or a tool's error output follows there. */
 function shortenReason({ shortReason, reason }: Gap): string {
-  const [clause = ""] = (shortReason ?? reason).split(": ");
-  return clause.length > maxReasonLength ? `${clause.slice(0, maxReasonLength)}…` : clause;
+  return truncate(shortReason ?? reason, maxReasonLength);
 }
 
 /** Reports each syntax error in a changed, saved file as a failure. An error in unsaved text may just be half typed. */

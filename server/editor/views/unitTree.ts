@@ -1,5 +1,6 @@
 /** The rows of the open files and of Check Workspace: units, and their objects with what the apply does to each. */
 
+import type { FlagStep, NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
 import { memoize } from "../../../shared/util/collections.ts";
@@ -133,20 +134,16 @@ function sortNodesByUrgency(nodes: readonly OwnershipTreeNode[]): readonly Owner
   return makeIdsUnique(nodes).toSorted((a, b) => getUrgencyRank(a) - getUrgencyRank(b));
 }
 
-const editorStepsByFlag: ReadonlyMap<string, string> = new Map([
-  ["--read-release", `Open a file of the release, click the status bar and choose "Helm's last release"`],
-  ["--fetch", "Open that repository in this workspace"],
-  ["--helm", "Open the chart's values, click the status bar and choose its release"],
-  ["--kube-version", "Connect to the cluster"],
-  ["--api-versions", "Connect to the cluster"],
-  ["--context", 'Click the status bar and choose that context under "Compared with"'],
-]);
+const editorStepsByFlag: Readonly<Record<FlagStep["flag"], string>> = {
+  "read-release": `Open a file of the release, click the status bar and choose "Helm's last release"`,
+  fetch: "Open that repository in this workspace",
+  helm: "Open the chart's values, click the status bar and choose its release",
+  "kube-version": "Connect to the cluster",
+  "api-versions": "Connect to the cluster",
+  context: 'Click the status bar and choose that context under "Compared with"',
+};
 
-/**
- * Rewords advice that mentions a flag of our CLI, since the editor has no flags. Advice that contains a whole `kubectl
- * ownership` command is returned unchanged, because the user can run it in a terminal.
- */
-export function toEditorNextStep(nextStep: string | undefined): string | undefined {
-  if (nextStep === undefined || nextStep.includes("kubectl ownership ")) return nextStep;
-  return nextStep.split(/[ ,]/).flatMap((word) => editorStepsByFlag.get(word) ?? [])[0] ?? nextStep;
+/** Rewords a step that needs a flag of our command line, since the editor has no flags. */
+export function toEditorNextStep(nextStep: NextStep | undefined): string | undefined {
+  return typeof nextStep === "object" ? editorStepsByFlag[nextStep.flag] : nextStep;
 }

@@ -1,10 +1,12 @@
 /** Errors that say why a remote source is unavailable and what the user can do about it. */
+
 import { stripVTControlCharacters } from "node:util";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 
 export class FetchError extends Error {
-  readonly nextStep: string;
+  readonly nextStep: NextStep;
 
-  constructor(reason: string, nextStep: string) {
+  constructor(reason: string, nextStep: NextStep) {
     super(reason);
     this.nextStep = nextStep;
   }

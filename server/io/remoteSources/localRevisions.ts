@@ -3,6 +3,7 @@
  * index are not touched.
  */
 
+import { extendNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { findLocalGit, type GitOptions } from "../files/git/git.ts";
 import { createIgnoreLookup, type IsIgnored } from "../files/git/ignoredFiles.ts";
@@ -135,7 +136,7 @@ export function createLocalRevisions(
           (await openLocally(source, cloneRoot)) ?? (await remote?.resolve(remoteSource, signal)) ?? notFetched;
         if (result.state === "cached") return result;
         const reason = `the pinned revision ${source.ref} is not in this clone${result === notFetched ? "" : `, and ${result.reason}`}`;
-        return { state: "missing", reason, nextStep: `${result.nextStep}, or run git fetch --tags` };
+        return { state: "missing", reason, nextStep: extendNextStep(result.nextStep, ", or run git fetch --tags") };
       },
       close() {
         for (const release of releases.splice(0)) release();
@@ -147,7 +148,7 @@ export function createLocalRevisions(
 const notFetched: SourceLookupResult = {
   state: "missing",
   reason: "its source is in another repository",
-  nextStep: "Run the check with --fetch",
+  nextStep: { text: "Run the check with --fetch", flag: "fetch" },
 };
 
 interface SharedValue<T> {

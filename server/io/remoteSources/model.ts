@@ -3,6 +3,8 @@
  * renderers only read from the cache.
  */
 
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
+
 export type RemoteSource =
   /**
    * `repository`: an http(s):// or oci:// address, or the name of one of the user's Helm repositories. `version` may be
@@ -40,11 +42,11 @@ export type SourceLookupResult =
       readonly stale?: StaleSource;
     }
   /** The source has not been fetched yet, fetching it is not allowed, or the fetch failed. */
-  | { readonly state: "missing"; readonly reason: string; readonly nextStep: string };
+  | { readonly state: "missing"; readonly reason: string; readonly nextStep: NextStep };
 
 export interface StaleSource {
   readonly reason: string;
-  readonly nextStep: string;
+  readonly nextStep: NextStep;
 }
 
 /** The cache interface for renderers and deployers. */

@@ -1,6 +1,8 @@
 /** Resolves remote sources from the cache, and fetches those whose host the user has allowed. */
+
 import { setMaxListeners } from "node:events";
 import path from "node:path";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { raceAbort } from "../async/orAborted.ts";
 import { createSemaphore } from "../async/semaphore.ts";
 import { LRUCache } from "../caching/lruCache.ts";
@@ -31,7 +33,7 @@ import { authorizeAddress } from "./policy.ts";
 
 export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "roots" | "env"> {
   /** Called when an uncached source needs a host that is not allowed. Returns how the user can allow it. */
-  readonly onConsentNeeded: (host: string) => string;
+  readonly onConsentNeeded: (host: string) => NextStep;
   /** How long a fetched range, branch or file counts as current. By default each resolver refreshes it once. */
   readonly maxAgeMs?: number;
   /** Stops all fetches. */

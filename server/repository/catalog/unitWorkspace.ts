@@ -215,7 +215,7 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
         throwRenderErrorAt(
           declaringField,
           "its source is in another repository",
-          "Run the check with --fetch",
+          { text: "Run the check with --fetch", flag: "fetch" },
           "remote",
         );
       if (resolution.state === "missing")

@@ -31,7 +31,7 @@ export function createUnusedValuesUnit(file: string, repositoryRoots: readonly s
   return createUnavailableUnit("helm", "helm", file, repositoryRoots, {
     cause: "unknown-applier",
     reason: "no known release of its chart takes this values file",
-    nextStep: "Check it with --helm and --values, or name its release in .field-ownership.yaml",
+    nextStep: { text: "Check it with --helm and --values, or name its release in .field-ownership.yaml", flag: "helm" },
   });
 }
 

@@ -5,6 +5,7 @@
 
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { type ApplyDeclaration, type GitOpsObject, getDisplayName, toSlashes } from "../../io/files/public.ts";
 import type { Release } from "../render/helm/release.ts";
 
@@ -68,7 +69,7 @@ export interface NotCheckedReason {
    */
   readonly unlistedGenerators?: readonly { readonly name: string; readonly managedCount: number }[];
   readonly reason: string;
-  readonly nextStep?: string;
+  readonly nextStep?: NextStep;
 }
 
 export interface SourceLocation {

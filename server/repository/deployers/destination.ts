@@ -1,5 +1,7 @@
 /** Types that say which cluster a unit deploys to, and whether that is the cluster being checked. */
 
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
+
 /** A cluster that a deployer's object names, other than the one in which the deployer runs. */
 export interface Destination {
   /** Equal for objects that name the same cluster in the same way. */
@@ -32,8 +34,11 @@ export interface OtherCluster {
   readonly isChosenByUser?: boolean;
 }
 
-export function adviseOnOtherCluster({ evidence }: Pick<OtherCluster, "evidence">): string {
+export function adviseOnOtherCluster({ evidence }: Pick<OtherCluster, "evidence">): NextStep {
   return evidence === "rival" || evidence === "absent"
     ? 'To decide it yourself, set "overlay" in .field-ownership.yaml, or name the folder'
-    : 'Check that with its own --context, or set "context" for its path in .field-ownership.yaml';
+    : {
+        text: 'Check that with its own --context, or set "context" for its path in .field-ownership.yaml',
+        flag: "context",
+      };
 }

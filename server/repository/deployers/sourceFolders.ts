@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
+import { extendNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import {
   type GitSource,
@@ -133,8 +134,9 @@ export async function openGitFolder(
   const top = await workspace.resolveRemote(remote, errorLocation).catch((error: unknown) => {
     const problem = toRenderProblem(error);
     const mayBeUpstream = !isOwn && remotes.some((ownUrl) => hasSameRepositoryName(url, ownUrl));
-    const nextStep = `${problem.nextStep}. If this clone is a fork of it, add it as a Git remote`;
-    return throwRenderError(mayBeUpstream ? { ...problem, nextStep } : problem);
+    const nextStep =
+      problem.nextStep && extendNextStep(problem.nextStep, ". If this clone is a fork of it, add it as a Git remote");
+    return throwRenderError(mayBeUpstream && nextStep ? { ...problem, nextStep } : problem);
   });
   const sourceFolder = { folder: joinWithin(top, gitFolder.path), top, remote };
   await checkSubmodules(sourceFolder, gitFolder, errorLocation, workspace);

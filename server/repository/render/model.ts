@@ -6,6 +6,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type {
   DeployerRejection,
   UnknownTemplateInput,
@@ -275,7 +276,7 @@ export interface RenderProblem {
   readonly file: string;
   /** The range in `file`. */
   readonly range: Range;
-  readonly nextStep?: string;
+  readonly nextStep?: NextStep;
   /**
    * If known, the only kinds whose objects may be missing because of this refusal. Deletions of other kinds can still
    * be predicted.
@@ -299,6 +300,8 @@ export interface CertainFailure {
   readonly missingKind?: Pick<ObjectKey, "apiVersion" | "kind"> & { readonly isInChartCrds: boolean };
   /** The missing file or folder that causes the failure. `confirmFailures` checks that the deployer lacks it too. */
   readonly missingPath?: string;
+  /** The object that the deployer would read, and that does not exist. */
+  readonly missingObject?: Pick<ObjectKey, "kind" | "name">;
   /**
    * The identity of the failing chart. Set for a deployer that renders the chart, and so fails, only when it starts an
    * upgrade.

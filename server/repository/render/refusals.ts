@@ -1,5 +1,7 @@
 /** Creates refusals, which say why something is not rendered and point at the value that causes it. */
+
 import path from "node:path";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { pathExists, type ReadRefusal } from "../../io/files/public.ts";
 import { type LocatedValue, locateKey, locateValueOnly } from "./locatedValues.ts";
 import { type CertainFailure, type FileRange, RenderError, type Rendering, type RenderProblem } from "./model.ts";
@@ -7,7 +9,7 @@ import { type CertainFailure, type FileRange, RenderError, type Rendering, type 
 export function createRenderProblemAt(
   offendingValue: LocatedValue,
   reason: string,
-  nextStep: string,
+  nextStep: NextStep,
   code: RenderProblem["code"] = "broken",
 ): RenderProblem {
   return { code, message: reason, nextStep, ...locateKey(offendingValue) };
@@ -16,7 +18,7 @@ export function createRenderProblemAt(
 export function throwRenderErrorAt(
   offendingValue: LocatedValue,
   reason: string,
-  nextStep: string,
+  nextStep: NextStep,
   code?: RenderProblem["code"],
 ): never {
   return throwRenderError(createRenderProblemAt(offendingValue, reason, nextStep, code));

@@ -6,6 +6,7 @@ import { areControllers } from "../../../shared/ownership/consequences/controlle
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
 import { findReplacedSecretName } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
@@ -142,7 +143,7 @@ function measureExtent(
     : { extent: { ...noExtent, fields: change.fields }, ...(change.rollsOut && { restartsPods: true }) };
 }
 
-const readReleaseAdvice = "Read it with --read-release";
+const readReleaseAdvice: NextStep = { text: "Read it with --read-release", flag: "read-release" };
 
 function listCaveats(
   snapshot: Snapshot,

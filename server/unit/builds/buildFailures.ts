@@ -1,6 +1,7 @@
 /** Reports the render problems on which the real tool fails too. */
 
 import { valueAt } from "../../../shared/fieldpath/value.ts";
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { buildFails, releaseBlocked } from "../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import {
@@ -44,12 +45,20 @@ export function listBuildFailures(
       ...(condition === undefined
         ? { verdict: "fails", detail }
         : { verdict: "failsIf", detail: `${condition}: ${detail}`, severity: "warning" }),
+      causeTexts: listCauseTexts(problem),
       identity: JSON.stringify([condition, withoutPositions(detail)]),
-      advice: problem.nextStep ?? "Correct this and check again",
+      advice: formatNextStep(problem.nextStep ?? "Correct this and check again"),
       file,
       range: range.end > range.start ? range : widenToLine(rendering.files.get(file) ?? "", range.start),
     };
   });
+}
+
+function listCauseTexts({ code, message, failure = {} }: RenderProblem): readonly string[] {
+  const { detail = message, missingObject, missingPath } = failure;
+  // A problem that no tool reports is found in the sources, and so is located at its cause already.
+  const toolError = code === "failed" ? detail : undefined;
+  return [toolError, missingObject?.kind, missingObject?.name, missingPath].filter((text) => text !== undefined);
 }
 
 /** Removes the positions that tools and parsers quote in their errors: "web.yaml:5:17", "line 5" and "column 17". */

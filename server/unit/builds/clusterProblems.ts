@@ -90,7 +90,10 @@ function judgeRequiredObject(
       valueAt(controller?.value, "spec", "dependsOn") !== undefined;
     const condition = doubt ?? (awaitsOperator ? "a dependency creates it" : undefined);
     return condition === undefined
-      ? { ...createGap(`${name} is neither in the cluster nor applied from this repository`, advice), failure: {} }
+      ? {
+          ...createGap(`${name} is neither in the cluster nor applied from this repository`, advice),
+          failure: { missingObject: key },
+        }
       : createGap(`${name} is not in the cluster, so nothing is applied unless ${condition}`, advice);
   }
   if ("live" in answer) {

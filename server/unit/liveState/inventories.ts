@@ -5,6 +5,7 @@
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { extendNextStep, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { findOwningHelmRelease } from "../../../shared/ownership/owners/owningRelease.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
@@ -60,7 +61,10 @@ export interface InventoryLookup {
 
 /** How long a search result is reused. A search lists every kind, so it should be repeated rarely. */
 const searchMaxAgeMs = 300_000;
-const provideReleaseHint = "Give the last release with --read-release or --released FILE";
+const provideReleaseHint: NextStep = {
+  text: "Give the last release with --read-release or --released FILE",
+  flag: "read-release",
+};
 
 export function createInventoryLookup(
   environment: SessionEnvironment,
@@ -197,7 +201,10 @@ function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boole
   const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
   if (hasFailedRequest)
     return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
-  const nextStep = `${provideReleaseHint}, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`;
+  const nextStep = extendNextStep(
+    provideReleaseHint,
+    `, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`,
+  );
   return {
     cause: "unlisted-kinds",
     kinds,

@@ -2,6 +2,7 @@
  * Plans a unit that is for another cluster. Its objects stay in the plan and count as not checked, so that it is never
  * an all-clear.
  */
+import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import {
@@ -59,7 +60,7 @@ export function describeOtherClusters(plans: readonly Plan[]): string | undefine
   const units = plans.flatMap(({ unit, placement }) => (placement?.runsHere === false ? { ...placement, unit } : []));
   const first = units.find(({ evidence }) => evidence !== "parent") ?? units[0];
   if (first === undefined) return undefined;
-  const advice = first.isChosenByUser ? "" : `. ${adviseOnOtherCluster(first)}`;
+  const advice = first.isChosenByUser ? "" : `. ${formatNextStep(adviseOnOtherCluster(first))}`;
   if (units.length === 1) return `${first.reason}${advice}`;
   const areOverlays = units.every(({ unit }) => getToolProfile(unit).isAssumed && unit.source.kind === "kustomization");
   const names = formatList([...new Set([first, ...units].map(({ unit }) => unit.name))]);

@@ -138,7 +138,7 @@ export type RuleSettings = Pick<Snapshot, "levels" | "ignores">;
 
 /** Something that cannot be known about an apply. A failure that is certain is a finding instead. */
 export interface Gap extends NotCheckedReason, SourceLocation {
-  /** Replaces `reason` in the summary line if `reason` quotes a tool's error. For example, "helm fails". */
+  /** Replaces `reason` in the summary line and the status bar, if it has a tool's error or advice. For example, "helm fails". */
   readonly shortReason?: string;
   /**
    * Set if the gap exists only because the plan is limited to one open file. Check Workspace covers the rest of the

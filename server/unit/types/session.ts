@@ -7,6 +7,7 @@ import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messa
 import type { WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { KubectlDefaults, LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
@@ -129,7 +130,7 @@ export interface SkippedDocument {
   readonly kinds?: readonly string[];
   /** Set for valid YAML that is not a Kubernetes object. */
   readonly isNoObject?: boolean;
-  readonly nextStep?: string;
+  readonly nextStep?: NextStep;
 }
 
 /** The Helm release that a chart is rendered as. */

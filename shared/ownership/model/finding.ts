@@ -129,6 +129,11 @@ export interface FindingStatement {
   readonly unknownManagers?: readonly string[] | undefined;
   /** Set if the apply fails only while a Job still exists that may be gone by now. */
   readonly needsJobToExist?: true;
+  /**
+   * The names and values that a failure is about, or the error of a tool that may quote them. The edit that has them is
+   * blamed. They are not for output.
+   */
+  readonly causeTexts?: readonly string[] | undefined;
   /** The rule of an Argo CD AppProject that refuses the sync. */
   readonly projectRule?: ProjectRule;
   /** The name of the overlay or Helm release whose apply the finding is about. */

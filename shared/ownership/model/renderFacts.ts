@@ -1,3 +1,5 @@
+import type { NextStep } from "./nextStep.ts";
+
 /** What rules need to know about how an object was rendered. */
 export interface RenderFacts {
   readonly unknownInputs?: readonly UnknownTemplateInput[];
@@ -38,7 +40,7 @@ export interface UnknownTemplateInput {
   /** The input's name, worded to follow "depends on" in a message. */
   readonly name: string;
   /** How to make the input known, if a dry run would not. */
-  readonly nextStep?: string;
+  readonly nextStep?: NextStep;
   /** The JSON pointers of the fields whose values, including all descendants, depend on this input. */
   readonly fields: readonly string[];
   /** The JSON pointers of the maps and lists to which this input may add keys or items. */

@@ -10,6 +10,7 @@ import type { PodPolicies } from "./admission.ts";
 import type { ApplyPolicy, PrunedObject, ReleaseUninstall } from "./applyPolicy.ts";
 import type { Severity } from "./finding.ts";
 import type { AppliedRevisions, CommitHistory } from "./history.ts";
+import type { NextStep } from "./nextStep.ts";
 import type { RenderFacts } from "./renderFacts.ts";
 
 /** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
@@ -317,7 +318,7 @@ export type LiveLookupResult =
       /** The context that the user could connect to in order to get the live object. */
       readonly connect?: ConnectableContext;
       /** What the user should do. Set only if `message` is specific to this object, and not about the whole cluster. */
-      readonly nextStep?: string;
+      readonly nextStep?: NextStep;
     };
 
 /** A field that one manager took from another by writing a different value. */

@@ -80,6 +80,7 @@ export const namespaceMissing: Rule = {
       path: fieldPath("metadata", "namespace"),
       verdict: "fails",
       detail: `context ${live.source.context} has no namespace ${describeNamespace(live.source)}`,
+      causeTexts: ["Namespace", getClusterLookupNamespace(live.source) ?? ""],
       advice: snapshot.policy?.advice?.createNamespace ?? "Create the namespace first, or correct its name",
     });
   },

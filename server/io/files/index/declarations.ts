@@ -6,6 +6,7 @@
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { GapCause } from "../../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
+import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import type { TextRead } from "../textReads.ts";
 import type { GitOpsObject } from "./gitOps.ts";
 
@@ -63,7 +64,7 @@ export interface DeclaredApply {
    */
   readonly isIncomplete?: boolean;
   /** Set if the apply cannot be rendered even after fetching remote sources. */
-  readonly renderBlocker?: { readonly cause: GapCause; readonly reason: string; readonly nextStep: string };
+  readonly renderBlocker?: { readonly cause: GapCause; readonly reason: string; readonly nextStep: NextStep };
 }
 
 export interface DeclaredSource {

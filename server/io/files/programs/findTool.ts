@@ -28,6 +28,8 @@ export interface ToolSearchOptions {
 
 export interface MissingTool {
   readonly problem: string;
+  /** The problem without its advice. */
+  readonly shortProblem: string;
   /** Whether the user configured this program explicitly, in which case no other program may be used as a fallback. */
   readonly isConfigured: boolean;
 }
@@ -55,9 +57,10 @@ export async function findTool(
   const program = findProgramOutsideRoots(command, path.isAbsolute(command) ? [] : roots, env);
   if (program === undefined) {
     const setting = `${toolPathEnvVariables[name]} or the setting fieldOwnership.tools.${name}`;
-    return configuredCommand === undefined
-      ? { problem: `${name} was not found in PATH: install it, or name it in ${setting}`, isConfigured: false }
-      : { problem: `${name} was not found at ${configuredCommand}: correct ${setting}`, isConfigured: true };
+    const isConfigured = configuredCommand !== undefined;
+    const shortProblem = `${name} was not found ${isConfigured ? `at ${configuredCommand}` : "in PATH"}`;
+    const advice = isConfigured ? `correct ${setting}` : `install it, or name it in ${setting}`;
+    return { problem: `${shortProblem}: ${advice}`, shortProblem, isConfigured };
   }
   // Keep the program's own folder on PATH, even inside the workspace: a configured wrapper script may depend on it.
   const userEnv = { ...env, PATH: removeWorkspaceFromPath(roots, env, path.dirname(program)) };

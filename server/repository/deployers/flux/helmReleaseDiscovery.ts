@@ -206,7 +206,12 @@ async function resolveChart(
   if (kind === "HelmChart")
     return resolveChartSpec(source, stringAt(source.value, "metadata", "namespace") ?? namespace, workspace);
   if (kind !== "OCIRepository")
-    throwRenderErrorAt(chartRef, `charts from a ${kind} are not fetched`, "Check the chart with --helm", "remote");
+    throwRenderErrorAt(
+      chartRef,
+      `charts from a ${kind} are not fetched`,
+      { text: "Check the chart with --helm", flag: "helm" },
+      "remote",
+    );
   const ref = fieldAt(source, "spec", "ref");
   const refKey = ["digest", "semver", "tag"].find((key) => readVersionField(fieldAt(ref, key)));
   const versionField = (refKey && fieldAt(ref, refKey)) || ref || chartRef;
@@ -329,7 +334,7 @@ function refuseMissingSource(reference: LocatedValue): never {
   return throwRenderErrorAt(
     reference,
     `its chart comes from the ${source}, which the repository lacks or defines in several ways`,
-    "Add that object to the repository, or check the chart with --helm",
+    { text: "Add that object to the repository, or check the chart with --helm", flag: "helm" },
     "remote",
   );
 }

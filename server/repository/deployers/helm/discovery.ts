@@ -72,7 +72,7 @@ export function findChartWithoutRelease(file: string, files: WorkspaceFiles): re
     kind: "unavailable",
     cause: "unknown-applier",
     reason: "no release of this chart is known",
-    nextStep: "Check it with --helm, or name its release in .field-ownership.yaml",
+    nextStep: { text: "Check it with --helm, or name its release in .field-ownership.yaml", flag: "helm" },
   } as const;
   return [
     { id: `helm:${name}`, name, tool: "helm", source, declaredAt: locateFileStart(path.join(chart, "Chart.yaml")) },

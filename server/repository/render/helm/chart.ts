@@ -4,6 +4,7 @@
  */
 
 import path from "node:path";
+import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { LRUCache } from "../../../io/caching/lruCache.ts";
@@ -302,7 +303,7 @@ function relocateReadError<T>({ file, range }: DeclarationLocation, readPromise:
   return readPromise.catch((error: unknown) => throwRenderError({ ...toRenderProblem(error), file, range }));
 }
 
-function throwChartUnavailable(declaration: DeclarationLocation, reason: string, nextStep?: string): never {
+function throwChartUnavailable(declaration: DeclarationLocation, reason: string, nextStep?: NextStep): never {
   throw new RenderError("remote", reason, declaration, { nextStep });
 }
 

@@ -3,6 +3,7 @@
 import path from "node:path";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { maskHelmError } from "../../../../shared/masking/helmErrors.ts";
+import { kubeVersionStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { type FileRange, RenderError, type RenderProblem } from "../model.ts";
 import { type Chart, findTemplate, type ScopedChartFile } from "./chart.ts";
 import { getChartFileText } from "./chartFiles.ts";
@@ -11,11 +12,12 @@ import type { HelmFailure, HelmInputs } from "./model.ts";
 const maxMessageLength = 400;
 const maxErrorTextLength = 4_000;
 
-export function toHelmRenderError({ stderr, notRunReason }: HelmFailure, inputs: HelmInputs): RenderError {
+export function toHelmRenderError({ stderr, notRunReason, shortReason }: HelmFailure, inputs: HelmInputs): RenderError {
   const location = locateHelmFailure(stderr, inputs);
-  if (notRunReason !== undefined) return new RenderError("kubectl", notRunReason, location);
+  if (notRunReason !== undefined)
+    return new RenderError("kubectl", notRunReason, location, { shortMessage: shortReason });
   const isKubeVersionGuessed = stderr.includes("requires kubeVersion") && inputs.capabilities.kubeVersion === undefined;
-  const nextStep = isKubeVersionGuessed ? "Connect to the cluster, or pass --kube-version" : undefined;
+  const nextStep = isKubeVersionGuessed ? kubeVersionStep : undefined;
   const { message, shortMessage } = explainHelmFailure(stderr, inputs);
   return new RenderError("failed", message, location, { nextStep, shortMessage });
 }

@@ -6,6 +6,7 @@
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
+import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import type { FileRange, IdleHook, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
@@ -350,6 +351,6 @@ function listKinds(template: ChartFile): readonly string[] {
   return [...getChartFileText(template).matchAll(/^kind:(.*)/gm)].map(([, kind = ""]) => kind.trim());
 }
 
-function createRenderGap({ file, range }: FileRange, message: string, nextStep?: string): RenderProblem {
+function createRenderGap({ file, range }: FileRange, message: string, nextStep?: NextStep): RenderProblem {
   return { code: "helm", message, file, range, nextStep: nextStep ?? "Compare with helm upgrade --dry-run=server" };
 }

@@ -64,6 +64,8 @@ export interface HelmFailure {
   readonly stderr: string;
   /** Why Helm did not start or did not finish. */
   readonly notRunReason?: string;
+  /** `notRunReason` without its advice, if it has any. */
+  readonly shortReason?: string;
 }
 
 export type HelmRunner = (changes: HelmRunChanges) => Promise<HelmResult>;

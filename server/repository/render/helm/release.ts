@@ -2,6 +2,7 @@
  * A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data.
  */
 
+import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
 import type { DeployerObject, ResolvedProjectConfig } from "../../../io/files/public.ts";
 import type { RemoteSource } from "../../../io/remoteSources/public.ts";
@@ -142,5 +143,5 @@ export interface UnknownValues {
   /** The key paths that these values set; absent if they may set any key. */
   readonly paths?: readonly (readonly string[])[];
   /** Advice to the user on how to make the values available to the check. */
-  readonly nextStep?: string;
+  readonly nextStep?: NextStep;
 }

@@ -32,7 +32,7 @@ export async function runHelm(
   const { signal, maxMs } = options;
   const { helm } = inputs.release;
   const tool = await findTool("helm", helm?.kind === "other" ? withHelmProgram(options, helm.program) : options);
-  if ("problem" in tool) return { stderr: "", notRunReason: tool.problem };
+  if ("problem" in tool) return { stderr: "", notRunReason: tool.problem, shortReason: tool.shortProblem };
   const args = createArguments(inputs, changes);
   const stdinText =
     changes.values?.get(stdinLayerName) ?? inputs.layers.find(({ name }) => name === stdinLayerName)?.content;

@@ -46,7 +46,10 @@ export async function addStoredValues(
     // `null` is what "helm get values" prints for a release that has no values.
     if (policy === undefined)
       return userLayers.some(({ text }) => text.trim() === "null") ? { layers } : { layers, storedValues: "unread" };
-    const unknownValues = { unknown: "the last release", nextStep: "Read them with --read-release" };
+    const unknownValues = {
+      unknown: "the last release",
+      nextStep: { text: "Read them with --read-release", flag: "read-release" },
+    } as const;
     return {
       layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers],
     };

@@ -5,6 +5,7 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap } from "../../../../shared/fieldpath/value.ts";
+import { kubeVersionStep, type NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import {
   chartDigestInputName,
   kubePatchInputName,
@@ -32,7 +33,7 @@ export interface UnknownChartInput {
   readonly kind: "lookup" | "capabilities" | "time" | "chartVersion" | "values";
   /** The input's description in messages, worded to follow "depends on". */
   readonly name: string;
-  readonly nextStep?: string | undefined;
+  readonly nextStep?: NextStep | undefined;
   readonly bodies: readonly TaintedTemplateBody[];
 }
 
@@ -95,7 +96,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     addInputIfUsed(/\.KubeVersion\b/, {
       kind: "capabilities",
       name: "the cluster's version",
-      nextStep: "Connect to the cluster, or pass --kube-version",
+      nextStep: kubeVersionStep,
     });
   // Only the patch number of the cluster's version is unknown. Version comparisons rarely depend on it, so match only
   // the actions that print the version.
@@ -111,7 +112,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     addInputIfUsed(/\.APIVersions\b/, {
       kind: "capabilities",
       name: "the cluster's API versions",
-      nextStep: "Connect to the cluster, or pass --api-versions",
+      nextStep: { text: "Connect to the cluster, or pass --api-versions", flag: "api-versions" },
     });
 
   for (const [index, { unknown }] of layers.entries()) {

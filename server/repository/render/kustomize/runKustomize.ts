@@ -43,14 +43,16 @@ async function runFirstWorkingTool(
   const { env = process.env, maxMs } = options;
   const toolNames: readonly ToolName[] = env[toolPathEnvVariables.kustomize] ? ["kustomize"] : ["kubectl", "kustomize"];
   const advice = `install one, or name it in ${toolPathEnvVariables.kubectl} or the setting fieldOwnership.tools.kubectl`;
+  const shortProblem = "neither kubectl nor kustomize was found in PATH";
   let lastFailure: KustomizeOutput = {
-    problem: `neither kubectl nor kustomize was found in PATH: ${advice}`,
+    problem: `${shortProblem}: ${advice}`,
+    shortProblem,
     isToolUnavailable: true,
   };
   for (const name of toolNames) {
     const tool = await findTool(name, options);
     if ("problem" in tool) {
-      if (tool.isConfigured) return { problem: tool.problem, isToolUnavailable: true };
+      if (tool.isConfigured) return { problem: tool.problem, shortProblem: tool.shortProblem, isToolUnavailable: true };
       continue;
     }
     const args = [name === "kubectl" ? "kustomize" : "build", layerFolder];

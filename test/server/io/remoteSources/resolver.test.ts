@@ -178,7 +178,7 @@ describe("files and the cache", () => {
     const namesHosts = expect.stringContaining(`(redirected to ${hosts[1]}, then ${hosts[2]})`);
     expect(await resolve(hosts.slice(0, 2))).toMatchObject({
       reason: namesHosts,
-      nextStep: `Add --fetch, or --fetch=${hosts.join(",")}`,
+      nextStep: { text: `Add --fetch, or --fetch=${hosts.join(",")}`, hosts },
     });
     expect(await resolve(hosts)).toMatchObject({ state: "cached", note: namesHosts });
   });

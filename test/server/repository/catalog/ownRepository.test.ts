@@ -1,5 +1,7 @@
 /** Whether a Git address means the working tree or has to be fetched. */
+
 import { expect, test } from "vitest";
+import { formatNextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { configMap, deployerObject, namesOf, openCatalog } from "../../../support/catalog.ts";
 
 const application = (repository: string, path: string, revision = "main"): string =>
@@ -20,10 +22,9 @@ test.each([
   "a folder that the working tree lacks is refused with a next step: %s at %s",
   async (repository, revision, code, nextStep) => {
     const it = await openCatalog({ ".git/config": remote, "shop.yaml": application(repository, "gone", revision) });
-    expect((await it.render("shop.yaml")).rendering.refusal).toMatchObject({
-      code,
-      nextStep: expect.stringContaining(nextStep),
-    });
+    const { refusal } = (await it.render("shop.yaml")).rendering;
+    expect(refusal?.code).toBe(code);
+    expect(formatNextStep(refusal?.nextStep ?? "")).toContain(nextStep);
   },
 );
 

@@ -1,0 +1,25 @@
+/** What the user can do about something that was not checked. */
+
+export type NextStep = string | FlagStep;
+
+/** A step that needs a flag of our command line. The editor has no flags, and so words it in its own way. */
+export interface FlagStep {
+  readonly text: string;
+  readonly flag: "read-release" | "fetch" | "helm" | "kube-version" | "api-versions" | "context";
+  /** The hosts that `--fetch` must allow. */
+  readonly hosts?: readonly string[];
+}
+
+export const kubeVersionStep: FlagStep = {
+  text: "Connect to the cluster, or pass --kube-version",
+  flag: "kube-version",
+};
+
+export function formatNextStep(step: NextStep): string {
+  return typeof step === "string" ? step : step.text;
+}
+
+/** Continues a step's text with `suffix`, and keeps its flag. */
+export function extendNextStep(step: NextStep, suffix: string): NextStep {
+  return typeof step === "string" ? step + suffix : { ...step, text: step.text + suffix };
+}
