@@ -80,9 +80,10 @@ export interface Rendering {
   readonly listFieldSwitches?: (key: string, source?: FieldSource) => readonly ChartSwitch[];
   /**
    * For a chart: returns the objects that Helm prints with these values on top of the release's own, or undefined if it
-   * fails. That takes one run and checks nothing, so it serves only to rule out guesses.
+   * fails. That takes one run and checks nothing, so it serves only to rule out guesses. CRDs may be left out, unless
+   * that is the wanted kind.
    */
-  readonly renderDraft?: (values: Value) => Promise<readonly Value[] | undefined>;
+  readonly renderDraft?: (values: Value, wantedKind: string | undefined) => Promise<readonly Value[] | undefined>;
   /** For a chart: creates a probe that lists the user's values, and tests their effect by rendering again on demand. */
   readonly probeValues?: () => ValuesProbe;
   /** The key paths of the last release's values that the upgrade discards. */

@@ -3,7 +3,6 @@
  * fields.
  */
 
-import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import { refuseLockedFile } from "../locatedValues.ts";
@@ -15,6 +14,7 @@ import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
 import { readChartMetadata } from "./dependencies.ts";
+import { renderDraft } from "./drafts.ts";
 import { throwDuplicateKeyError } from "./duplicateKey.ts";
 import { listFieldSwitches } from "./fieldSwitches.ts";
 import { chooseHelm, findHelmMajor } from "./helmVersion.ts";
@@ -31,10 +31,8 @@ import { createCacheSelector } from "./resultCaches.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
-import { disableFailCalls } from "./unknownInputs.ts";
 import { readValuesLayers } from "./values.ts";
 import { createValuesProbe } from "./valuesProbe.ts";
-import { parseHelmOutput } from "./yaml.ts";
 
 export interface ChartOptions
   extends RenderContext,
@@ -107,12 +105,7 @@ export function createChartRenderer(): ChartRenderer {
     const metadata = readChartMetadata(chart.files, "");
     return {
       objects,
-      async renderDraft(values) {
-        const edits = [...disableFailCalls(inputs), ...manifest.edits];
-        const result = await run({ edits, extraValues: printJson(values) });
-        if (!("output" in result)) return undefined;
-        return parseHelmOutput(result.output).objects.map(({ locatedValue }) => locatedValue.value);
-      },
+      renderDraft: (values, wantedKind) => renderDraft({ inputs, manifest }, run, values, wantedKind),
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),
       ...(errors.length > 0 && { errors }),

@@ -3,7 +3,7 @@
  * markers arrive. The result only selects guesses: each is still verified by rendering the unit.
  */
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { isList, isMap, listScalarTexts, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { isList, isMap, listScalarTexts, stringAt, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -133,7 +133,7 @@ export async function renderDraft(
     (all, { keys, value }) => withValueAtKeyPath(all, keys, value ?? null),
     new Map(),
   );
-  const objects = (await unit.rendering.renderDraft?.(values)) ?? [];
+  const objects = (await unit.rendering.renderDraft?.(values, stringAt(object.value, "kind"))) ?? [];
   const counterpart = findSameValue(objects, object.value);
   return counterpart === undefined ? undefined : { objects, object: counterpart };
 }
