@@ -2,17 +2,17 @@
  * "Leave it to its owner" on the wire, with saved live objects. test/cluster/leaveToOwner.test.ts applies the edits
  * with the real tools.
  */
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { type CodeAction, TextDocumentEdit, TextEdit } from "vscode-languageserver";
+import { type CodeAction, CodeLensRequest, TextDocumentEdit, TextEdit } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { parse } from "yaml";
 import { acceptReviewRequest, type Review } from "../../../../shared/protocol/review.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
-import { pathWithHelm } from "../../../support/helm.ts";
+import { helmText, pathWithHelm } from "../../../support/helm.ts";
 import { clickResolution, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
 
@@ -52,8 +52,8 @@ function printLive(
   return JSON.stringify({ ...object, spec: { replicas: 5, paused: true } });
 }
 
-/** Opens a file, and returns the quick fixes of its finding about `replicas`. */
-async function open(files: Readonly<Record<string, string>>, name: string, isOwnExtension = true) {
+/** Opens a file, and waits for its finding about `replicas`. */
+async function openUntilSquiggle(files: Readonly<Record<string, string>>, name: string, isOwnExtension = true) {
   const { root } = folderWith(files);
   const editor = await startWire({
     folderUri: pathToFileURL(root).href,
@@ -67,6 +67,12 @@ async function open(files: Readonly<Record<string, string>>, name: string, isOwn
   const findReplicas = async () =>
     (await editor.diagnostics(uri)).filter(({ message }) => String(message).includes("autoscaler"));
   const diagnostics = await editor.until(findReplicas, ({ length }) => length > 0, 60_000);
+  return { root, editor, uri, diagnostics, findReplicas };
+}
+
+/** Opens a file, and returns the quick fixes of its finding about `replicas`. */
+async function open(...args: Parameters<typeof openUntilSquiggle>) {
+  const { root, editor, uri, diagnostics } = await openUntilSquiggle(...args);
   const range = diagnostics[0]?.range ?? expect.unreachable();
   return {
     root,
@@ -177,6 +183,56 @@ const chartFiles = (template: string, applyWith: string) => ({
   "live/web.yaml": printLive("helm", "Apply", releaseMetadata),
 });
 const template = manifest.replace("replicas: 2", "replicas: {{ .Values.count }}");
+
+/**
+ * Puts a Helm on the PATH that counts the runs of searches, and holds them until they are released. A rendering of the
+ * real files is recognized by its values, and a traced one by its flags.
+ */
+function stubHelmWithHeldSearches(): { countSearches(): number; release(): void } {
+  const { write } = folderWith();
+  const [log, lock] = [write("searches", ""), write("lock", "")];
+  const program = `const fs = require("node:fs");
+const isEdited = () => fs.readFileSync("chart/values.yaml", "utf8") + fs.readFileSync("chart/templates/web.yaml", "utf8") !==
+  ${JSON.stringify(chartFiles(template, "")["shop/values.yaml"] + template)};
+if (process.argv.includes("--values=extra-values.yaml") || (process.argv.includes("--include-crds") && isEdited())) {
+  fs.appendFileSync(${JSON.stringify(log)}, "x");
+  while (fs.existsSync(${JSON.stringify(lock)})) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+}
+${helmText}`;
+  vi.stubEnv("PATH", pathWithHelm(program));
+  const release = (): void => rmSync(lock, { force: true });
+  onTestFinished(release);
+  return { countSearches: () => readFileSync(log).length, release };
+}
+
+test("a chart's squiggle and lens show before any search, and still answer during one", async () => {
+  const { countSearches, release } = stubHelmWithHeldSearches();
+  const { editor, uri, diagnostics, findReplicas } = await openUntilSquiggle(
+    chartFiles(template, "server-side"),
+    "shop/values.yaml",
+  );
+  expect(countSearches()).toBe(0);
+  const listLenses = () => editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
+  const lenses = await listLenses();
+  expect(JSON.stringify(lenses)).toContain("Take theirs");
+  await vi.waitFor(() => expect(countSearches()).toBeGreaterThan(0), 60_000);
+  expect(await findReplicas()).toEqual(diagnostics);
+  expect(await listLenses()).toEqual(lenses);
+  release();
+});
+
+test("resolve does not search the chart again before it writes", async () => {
+  const { countSearches, release } = stubHelmWithHeldSearches();
+  release();
+  const { root } = folderWith(chartFiles(template, "server-side"));
+  const line = "resolve --helm shop --live live/web.yaml --choose replicas=leave";
+  await cli(line, { cwd: root });
+  const searchCount = countSearches();
+  expect(searchCount).toBeGreaterThan(0);
+  await cli(`${line} --write`, { cwd: root });
+  expect(readFileSync(path.join(root, "shop/templates/web.yaml"), "utf8")).toBe(withoutReplicas);
+  expect(countSearches()).toBe(2 * searchCount);
+});
 
 test("Helm 3 resets the count once, so leaving it goes through the review, which says so", async () => {
   vi.stubEnv("PATH", pathWithHelm());

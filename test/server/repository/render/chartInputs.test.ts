@@ -7,6 +7,7 @@ import { packTgzArchive, unpackTgzArchive } from "../../../../server/io/remoteSo
 import { type ChartOptions, createChartRenderer } from "../../../../server/repository/render/helm/renderer.ts";
 import { findValueUsage } from "../../../../server/repository/render/helm/valueUsage.ts";
 import type { Rendering } from "../../../../server/repository/render/model.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
 
@@ -45,6 +46,50 @@ test("locating the objects takes one Helm run and no cluster request, and is cac
   await render();
   expect(objects.map(({ sources }) => sources.get("")?.file)).toEqual([path.join(root, "templates/web.yaml")]);
   expect(countRuns()).toBe(1);
+});
+
+test("a trial shares the real rendering if Helm gets the same files, and never displaces it", async () => {
+  const { render, countRuns, root } = createChart();
+  const tryEdit = (name: string) =>
+    render({ isTrial: true, open: new Map([[path.join(root, name), '{"dns": "None"}']]) });
+  await render();
+  await tryEdit("../unrelated.yaml");
+  expect(countRuns()).toBe(1);
+  expect(stringAt((await tryEdit("values.yaml")).objects[0]?.value, "data", "dns")).toBe("None");
+  expect(stringAt((await render()).objects[0]?.value, "data", "dns")).toBe("Default");
+  await tryEdit("values.yaml");
+  expect(countRuns()).toBe(2);
+});
+
+test("a file that changes on disk is rendered again", async () => {
+  const { render, root } = createChart();
+  await render();
+  writeFileSync(path.join(root, "values.yaml"), '{"dns": "None"}   ');
+  expect(stringAt((await render()).objects[0]?.value, "data", "dns")).toBe("None");
+});
+
+test("the run that misses no lookup is the chart's only one", async () => {
+  const { render, countRuns } = createChart({ "templates/old.yaml": '# {{ lookup "v1" "ConfigMap" "shop" "old" }}' });
+  const { objects, leftOut } = await render({ readLookup: () => expect.unreachable() });
+  expect([objects.length, leftOut, countRuns()]).toEqual([1, undefined, 1]);
+});
+
+test("a draft is rendered once, and has CRDs only if they are wanted or define templates", async () => {
+  const printCrd = (name: string): string => `kind: CustomResourceDefinition\nmetadata: {name: ${name}}\n`;
+  const { render, countRuns } = createChart({
+    "templates/crd.yaml": printCrd("plain"),
+    "templates/helper.yaml": `${printCrd("helper")}# {{ define "name" }}{{ end }}\n`,
+  });
+  const listNames = async (dns: string, kind: string) =>
+    (await (await render()).renderDraft?.(new Map([["dns", dns]]), kind))?.map((value) =>
+      stringAt(value, "metadata", "name"),
+    );
+  for (const _ of ["first", "again"]) {
+    expect(await listNames("None", "ConfigMap")).toEqual(["helper", "web"]);
+    expect(await listNames("None", "CustomResourceDefinition")).toEqual(["plain", "helper", "web"]);
+    expect(await listNames("refused", "ConfigMap")).toBeUndefined();
+  }
+  expect(countRuns()).toBe(4);
 });
 
 test("an aborted render runs nothing and does not affect the next", async () => {
