@@ -72,11 +72,11 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const { findings } = await check("--release", "store");
     const [begin, changed] =
       helm === "helm3"
-        ? ["Apply of store will undo a change made in the cluster with kubectl patch:", ""]
-        : ["Apply of store will fail:", " was changed in the cluster with kubectl patch"];
+        ? ["Upgrade of store will undo a change made in the cluster with kubectl patch:", ""]
+        : ["Upgrade of store will fail:", " was changed in the cluster with kubectl patch"];
     const describeImage = (container: string, live: string, file: string): string =>
       helm === "helm3"
-        ? `Apply of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch`
+        ? `Upgrade of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch`
         : `${begin} containers[${container}].image${changed} (live …:${live}, file …:${file})`;
     const forceAdvice = "To undo that edit, apply once with --server-side=true --force-conflicts";
     for (const { advice } of findings) expect(advice).toMatch(helm === "helm3" ? /live value/ : forceAdvice);

@@ -61,7 +61,7 @@ function answerIn(stdout: string): string {
 }
 
 test("a conflict prints a code frame and exits 1, and kubectl fails too", async () => {
-  const result = await check("-f", "refused.yaml", "--context", "reader");
+  const result = await check("-f", "refused.yaml", "--context", "reader", "--verbose");
   expect(result).toMatchObject({
     code: 1,
     stdout: expect.stringMatching(/replicas: 3\s+.*\^{8}/),

@@ -89,7 +89,7 @@ test("a dependency is forced, or changed in a local copy", { timeout }, async ()
   await editMode("store");
   expect(await inspect(root, "store/Chart.yaml")).toMatchObject({
     messages: [
-      'Apply of store will fail: data.mode of ConfigMap store was changed in the cluster with kubectl edit (live "other", chart "fixed"). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, set it with the post-renderer that resolve writes',
+      'Upgrade of store will fail: data.mode of ConfigMap store was changed in the cluster with kubectl edit (live "other", chart "fixed"). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, set it with the post-renderer that resolve writes',
     ],
     notes: [],
   });

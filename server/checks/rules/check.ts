@@ -141,11 +141,22 @@ function runRules(
       );
       const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
       if (draft === undefined) return;
+      // The brief detail lacks any caveat that was added above.
+      const briefDetail = draft.detail === ruleFinding.detail ? draft.briefDetail : undefined;
       const causeTexts = draft.causeTexts ?? listRefusedChanges(snapshot, draft);
-      const finding = { ...draft, ...(causeTexts && { causeTexts }), origin: { snapshot, finding: ruleFinding } };
+      const finding = {
+        ...draft,
+        briefDetail,
+        ...(causeTexts && { causeTexts }),
+        origin: { snapshot, finding: ruleFinding },
+      };
       const { consequence } = ruleFinding;
       if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
-        findingsByField.set(key, { ...existingFinding, detail: `${existingFinding.detail}, so ${consequence}` });
+        findingsByField.set(key, {
+          ...existingFinding,
+          detail: `${existingFinding.detail}, so ${consequence}`,
+          briefDetail: existingFinding.briefDetail && `${existingFinding.briefDetail}, so ${consequence}`,
+        });
       else if (existingFinding === undefined || finding.severity === "error" || consequence !== undefined)
         findingsByField.set(key, finding);
     });

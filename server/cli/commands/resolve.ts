@@ -12,6 +12,7 @@ import type { ResolutionRequest } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { defaultCheckOptions } from "../flags/arguments.ts";
+import { verboseFlags } from "../flags/ciFlags.ts";
 import { colorFlags, createOutputFlags } from "../flags/flagGroups.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { combineFlags, UsageError } from "../flags/flags.ts";
@@ -40,7 +41,7 @@ interface ResolveOptions extends CheckOptions {
   readonly writesFiles: boolean;
 }
 
-const sharedFlags = combineFlags(resolveInputFlags, createOutputFlags("text", "json"), colorFlags);
+const sharedFlags = combineFlags(resolveInputFlags, createOutputFlags("text", "json"), colorFlags, verboseFlags);
 
 export const resolveCommand: CliCommand<ResolveOptions> = {
   name: "resolve",
@@ -125,11 +126,16 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const choiceProblem = findChoiceProblem(options, result.fields);
   if (choiceProblem !== undefined) return failWith(environment, choiceProblem);
 
+  const textOptions = {
+    getFileName: run.getFileName,
+    useColor: shouldUseColor(options, environment),
+    isVerbose: options.isVerbose,
+  };
   const questions = result.openFields.filter(
     ({ dispute }) => dispute.resolutions.length > 0 && !dispute.needsNoQuestion,
   );
   if (ask !== undefined && questions.length > 0) {
-    const answered = await askForChoices(run, questions, ask, environment.stdout);
+    const answered = await askForChoices(questions, textOptions, ask, environment.stdout);
     if (answered === undefined) return quit();
     answers = answered;
     const askedFields = result.fields;
@@ -140,7 +146,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
     environment.stdout("\n");
   }
 
-  const resultText = output === "text" ? printCombinedResult(run, result, shouldUseColor(options, environment)) : "";
+  const resultText = output === "text" ? printCombinedResult(run, result, textOptions) : "";
   const asksToWrite = ask !== undefined && !options.writesFiles && hasFilesToWrite(result.preview);
   if (asksToWrite) environment.stdout(resultText);
   const writes = asksToWrite

@@ -54,8 +54,10 @@ export interface CheckOptions extends ClusterFlags {
   readonly verify: boolean;
   /** Treats an object that could not be checked as a failure. */
   readonly strict: boolean;
-  /** The text report prints long commands too. */
+  /** The text report prints patches and long commands too. */
   readonly printsFullCommands?: boolean;
+  /** The text output summarizes nothing. */
+  readonly isVerbose?: boolean;
   /**
    * The values of `--out-of-scope`: kinds that need not be checked, and accepted causes for an object not being
    * checked.

@@ -85,10 +85,17 @@ const fullCommandFlags: FlagGroup<Pick<CheckOptions, "printsFullCommands">> = {
     {
       name: "full-commands",
       section: "report",
-      description: "print the long commands that the text report leaves out",
+      description: "print the patches and long commands that the text report leaves out",
     },
   ],
   read: (parsedFlags) => (parsedFlags.getBoolean("full-commands") ? { printsFullCommands: true } : {}),
+};
+
+export const verboseFlags: FlagGroup<Pick<CheckOptions, "isVerbose">> = {
+  flags: [
+    { name: "verbose", section: "report", description: "print every contested field in full, and summarize nothing" },
+  ],
+  read: (parsedFlags) => (parsedFlags.getBoolean("verbose") ? { isVerbose: true } : {}),
 };
 
 export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
@@ -99,6 +106,7 @@ export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
   createOutputFlags("text", "json", "markdown", "github", "gitlab", "sarif"),
   colorFlags,
   fullCommandFlags,
+  verboseFlags,
   strictFlags,
   ciFlags,
 );

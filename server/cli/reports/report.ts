@@ -19,9 +19,7 @@ export function printReport(
 ): string {
   switch (options.output) {
     case "text":
-      return (
-        printTextReport(run, shouldUseColor(options, environment), options.printsFullCommands) + printBaseNotes(run)
-      );
+      return printTextReport(run, { ...options, useColor: shouldUseColor(options, environment) }) + printBaseNotes(run);
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":
@@ -49,9 +47,9 @@ export function printReport(
 /** A code quality or SARIF report goes to a file, so the job's log gets the text report too. */
 export function logFindings(
   run: PlanRun,
-  { output, color, printsFullCommands }: CheckOptions,
+  { output, color, printsFullCommands, isVerbose }: CheckOptions,
   { stderr }: CliEnvironment,
 ): void {
   if (output === "gitlab" || output === "sarif")
-    stderr(printTextReport(run, color === "always", printsFullCommands) + printBaseNotes(run));
+    stderr(printTextReport(run, { useColor: color === "always", printsFullCommands, isVerbose }) + printBaseNotes(run));
 }

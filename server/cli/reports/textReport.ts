@@ -1,28 +1,15 @@
-/** The text report of `check`: `file:line:column: severity: message [code]`, a code frame, notes and a summary line. */
+/** The text report of `check`: the findings, each as `file:line:column: severity: message [code]`, and a summary line. */
 
-import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import {
-  type AdvisedCommand,
-  composeFindingHeadline,
-  describeAdvisedCommand,
-  describeCommandOrPreview,
-  type Severity,
-} from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { findMostCommonString, formatCount } from "../../../shared/util/text.ts";
-import { namespaceMissing, unknownKind } from "../../checks/rules/public.ts";
-import type { SourceLocation } from "../../repository/deployers/public.ts";
 import {
   countMatching,
   countObjects,
   describeDeferredChanges,
   describeOpenChanges,
   describeOutOfScope,
-  describeUnit,
-  type FindingOccurrence,
   foldProblems,
   formatActionCounts,
-  getSubject,
   isDeferred,
   listReasonsNotChecked,
   listSentObjects,
@@ -33,41 +20,26 @@ import {
 } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import { countRunTotals, type PlanRun } from "../model.ts";
-import { formatCodeFrame } from "../terminal/codeFrame.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { type Style, styleText } from "../terminal/styles.ts";
 import { printChangedFiles } from "./changedFiles.ts";
-import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
+import { groupFindingsByCause } from "./findingGroups.ts";
+import { createFindingPrinter, formatLocation, type TextOptions } from "./findingText.ts";
+import { createTextStyles, type TextStyles } from "./textStyles.ts";
 import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
-/** How many repeats of the same finding are listed. The JSON report lists all. */
-const maxListedRepeatFindings = 10;
-/**
- * The codes whose repeated findings are counted instead of listed. One action, such as creating the missing namespace,
- * fixes such a finding for all of its objects.
- */
-const countedCodes: ReadonlySet<string> = new Set([unknownKind.code, namespaceMissing.code]);
 /** A longer report is cut short if the cluster may be the wrong one. */
 const maxLinesOnWrongCluster = 14;
-/** A longer command would bury the findings around it. */
-const maxPrintedCommandLength = 400;
 
 /**
- * Formats each object's findings, followed by the API server's response for it. Identical findings are printed once,
- * and hints are omitted.
+ * Formats each object's findings. Identical findings are printed once, and hints are omitted. The API server's answer
+ * follows on request, or if no error explains it.
  */
-export function printTextReport(run: PlanRun, useColor: boolean, printsFullCommands = false): string {
-  const styles = createTextStyles(useColor);
+export function printTextReport(run: PlanRun, options: TextOptions): string {
+  const styles = createTextStyles(options.useColor);
   const plans = foldProblems(run.plans, "terminal");
   const groups = groupFindingsByCause(plans);
-  const groupsByFirstFinding = new Map(groups.map((group) => [group[0].finding, group]));
+  const printFinding = createFindingPrinter(run, groups, options);
   const printedServerMessages = new Set<string>();
-  const describeCommand = createCommandDescriber(printsFullCommands);
-  const formatFindings = (findings: readonly PlanFinding[]): string[] =>
-    findings.flatMap((finding) => {
-      const group = groupsByFirstFinding.get(finding);
-      return group === undefined ? [] : formatFindingGroup(run, group, styles, describeCommand);
-    });
   const subjects: readonly (Pick<Partial<PlannedObject>, "object" | "serverMessage" | "verified"> & {
     findings: readonly PlanFinding[];
     tool?: string;
@@ -79,10 +51,15 @@ export function printTextReport(run: PlanRun, useColor: boolean, printsFullComma
   for (const { findings, object, serverMessage, verified, tool } of subjects.toSorted(
     (a, b) => rankByHarm(a.findings) - rankByHarm(b.findings),
   )) {
-    const findingBlocks = formatFindings(findings);
+    const findingBlocks = findings.flatMap((finding) => printFinding(finding) ?? []);
     blocks.push(...findingBlocks);
     if (object === undefined) continue;
-    if (serverMessage !== undefined && (findingBlocks.length > 0 || !printedServerMessages.has(serverMessage))) {
+    const showsAnswer = options.isVerbose || findings.every(({ severity }) => severity !== "error");
+    if (
+      showsAnswer &&
+      serverMessage !== undefined &&
+      (findingBlocks.length > 0 || !printedServerMessages.has(serverMessage))
+    ) {
       printedServerMessages.add(serverMessage);
       blocks.push(
         formatServerAnswer(
@@ -113,61 +90,6 @@ function rankByHarm(findings: readonly PlanFinding[]): number {
 
 function formatServerAnswer(object: PlannedObject["object"], heading: string, lines: readonly string[]): string {
   return [`${formatObjectKey(object)}: ${heading}`, ...lines.map((line) => `  ${line}`)].map(sanitizeLine).join("\n");
-}
-
-/** One command may settle many findings, so each is printed once. */
-function createCommandDescriber(printsFullCommands: boolean): (command: AdvisedCommand) => string {
-  const printedLines = new Set<string>();
-  return (command) => {
-    const { line, purpose, previewLine } = command;
-    if (!printsFullCommands && previewLine !== undefined) return describeCommandOrPreview(command);
-    if (!printsFullCommands && line.length > maxPrintedCommandLength)
-      return `To ${purpose}, run the command that --full-commands prints here`;
-    if (printedLines.has(line)) return `To ${purpose}, run the command above`;
-    printedLines.add(line);
-    return describeAdvisedCommand(command);
-  };
-}
-
-function formatFindingGroup(
-  run: PlanRun,
-  [{ plan, finding }, ...repeats]: FindingGroup,
-  styles: TextStyles,
-  describeCommand: (command: AdvisedCommand) => string,
-): string {
-  const { code, severity, advice, command, file, range } = finding;
-  const commandHelp = command && describeCommand(command);
-  const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
-  const object = getSubject(finding);
-  const listedCount = countedCodes.has(code) ? 0 : maxListedRepeatFindings;
-  const formatRepeat = (repeat: FindingOccurrence): string => {
-    const unitSuffix =
-      repeat.plan === plan || repeat.finding.unitName === undefined ? "" : ` of ${describeUnit(repeat.plan)}`;
-    const repeatedObject = getSubject(repeat.finding);
-    const subject =
-      repeatedObject === undefined ? describeUnit(repeat.plan) : formatObjectKey(repeatedObject) + unitSuffix;
-    return `${formatLocation(run, repeat.plan, repeat.finding)}: note: the same for ${sanitizeLine(subject)}`;
-  };
-  const lines = [
-    `${prefix} ${styles.strong(sanitizeLine(composeFindingHeadline(finding)))} ${styles.faint(`[${code}]`)}`,
-  ];
-  if (object !== undefined)
-    lines.push(styles.faint(`  ${sanitizeLine(`${formatObjectKey(object)} ${printPath(finding.path)}`)}`));
-  if (plan.environment !== undefined) lines.push(styles.faint(`  in ${sanitizeLine(plan.environment)}`));
-  const frameStyle = { gutter: styles.faint, squiggle: (text: string) => styles.severity(severity, text) };
-  lines.push(...formatCodeFrame(plan.texts.redactedLines(file), range, frameStyle));
-  for (const help of [advice, commandHelp])
-    if (help !== undefined) lines.push(`  ${styles.strong("help:")} ${sanitizeLine(help)}`);
-  for (const note of finding.related)
-    lines.push(`${formatLocation(run, plan, note)}: note: ${sanitizeLine(note.message)}`);
-  lines.push(...repeats.slice(0, listedCount).map(formatRepeat));
-  if (repeats.length > listedCount) lines.push(`  and for ${repeats.length - listedCount} more; -o json lists all`);
-  return lines.join("\n");
-}
-
-function formatLocation({ getFileName }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
-  const { line, column } = texts.positionAt(file, range.start);
-  return `${sanitizeLine(getFileName(file))}:${line + 1}:${column + 1}`;
 }
 
 export function summarizeRun(run: PlanRun): string {
@@ -252,17 +174,3 @@ function formatNotCheckedReasons(plans: readonly Plan[]): string {
     ? ""
     : sanitizeLine(` (${reason}${otherReasonCount === 0 ? "" : `; ${otherReasonCount} for other reasons`})`);
 }
-
-type TextStyles = ReturnType<typeof createTextStyles>;
-
-/** The text styles of the report. With colour off, each method returns its text unchanged. */
-function createTextStyles(useColor: boolean) {
-  const style = (format: Style, text: string): string => (useColor ? styleText(format, text) : text);
-  return {
-    strong: (text: string) => style("bold", text),
-    faint: (text: string) => style("dim", text),
-    severity: (severity: Severity, text: string) => style("bold", style(colorsBySeverity[severity], text)),
-  };
-}
-
-const colorsBySeverity = { error: "red", warning: "yellow", information: "blue", hint: "cyan" } as const;

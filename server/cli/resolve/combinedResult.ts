@@ -7,23 +7,22 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { labelIntent } from "../../../shared/intents.ts";
-import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
-import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
-import { describeCaveats, summarizeEffects } from "../../unit/queries/public.ts";
+import { summarizeEffects } from "../../unit/queries/public.ts";
 import type { Plan, Preview } from "../../unit/types/public.ts";
 import { printFileRewrite } from "../fix/rewrites.ts";
 import type { PlanRun } from "../model.ts";
 import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
-import { failsApply, findSuppressedConflict, listDisputedFields, namesField } from "./choices.ts";
+import { failsApply, findSuppressedConflict, listDisputedFields } from "./choices.ts";
+import { describeChosenFields } from "./chosenFields.ts";
 import { toJsonHunk } from "./hunkJson.ts";
+import { describeOpenFields } from "./openFields.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
-import { describeDisputedField, describeLeftOutField, findLineNumber } from "./resolutionText.ts";
+import { describeLeftOutField, findLineNumber, type ResolveTextOptions } from "./resolutionText.ts";
 import { judgeResult, type Verdict } from "./verdict.ts";
 
 export interface CombinedResult {
@@ -95,29 +94,22 @@ function listRecipes(plans: readonly Plan[], isBlocked: boolean): readonly Previ
 export function printCombinedResult(
   run: PlanRun,
   { fields, openFields, preview, verdict }: CombinedResult,
-  useColor: boolean,
+  options: ResolveTextOptions,
 ): string {
   const findings = listFindings(run.plans).filter((finding) => finding.object !== undefined);
-  const chosenLines = fields.flatMap(({ finding, dispute }) => {
-    const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
-    if (resolution === undefined) return [];
-    return [
-      `  ${formatObjectKey(finding.object)}: ${dispute.subject}: ${labelIntent(resolution.intent)}`,
-      ...describeCaveats(resolution).map((caveat) => `      ${caveat}`),
-    ];
-  });
+  const chosenLines = describeChosenFields(fields, options);
   const diffs = preview.files.map(({ path, text, edits }) => {
     const fileFindings = findings.filter(({ file }) => file === path);
     return printFileRewrite(
       { file: path, text, edits },
       run.getFileName(path),
       fileFindings,
-      useColor,
+      options.useColor,
       preview.publicTexts,
     );
   });
-  const effectLines = summarizeEffects(preview.effects).map((line) => `  ${line}`);
-  const printBlock = (lines: readonly string[]): string => `${lines.map(sanitizeLine).join("\n")}\n`;
+  const effectLines = summarizeEffects(preview.effects).map((line) => sanitizeLine(`  ${line}`));
+  const printBlock = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
   const blocks = diffs.length > 0 ? [diffs.join("")] : [];
   if (chosenLines.length > 0) blocks.push(printBlock(["Chosen:", ...chosenLines]));
   if (effectLines.length > 0)
@@ -127,27 +119,9 @@ export function printCombinedResult(
         ...effectLines,
       ]),
     );
-  for (const field of openFields) blocks.push(printBlock(describeOpenField(run, field, fields)));
-  for (const field of verdict.leftOutFields) blocks.push(printBlock(describeLeftOutField(field, run.getFileName)));
+  blocks.push(...describeOpenFields(openFields, fields, options).map(printBlock));
+  for (const field of verdict.leftOutFields) blocks.push(printBlock(describeLeftOutField(field, options)));
   return blocks.map((block) => `${block}\n`).join("");
-}
-
-function describeOpenField(
-  { getFileName }: PlanRun,
-  field: DisputedField,
-  fields: readonly DisputedField[],
-): readonly string[] {
-  const shortName = formatShortFieldPath(field.finding.path);
-  const namesOnlyThisField = (text: string): boolean =>
-    fields.every((other) => namesField({ text }, other.finding) === (other === field));
-  const { kind, name } = field.finding.object;
-  const text = [shortName, `${kind}/${name}:${shortName}`].find(namesOnlyThisField) ?? field.id;
-  const flag = composeCommandLine(["--choose", `${text}=INTENT`]);
-  const hasChoices = field.dispute.resolutions.length > 0;
-  return [
-    ...describeDisputedField(field, getFileName, ({ intent }) => `[${intent}]`),
-    ...(hasChoices && flag !== undefined ? [`  Choose with ${flag}`] : [`  help: ${field.finding.advice}`]),
-  ];
 }
 
 export function buildResultJson(

@@ -2,10 +2,10 @@
 
 import type { Intent } from "../../../shared/intents.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
-import type { CliEnvironment, PlanRun } from "../model.ts";
-import { printLine, sanitizeLine } from "../terminal/printable.ts";
+import type { CliEnvironment } from "../model.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, type FieldGroup, groupCoupledFields, identifyField } from "./choices.ts";
-import { describeDisputedField } from "./resolutionText.ts";
+import { describeDisputedField, type ResolveTextOptions } from "./resolutionText.ts";
 
 type Ask = NonNullable<CliEnvironment["ask"]>;
 
@@ -23,8 +23,8 @@ interface AnsweredGroups {
 
 /** Returns the intents by field id. A skipped field has none. Undefined if the user quits. */
 export async function askForChoices(
-  run: PlanRun,
   fields: readonly DisputedField[],
+  options: ResolveTextOptions,
   ask: Ask,
   print: (text: string) => void,
 ): Promise<ReadonlyMap<string, Intent> | undefined> {
@@ -35,11 +35,8 @@ export async function askForChoices(
     const [group, ...laterGroups] = groups.filter((candidate) => !done.has(candidate));
     if (group === undefined) return new Map(answered.flatMap(listIntentsById));
     const [field, ...partners] = group;
-    const [heading, ...lines] = describeDisputedField(field, run.getFileName, (_, position) => `${position + 1})`);
-    const partnerLines = partners.map(({ dispute }) => `  Your choice also decides ${dispute.subject}`);
-    print("\n");
-    for (const line of [`(${done.size + 1}/${groups.length}) ${heading}`, ...partnerLines, ...lines])
-      printLine(print, line);
+    const lines = describeDisputedField(field, options, (_, position) => `${position + 1})`, partners);
+    print(`\n(${done.size + 1}/${groups.length}) ${lines.join("\n")}\n`);
     const sameManagerGroups = laterGroups.filter(([other]) => nameManagers(other) === nameManagers(field));
     const answer = await askUntilValid(
       field,

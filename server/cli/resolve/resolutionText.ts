@@ -1,47 +1,81 @@
 /** Words resolutions and recipes for a terminal. */
 
+import { isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/queries/public.ts";
 import type { Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
+import { getBriefDetail, type TextOptions } from "../reports/findingText.ts";
+import { formatDiffLines } from "../terminal/diffLines.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import type { LeftOutField } from "./verdict.ts";
 
+export interface ResolveTextOptions extends Pick<TextOptions, "useColor" | "isVerbose"> {
+  readonly getFileName: (file: string) => string;
+}
+
 /**
- * The field, who changed it, and each resolution with what it does to that field. `label` marks a resolution, by its
- * position.
+ * The field with its diff lines, who changed it, and each resolution with what it does to that field. `label` marks a
+ * resolution, by its position. The `partners` are decided by the same choice. Like all lines of this file, these are
+ * sanitized and may have colours.
  */
 export function describeDisputedField(
-  { finding, dispute, plan }: DisputedField,
-  getFileName: (file: string) => string,
+  field: DisputedField,
+  options: ResolveTextOptions,
   label: (resolution: Resolution, index: number) => string,
+  partners: readonly DisputedField[] = [],
 ): readonly string[] {
+  const { finding, dispute } = field;
   const { resolutions, failures } = dispute;
   const author = describeAuthor(dispute);
-  return [
-    composeHeading(plan, finding, getFileName),
+  const lines = [
     ...(author === undefined ? [] : [`  ${author}`]),
     ...(dispute.adoption === undefined ? [] : [`  ${dispute.adoption.text.advice}`]),
     ...resolutions.flatMap((resolution, index) => [
       `  ${label(resolution, index)} ${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`,
-      ...listRemarks(finding, resolution).map((remark) => `      ${remark}`),
+      ...listRemarks(finding, withoutShownChanges(field, resolution)).map((remark) => `      ${remark}`),
     ]),
     ...[...failures].map(([intent, reason]) => `  Not possible: ${intent}, since ${reason}`),
     ...(finding.unknownManagers ?? []).map(suggestRole),
   ];
+  return [
+    ...formatFieldHeading(field, options),
+    ...partners.flatMap((partner) => [
+      sanitizeLine(`  Your choice also decides ${partner.dispute.subject}`),
+      ...formatDiffLines(partner.finding.diff, options),
+    ]),
+    ...lines.map(sanitizeLine),
+  ];
 }
 
-export function describeLeftOutField(
-  { plan, finding }: LeftOutField,
-  getFileName: (file: string) => string,
+/** Leaves out a plain change of the field's value, which its diff lines already show. */
+function withoutShownChanges({ finding }: DisputedField, resolution: Resolution): Resolution {
+  if (finding.diff === undefined || resolution.intent !== "keep-mine") return resolution;
+  const effects = resolution.effects.map(({ object, consequences }) => ({
+    object,
+    consequences: consequences.filter(
+      ({ category, isDestructive, path }) => category !== "value" || isDestructive || !isAtOrBelow(path, finding.path),
+    ),
+  }));
+  return { ...resolution, effects };
+}
+
+export function describeLeftOutField(field: LeftOutField, options: ResolveTextOptions): readonly string[] {
+  return [...formatFieldHeading(field, options), sanitizeLine(`  help: ${field.finding.advice}`)];
+}
+
+export function formatFieldHeading(
+  { plan, finding }: Pick<DisputedField, "plan" | "finding">,
+  options: ResolveTextOptions,
 ): readonly string[] {
-  return [composeHeading(plan, finding, getFileName), `  help: ${finding.advice}`];
-}
-
-function composeHeading(plan: Plan, finding: DisputedField["finding"], getFileName: (file: string) => string): string {
-  const place = `${getFileName(finding.file)}:${findLineNumber(plan, finding)}`;
-  return `${place}: ${formatObjectKey(finding.object)}: ${composeShortHeadline(finding)}`;
+  const place = `${options.getFileName(finding.file)}:${findLineNumber(plan, finding)}`;
+  const headline = composeShortHeadline({ ...finding, detail: getBriefDetail(finding) });
+  return [
+    sanitizeLine(`${place}: ${formatObjectKey(finding.object)}: ${headline}`),
+    ...formatDiffLines(finding.diff, options),
+  ];
 }
 
 export function findLineNumber({ texts }: Plan, { file, range }: PlanFinding): number {

@@ -2,6 +2,7 @@
 
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
 import type { PastableCommand } from "../../commit/migrate/public.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
@@ -106,13 +107,17 @@ function describeNextSteps(
   if (suppressedConflict !== undefined) steps.push(describeSuppressedStep(suppressedConflict));
   const namesApply = !isBlocked || preview.options.length > 0;
   const remainingSteps = listRemainingSteps(preview, written?.commands ?? []);
-  return [...steps, ...remainingSteps.filter(({ kind }) => kind !== "apply" || namesApply).map(describeStep)];
+  const shownSteps = remainingSteps.filter(({ kind }) => kind !== "apply" || namesApply);
+  const stepGroups = [...groupBy(shownSteps, (step) => describeStep(step, 1)).values()];
+  return [...steps, ...stepGroups.map((group) => describeStep(group[0], group.length))];
 }
 
-function describeStep(step: RemainingStep): string {
+/** `count` is the number of steps with these words, such as one patch for each of several objects. */
+function describeStep(step: RemainingStep, count: number): string {
   if (step.kind !== "command") return step.text;
   const { command } = step;
   const line = step.line ?? (needsPatchFile(command) ? undefined : command.line);
-  if (line === undefined) return `To ${command.purpose}, run the command that --write prints`;
+  if (line === undefined)
+    return `To ${command.purpose}, run the ${count === 1 ? "command" : `${count} commands`} that --write prints`;
   return `To ${command.purpose}, run${command.lacksContext ? " against its cluster" : ""}: ${line}`;
 }

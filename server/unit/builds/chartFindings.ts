@@ -11,7 +11,7 @@ import { type FieldConflict, findContestedField, predict } from "../../../shared
 import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { onlyAddsTo } from "../../checks/resolutions/public.ts";
@@ -113,7 +113,7 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
   const advice = finding.isFromResolutions
     ? undefined
     : (adviseOnNulledField(traced) ?? adviseOnHardCodedField(traced));
-  return { ...(detail !== undefined && { detail }), ...advice };
+  return { ...(detail !== undefined && { detail, briefDetail: finding.briefDetail }), ...advice };
 }
 
 /**
@@ -231,7 +231,7 @@ function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: 
   const valuesText = `live ${liveText}, chart ${chartText}`;
   if (code === applyConflict.code) return describeConflict(snapshot, conflict, fieldName, valuesText);
   if (code !== takesOver.code && code !== editedByHand.code) return undefined;
-  return `overwrite ${fieldName}, which ${formatOwnerNames(snapshot, managers)} set (${valuesText})`;
+  return `overwrite ${fieldName}, which ${withVerbSet(formatOwnerNames(snapshot, managers))} (${valuesText})`;
 }
 
 /** Replaces advice to correct the field's line with the way in which the unit's tool changes a chart's output. */

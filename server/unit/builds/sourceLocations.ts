@@ -2,13 +2,14 @@ import { pathToFileURL } from "node:url";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
+import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { clipToFirstLine, type ManifestObject, type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { type Advice, rewordFinding } from "../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { capitalize } from "../../../shared/util/text.ts";
@@ -187,7 +188,12 @@ export function mapFindingToSource(
   const wording = traced && { ...adaptAdvice(traced), ...rewordChartFinding(traced) };
   const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
-    ...rewordFinding(finding, { unitName: build.name, notes, ...wording }),
+    ...rewordFinding(finding, {
+      unitName: build.name,
+      notes,
+      ...(snapshot && nameUpgrade(build, snapshot)),
+      ...wording,
+    }),
     file,
     range: clipToFirstLine(build.rendering.files.get(file) ?? "", range),
     related:
@@ -195,6 +201,14 @@ export function mapFindingToSource(
         ? []
         : [{ message: `the template ${templateVerb} it here`, ...toSourceLocation(templateSource) }],
   };
+}
+
+/** The helm command upgrades an object that its release already has. A controller may also just correct drift. */
+function nameUpgrade({ release, deployer }: UnitBuild, { live }: Snapshot): Pick<Finding, "operation"> | undefined {
+  if (release === undefined || release.operation === "template" || deployer !== undefined) return undefined;
+  return readReleaseAnnotations(getUpToDateLiveObject(live))?.name === release.name
+    ? { operation: "Upgrade" }
+    : undefined;
 }
 
 /** Locates the source of the rendered object with this index, or else the unit's declaration. */

@@ -67,9 +67,10 @@ export function withSafeAdvice<F extends Finding>(
   const { contested, isFromResolutions, command } = finding;
   const offers =
     contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
-  const advice = composeAdvice(adviceWithoutForce, warn(`Don't force yet: that would also ${harm}`));
+  const warning = `Don't force yet: that would also ${harm}`;
   return rewordFinding(finding, {
-    ...advice,
+    ...composeAdvice(adviceWithoutForce, warn(warning)),
+    applyWarning: { text: warning, otherAdvice: adviceWithoutForce },
     isFromResolutions,
     contested: contested && { ...contested, offers },
     // The command of a harmless force is the way to do without it.

@@ -77,9 +77,13 @@ export async function planUnit(
     : assembled;
   const resolved = options.resolutions && (await resolveUnit(unit.id, plannedScopes, options.resolutions));
   const plan =
-    resolved?.recipe === undefined
+    resolved === undefined
       ? related
-      : { ...related, objects: related.objects.map(resolved.complete), recipe: resolved.recipe };
+      : {
+          ...related,
+          objects: related.objects.map(resolved.complete),
+          ...(resolved.recipe && { recipe: resolved.recipe }),
+        };
   const wholeUnit = builtFile && (await builds.appliedBy(builtFile, undefined));
   const sentCount = plan.objects.filter(({ removal }) => removal === undefined).length;
   const rendering = typeof wholeUnit === "object" ? wholeUnit.rendering : undefined;

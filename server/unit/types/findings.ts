@@ -3,6 +3,7 @@
  * own.
  */
 
+import type { FieldDiff } from "../../../shared/fieldDiff.ts";
 import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, Range } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
@@ -59,6 +60,8 @@ interface InPlan extends Finding, SourceLocation {
    * and the resolutions of the finding's unit were simulated.
    */
   readonly dispute?: DisputeReport;
+  /** Both sides of a contested value. Present if `PlanOptions.resolutions` is set, whether or not those were simulated. */
+  readonly diff?: FieldDiff;
   /** The edits that prevent the data loss that this finding reports. Set only in the editor's plan of a change. */
   readonly remedies?: LossRemedies;
 }

@@ -38,7 +38,7 @@ export interface DisputeReport {
   readonly evidence: string | undefined;
   /** Set if the other manager may have adopted the Helm release. Its advice comes before any choice. */
   readonly adoption: Adoption | undefined;
-  /** The field with both values, such as "image (live …:1.4.1, file …:1.5.0)". */
+  /** The short name of the field, or of all its fields. */
   readonly subject: string;
   /** Differs between two plans if the field has changed in a way that bears on the choice. It is not for output. */
   readonly fingerprint: string;

@@ -74,6 +74,8 @@ export interface FindingStatement {
   readonly verdict: FindingVerdict;
   /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
   readonly detail: string;
+  /** `detail` without the values, for an output that shows them as diff lines: "the autoscaler sets replicas". */
+  readonly briefDetail?: string | undefined;
   /**
    * Replaces `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,
    * which changes when lines move.
@@ -107,6 +109,8 @@ export interface FindingStatement {
   readonly isForceHarmless?: true | undefined;
   /** The advice to show instead if forcing would do damage. Set only if `advice` is to force the apply. */
   readonly adviceWithoutForce?: string | undefined;
+  /** Set if `advice` ends with a warning that holds for the whole apply, so that a report can print that once. */
+  readonly applyWarning?: { readonly text: string; readonly otherAdvice: string } | undefined;
   /** The advice to show instead if `command` is withheld as harmful. Set only if `advice` depends on it. */
   readonly adviceWithoutCommand?: string | undefined;
   /**
@@ -216,6 +220,13 @@ export type Advice = Pick<
 
 export type AdviceText = Pick<FindingStatement, "advice" | "warnings">;
 
+export type DetailText = Pick<FindingStatement, "detail" | "briefDetail">;
+
+/** Words a detail with its values in parentheses, and its brief form without them. */
+export function composeDetailWithValues(start: string, valuesText: string, end = ""): DetailText {
+  return { detail: `${start} (${valuesText})${end}`, briefDetail: start + end };
+}
+
 /** States a warning of harm, as a part for `composeAdvice`. */
 export function warn(sentence: string): AdviceText {
   return { advice: sentence, warnings: [sentence] };
@@ -301,7 +312,8 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 
 /**
  * Replaces parts of a finding's statement and composes its message again. Overriding `advice` also clears what
- * belongs to the old advice: its `warnings`, `command`, `adviceWithoutForce` and `isFromResolutions`.
+ * belongs to the old advice: its `warnings`, `command`, `adviceWithoutForce`, `applyWarning` and
+ * `isFromResolutions`. Overriding `detail` clears `briefDetail`.
  */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
   return {
@@ -310,8 +322,10 @@ export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<
       warnings: finding.warnings?.filter((warning) => finding.notes?.includes(warning)),
       command: undefined,
       adviceWithoutForce: undefined,
+      applyWarning: undefined,
       isFromResolutions: undefined,
     }),
+    ...("detail" in overrides && { briefDetail: undefined }),
     ...overrides,
     message: composeFindingMessage({ ...finding, ...overrides }),
   };

@@ -13,6 +13,9 @@ import { formatShortPathElement, shortenFieldPath } from "./words.ts";
 
 type Side = DiffLine["side"];
 
+const maxPlaceLength = 48;
+const lastStepCount = 3;
+
 /**
  * Builds the lines for hunks whose paths start at the object. Labels start below `root`, which is the field that the
  * surface has already named.
@@ -105,18 +108,23 @@ function formatLabel({ kind, path, items }: Hunk, root: FieldPath): string | und
   );
   const end = kind === "item" ? path.length - 1 : path.length;
   const start = root.length > 0 ? root.length : end - shortenFieldPath(path.slice(0, end)).length;
-  const place = path
-    .slice(start, end)
-    .map((step, index) => {
-      const item = itemsByPosition.get(start + index);
-      if (item === undefined) return formatShortPathElement(step);
-      // A scalar item, such as a flag, is its own name.
-      return typeof item === "object" ? `[${getItemDisplayName(item)}]` : "";
-    })
-    .join("")
-    .replace(/^\./, "");
+  const steps = path.slice(start, end).map((step, index) => {
+    const item = itemsByPosition.get(start + index);
+    if (item === undefined) return formatShortPathElement(step);
+    // A scalar item, such as a flag, is its own name.
+    return typeof item === "object" ? `[${getItemDisplayName(item)}]` : "";
+  });
+  const place = joinSteps(steps);
   const label = kind === "order" ? `${place} order`.trim() : place;
   return label === "" ? undefined : formatDiffLabel(label);
+}
+
+/** A long place keeps its first step and its last ones. */
+function joinSteps([first = "", ...rest]: readonly string[]): string {
+  const join = (steps: readonly string[]): string => steps.join("").replace(/^\./, "");
+  const whole = join([first, ...rest]);
+  if (whole.length <= maxPlaceLength || rest.length <= lastStepCount) return whole;
+  return `${join([first])}…${join(rest.slice(-lastStepCount))}`;
 }
 
 function nameItem({ kind, items }: Hunk): string | undefined {

@@ -16,16 +16,15 @@ const maxCollectionLength = 2_000;
 
 /** Splits a text into its lines, with Secret values hidden. */
 export function splitTextLines(text: string): readonly string[] {
-  return describeMaskedSecrets(text)
-    .replace(/\r?\n$/, "")
-    .split(/\r?\n/);
+  const readableText = describeMaskedSecrets(text);
+  return readableText.replace(/\r?\n$/, "").split(/\r?\n/);
 }
 
 /** Prints a value in YAML's flow style. A string has quotes only if it would otherwise be misread. */
 export function printFlowValue(value: Value, lengthBudget: number = maxCollectionLength): string {
   if (typeof value === "string") {
-    const text = splitTextLines(value).join(" ");
-    return /^(?:\s|$|(?:true|false|null|-?\d+(?:\.\d+)?)$)/.test(text) || text.endsWith(" ") ? `"${text}"` : text;
+    const text = splitTextLines(value).join(" ").trim();
+    return /^(?:true|false|null|-?\d+(?:\.\d+)?)?$/.test(text) ? `"${text}"` : text;
   }
   if (!isCollection(value)) return String(value);
   let text = "";

@@ -63,6 +63,11 @@ export function formatOwnerNames(
   );
 }
 
+/** Adds the past tense of "set" to the owners' names, and avoids "kubectl set set". */
+export function withVerbSet(ownerNames: string): string {
+  return `${ownerNames} ${ownerNames.endsWith(" set") ? "wrote" : "set"}`;
+}
+
 /**
  * Returns the verdict for an error that only server-side apply raises. It is `failsServerSide` rather than `fails` if
  * the apply may be client-side after all. That is so if the applier is unknown, or is inferred to be kubectl, whose

@@ -65,8 +65,8 @@ describe("the examples", () => {
     expect(code).toBe(1);
   });
 
-  test("text output: code frames on stdout, the inferred manager and its evidence on stderr", async () => {
-    const { stdout, stderr } = await cli(examples);
+  test("verbose output: code frames on stdout, the inferred manager and its evidence on stderr", async () => {
+    const { stdout, stderr } = await cli(`${examples} --verbose`);
     expect(stdout).toMatch(
       /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*autoscaler.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the autoscaler came\n {5}\| {3}\^{8}\n/m,
     );
@@ -86,7 +86,7 @@ describe("the examples", () => {
   });
 
   test("--force-conflicts reports takeovers instead of failures", async () => {
-    const { code, stdout, stderr } = await cli(`${examples} --field-manager team-cd --force-conflicts`);
+    const { code, stdout, stderr } = await cli(`${examples} --field-manager team-cd --force-conflicts --verbose`);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).not.toContain("kubectl will answer");
     expect(stdout).toMatch(/warning: Each apply will cut replicas .*autoscaler/);
@@ -237,19 +237,19 @@ data:
   });
   afterAll(() => rm(cwd, { recursive: true }));
 
-  test.each(["-o text", "-o json"])("are not printed, %s", async (flags) => {
+  test.each(["-o text", "--verbose", "-o json"])("are not printed, %s", async (flags) => {
     const { code, stdout, stderr } = await cli(`check -f manifest.yaml --live live.yaml --field-manager ci ${flags}`, {
       cwd,
     });
     expect(code).toBe(1);
-    expect(stdout).toContain(".data.token");
+    expect(stdout).toContain("data.token");
     for (const value of ["b2xk", "cm9v", "c3Zj", "aHVu", "c3dv", "hunter2", "old-token", "root", "svc-account"]) {
       expect(stdout + stderr).not.toContain(value);
     }
   });
 
   test("are masked with dots in the code frame", async () => {
-    const { stdout } = await cli("check -f manifest.yaml --live live.yaml --field-manager ci", { cwd });
+    const { stdout } = await cli("check -f manifest.yaml --live live.yaml --field-manager ci --verbose", { cwd });
     expect(stdout).toContain(
       "  5 |   user: ••••••••••••••••\n> 6 |   token: •••••••••••• • •••••••\n    |   ^^^^^\n  7 |   other: •\n",
     );

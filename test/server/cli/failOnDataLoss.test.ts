@@ -51,5 +51,7 @@ test("a command is in help and in the JSON advice, and not in the message", asyn
   const { command = "none", advice, message } = findings.find(({ severity }) => severity === "error") ?? {};
   expect(command).toMatch(/^kubectl .*\S$/);
   expect([advice?.includes(command), message?.includes("kubectl")]).toEqual([true, false]);
-  expect((await cli(check, { cwd })).stdout).toContain(`help: To migrate the stored objects, run \`${command}\``);
+  expect((await cli(`${check} --full-commands`, { cwd })).stdout).toContain(
+    `help: To migrate the stored objects, run \`${command}\``,
+  );
 });

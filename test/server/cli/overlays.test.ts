@@ -39,12 +39,13 @@ test("a finding is reported once for each overlay that has it", async () => {
   const told = stdout.split("\n").filter((line) => line.includes("error:"));
   expect(told).toEqual([
     expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/dev will fail: "ops" sets data.word \(live "b", file "a"\)/,
+      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/dev will fail: "ops" sets data.word \[/,
     ),
     expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/prod will fail: "ops" sets data.word \(live "c", file "a"\)/,
+      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/prod will fail: "ops" sets data.word \[/,
     ),
   ]);
+  expect(stdout.match(/theirs .*/g)).toEqual(["theirs  b", "theirs  c"]);
   expect(stdout).toContain("Apply will fail for 2 of 3 objects: 2 errors");
   expect(stderr).toBe("");
   expect(code).toBe(1);

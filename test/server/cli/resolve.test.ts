@@ -129,7 +129,7 @@ describe("check", () => {
     const { run, root } = setUp(manifest, live);
     expect((await run("check")).stdout.split("\n\n").at(-1)).toBe(`To get this apply through:
   1. Edit web.yaml: remove replicas
-  2. Choose for containers[app].image (live "app:2", file "app:1")
+  2. Choose for containers[app].image
   3. Apply. If you keep a value of yours, apply once with --force-conflicts. Some choices restart pods
 Run "kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --server-side" to go through these steps.
 `);

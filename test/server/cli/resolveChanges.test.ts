@@ -31,7 +31,9 @@ describe("a request that was raised above the file's limit, with that limit", ()
   test("is one question", async () => {
     const { run, read } = setUpResources();
     const { code, stdout } = await run("resolve --write", answering("2"));
-    expect(stdout).toMatch(/\(1\/1\) .*requests\.memory.*\n {2}Your choice also decides .*limits\.memory/);
+    expect(stdout).toMatch(
+      /\(1\/1\) .*requests\.memory.*\n(?: {2}(?:theirs|mine) .*\n)+ {2}Your choice also decides .*limits\.memory/,
+    );
     expect(code).toBe(0);
     expect(read()).toContain(printResources("256Mi", "512Mi"));
   });
@@ -71,7 +73,9 @@ describe("a container that was injected into a custom resource, with its volume"
   test("is one question, and take-theirs writes both", async () => {
     const { run, readSpec } = setUpWorker(base);
     const { stdout } = await run("2");
-    expect(stdout).toMatch(/\(1\/1\) .*containers.*\n {2}Your choice also decides volumes/);
+    expect(stdout).toMatch(
+      /\(1\/1\) .*containers.*\n(?: {2}(?:theirs|mine) .*\n)+ {2}Your choice also decides volumes/,
+    );
     expect(readSpec()).toEqual({ containers: [app, sidecar], volumes: [data, logs] });
   });
 

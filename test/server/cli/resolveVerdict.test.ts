@@ -147,7 +147,7 @@ describe("what a choice costs", () => {
     const remark = "your next edit of it will conflict";
     expect((await run("resolve --yes")).stdout).toMatch(new RegExp(`\\[take-theirs\\].*\\n +${remark}`));
     expect((await run("resolve --yes --choose image=take-theirs")).stdout).toMatch(
-      new RegExp(`image .*: Take theirs\\n +${remark}`),
+      new RegExp(`image: Take theirs\\n +${remark}`),
     );
   });
 

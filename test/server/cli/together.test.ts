@@ -51,7 +51,10 @@ async function findings(
 }
 
 test("a missing namespace is an error with the server's message", async () => {
-  const { code, stdout } = await check({ "web.yaml": configMap("web", "gone") }, "-f web.yaml --field-manager ci");
+  const { code, stdout } = await check(
+    { "web.yaml": configMap("web", "gone") },
+    "-f web.yaml --field-manager ci --verbose",
+  );
   expect(stdout).toContain(
     "web.yaml:5:3: error: Apply will fail: context test has no namespace gone [namespace-missing]",
   );

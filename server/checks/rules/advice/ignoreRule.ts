@@ -15,7 +15,7 @@ import {
 } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/predict.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 
 export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
@@ -65,5 +65,5 @@ export function describeNarrowerRule(snapshot: Snapshot, { managers, narrowerPat
     snapshot.policy?.ignore?.liveValuePatchType === "none"
       ? "The sync of your edit then"
       : "RespectIgnoreDifferences=true keeps the whole list under any rule, so sync this object once without it, which";
-  return `Replace ${managerNames} in managedFieldsManagers with ${rule}. ${sync} resets what ${ownerNames} set`;
+  return `Replace ${managerNames} in managedFieldsManagers with ${rule}. ${sync} resets what ${withVerbSet(ownerNames)}`;
 }

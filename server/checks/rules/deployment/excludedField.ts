@@ -1,6 +1,6 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { planExclusionRetirement } from "../retirement/conflictAdvice.ts";
 import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule } from "../rule.ts";
@@ -28,7 +28,7 @@ export const excludedField: Rule = {
       const reason =
         keepers.length === 0
           ? "nobody has set it, so no apply removes it"
-          : `${formatOwnerNames(snapshot, keepers)} set it`;
+          : `${withVerbSet(formatOwnerNames(snapshot, keepers))} it`;
       const sentField = formatShortFieldPath(path);
       const liveField = formatShortFieldPath(stays);
       if (mayBeRemoved) {

@@ -15,6 +15,7 @@ import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
+  withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import { describeNarrowerRule } from "../advice/ignoreRule.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -78,7 +79,7 @@ function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFin
   const scope =
     ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
   const list = findListIgnoredForManager(snapshot, path);
-  const removalAdvice = `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${ownerNames} set`}`;
+  const removalAdvice = `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${withVerbSet(ownerNames)}`}`;
   return {
     path,
     severity: isProven ? "warning" : "information",

@@ -1,7 +1,7 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";
@@ -29,7 +29,7 @@ export const movedItem: Rule = {
       const consequence =
         keepers.length > 0
           ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} too`
-          : `delete ${oldItem} and add ${newItem}${losers.length > 0 ? `, without what ${ownerNames} set in it` : ": its key has changed"}`;
+          : `delete ${oldItem} and add ${newItem}${losers.length > 0 ? `, without what ${withVerbSet(ownerNames)} in it` : ": its key has changed"}`;
       const copyAdvice = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
       const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;
       const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));

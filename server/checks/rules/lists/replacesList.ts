@@ -8,7 +8,7 @@ import {
 } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { type FieldConflict, listOverwrittenFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { describeItemsOrKeys } from "../../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import { locateConflict } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
@@ -68,5 +68,5 @@ function describeReplacement(
     return `briefly ${removal}: ${ownerNames} adds ${pluralize(changes.lacks.length, "it", "them")} back`;
   if (isManualEdit(snapshot, managers))
     return `${removal}, ${changes.isProven ? "added" : "which was changed"} in the cluster with ${ownerNames}`;
-  return changes.isProven ? `${removal}, added by ${ownerNames}` : `${removal}, which ${ownerNames} set`;
+  return changes.isProven ? `${removal}, added by ${ownerNames}` : `${removal}, which ${withVerbSet(ownerNames)}`;
 }

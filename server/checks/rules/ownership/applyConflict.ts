@@ -1,10 +1,7 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
-import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
-import { pairEqualItems } from "../../../../shared/hunks/pairItems.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { beforeFirstApplyManager } from "../../../../shared/ownership/owners/managerTable.ts";
@@ -28,6 +25,7 @@ import {
   formatShortFieldPath,
   formatShortValue,
   getServerSideFailureVerdict,
+  withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { describeForceDamage } from "../advice/force.ts";
@@ -76,6 +74,7 @@ export const applyConflict: Rule = {
         ...locateConflict(conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: describeConflict(snapshot, conflict),
+        briefDetail: describeConflictBriefly(snapshot, conflict),
         advise: () => ({ forceDamage: describeForceDamage(snapshot, conflict) }),
       });
   },
@@ -117,14 +116,11 @@ function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
 }
 
 /** Builds the properties that all findings about a conflict or an overwrite share. */
-export function locateConflict(
-  conflict: FieldConflict,
-): Pick<RuleFinding, "path" | "managers" | "certainty" | "related"> {
+export function locateConflict(conflict: FieldConflict): Pick<RuleFinding, "path" | "managers" | "certainty"> {
   return {
     path: conflict.path,
     managers: conflict.managers,
     certainty: conflict.certainty,
-    related: locateChangedItems(conflict),
   };
 }
 
@@ -148,13 +144,13 @@ export function describeConflict(
   // For many fields the API server does not store a Go zero value (`0`, `false`, `""`). Sending a zero value then looks
   // like a change to a field that the live object lacks.
   if (live === undefined && sent !== undefined && !sent)
-    return `${ownerNames} set ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
+    return `${withVerbSet(ownerNames)} ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
   if (includesTheirChanges(snapshot, conflict))
-    return `${ownerNames} set ${fieldName} as a whole, and the file has all of their changes`;
+    return `${withVerbSet(ownerNames)} ${fieldName} as a whole, and the file has all of their changes`;
   const itemDiff = attributeCollectionChanges(snapshot, conflict);
   const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
   if (equivalence !== undefined)
-    return itemDiff === undefined ? equivalence : `${equivalence}, and ${ownerNames} set it`;
+    return itemDiff === undefined ? equivalence : `${equivalence}, and ${withVerbSet(ownerNames)} it`;
   if (itemDiff === undefined) {
     if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
       return `no field manager is recorded for ${fieldName} (${valuesText})`;
@@ -178,7 +174,7 @@ export function describeConflict(
     const items = describeItemsOrKeys(itemDiff, addedNames);
     return changedBy === "them"
       ? `${ownerNames} removed ${items} from ${fieldName}`
-      : `${ownerNames} set ${fieldName} as a whole, and may have removed ${items}`;
+      : `${withVerbSet(ownerNames)} ${fieldName} as a whole, and may have removed ${items}`;
   }
   const changePhrases: string[] = [];
   if (lacks.length > 0 && !isProven) changePhrases.push(`is missing ${describeItemsOrKeys(itemDiff, lacks)}`);
@@ -188,7 +184,7 @@ export function describeConflict(
   changePhrases.push(...droppedFieldPhrases);
   const summary =
     lacks.length === 0 || !isProven
-      ? `${ownerNames} set ${fieldName} as a whole`
+      ? `${withVerbSet(ownerNames)} ${fieldName} as a whole`
       : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} added`;
   if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
   if (lacks.length > 0) return summary;
@@ -197,34 +193,24 @@ export function describeConflict(
     : `${summary} (${valuesText})`;
 }
 
+/** Says who changed the field. Undefined if the conflict has a cause that its diff lines do not show. */
+function describeConflictBriefly(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
+  const { path, managers, live, sent } = conflict;
+  if (live === undefined || isFilledByClusterIfOmitted(snapshot, path, managers)) return undefined;
+  if (includesTheirChanges(snapshot, conflict) || explainEquivalentValues(snapshot, conflict)) return undefined;
+  const ownerNames = formatOwnerNames(snapshot, managers);
+  const fieldName = formatShortFieldPath(path);
+  if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
+    return `no field manager is recorded for ${fieldName}`;
+  if (findAuthorship(snapshot, conflict).changedBy === "me") return `you changed ${fieldName}, owned by ${ownerNames}`;
+  if (isManualEdit(snapshot, managers)) return `${ownerNames} changed ${fieldName}`;
+  return `${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${fieldName}${isCollection(sent) ? " as a whole" : ""}`;
+}
+
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
 export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly ManagedFieldsEntry[]): string {
   return managers.length === 1 &&
     managers.every((owner) => !["hand", "library", "nobody"].includes(classifyManager(snapshot, owner).kind))
     ? "sets"
     : "set";
-}
-
-/** Up to five related locations for the file's changes inside an atomic list or map. */
-function locateChangedItems({ path, live, sent }: FieldConflict): NonNullable<RuleFinding["related"]> {
-  if (isList(sent) && isList(live)) {
-    const unchangedItems = pairEqualItems(sent, live);
-    const changedIndexes = [...sent.keys()].filter((index) => !unchangedItems.has(index));
-    return changedIndexes.slice(0, 5).map((index) => ({
-      path: [...path, { kind: "index", index }],
-      message: "this item is new or differs from the cluster",
-    }));
-  }
-  if (!isMap(sent) || !isMap(live)) return [];
-  const changedKeyLocations = [...sent].flatMap(([key, value]) => {
-    const liveValue = live.get(key);
-    if (liveValue !== undefined && equalValues(liveValue, value)) return [];
-    return [
-      {
-        path: [...path, field(key)],
-        message: liveValue === undefined ? "not in the cluster" : "another value in the cluster",
-      },
-    ];
-  });
-  return changedKeyLocations.slice(0, 5);
 }

@@ -1,5 +1,6 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { composeDetailWithValues } from "../../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
@@ -59,12 +60,12 @@ export const editedByHand: Rule = {
 };
 
 function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
-  const detail = `undo a change made in the cluster with ${formatOwnerNames(snapshot, [owner])}: ${formatShortFieldPath(path)} (${describeValueChange(snapshot, { path, live, sent })})`;
+  const undoing = `undo a change made in the cluster with ${formatOwnerNames(snapshot, [owner])}: ${formatShortFieldPath(path)}`;
   const ignoredField = findIgnoredField(snapshot, path);
   return {
     path,
     verdict: "changes",
-    detail,
+    ...composeDetailWithValues(undoing, describeValueChange(snapshot, { path, live, sent })),
     managers: [owner],
     advice: ignoredField?.isApplied ? ignoredField.because : undefined,
   };

@@ -1,5 +1,5 @@
 import { mayBeRewritten } from "../../../../shared/ownership/consequences/comparison/settling.ts";
-import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import { composeDetailWithValues, type FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import {
@@ -22,6 +22,7 @@ import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
+  withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import { describeOverwrittenSecretKeys, listOverwrittenCopies } from "../removals/lostSecretKeys.ts";
@@ -108,7 +109,10 @@ function describeUnownedChange(snapshot: Snapshot, field: FieldConflict): Findin
       detail: `put back ${formatShortFieldPath(field.path)}, which was removed in the cluster`,
     };
   if (zeroScalerName === undefined)
-    return { verdict: "changes", detail: `undo a scale to zero: replicas (${describeValueChange(snapshot, field)})` };
+    return {
+      verdict: "changes",
+      ...composeDetailWithValues("undo a scale to zero: replicas", describeValueChange(snapshot, field)),
+    };
   const detail = `raise replicas from 0 to ${formatShortValue(field.sent ?? null)} until ${zeroScalerName} lowers it again`;
   return { verdict: "changesRepeatedly", detail };
 }
@@ -124,19 +128,22 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
       ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
       : {
           verdict: "changes",
-          detail: `overwrite ${fieldName}, which ${ownerNames} set, and change nothing but defaults`,
+          detail: `overwrite ${fieldName}, which ${withVerbSet(ownerNames)}, and change nothing but defaults`,
         };
   const changeText = describeValueChange(snapshot, conflict);
   if (isManualEdit(snapshot, managers))
     return {
       verdict: "changes",
-      detail: `undo a change made in the cluster with ${ownerNames}: ${fieldName} (${changeText})`,
+      ...composeDetailWithValues(`undo a change made in the cluster with ${ownerNames}: ${fieldName}`, changeText),
     };
   if (!managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")) {
     const risk = mayBeRewritten(snapshot, conflict)
       ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}`
       : "";
-    return { verdict: "changes", detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText})${risk}` };
+    return {
+      verdict: "changes",
+      ...composeDetailWithValues(`overwrite ${fieldName}, which ${withVerbSet(ownerNames)}`, changeText, risk),
+    };
   }
   const doubtfulUnit = snapshot.otherUnits?.find(
     (unit) => unit.presence === "unknown" && managers.every(({ manager }) => unit.managers.includes(manager)),
@@ -146,12 +153,16 @@ function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): Fi
   if (doubtfulUnit !== undefined)
     return {
       verdict: "changes",
-      detail: `overwrite ${fieldName}, which ${ownerNames} set (${changeText}). If ${doubtfulUnit.name} still applies this object, it will undo that`,
+      ...composeDetailWithValues(
+        `overwrite ${fieldName}, which ${withVerbSet(ownerNames)}`,
+        changeText,
+        `. If ${doubtfulUnit.name} still applies this object, it will undo that`,
+      ),
     };
   if (typeof live !== "number" || typeof sent !== "number")
     return {
       verdict: "changesRepeatedly",
-      detail: `overwrite ${fieldName} until ${ownerNames} writes it again (${changeText})`,
+      ...composeDetailWithValues(`overwrite ${fieldName} until ${ownerNames} writes it again`, changeText),
     };
   const verb = sent < live ? "cut" : "raise";
   const reverseVerb = sent < live ? "raises" : "lowers";

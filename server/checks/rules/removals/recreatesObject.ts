@@ -7,7 +7,7 @@ import {
   listEntriesAdoptedAfterDeletion,
 } from "../../../../shared/ownership/refusals/outcome.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { describeDataLostByDeletion, getDataEvidence } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 import { explainInvalidField } from "../validity/invalidField.ts";
@@ -36,7 +36,7 @@ export const recreatesObject: Rule = {
         path: fieldPath("metadata", "name"),
         severity: "error",
         verdict: "fails",
-        detail: `${snapshot.policy?.tool} deletes the object and then tries to take over what ${formatOwnerNames(snapshot, adoptedEntries)} set in it. Only its next retry creates it again`,
+        detail: `${snapshot.policy?.tool} deletes the object and then tries to take over what ${withVerbSet(formatOwnerNames(snapshot, adoptedEntries))} in it. Only its next retry creates it again`,
         advice: "To shorten the time without it, run flux reconcile kustomization after the failure",
       });
     if (snapshot.deletedFirst === undefined) return;

@@ -17,7 +17,7 @@ import {
   groupByExistingAncestor,
   type NonEmptyArray,
 } from "../../../../shared/ownership/wording/groupByAncestor.ts";
-import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortValue, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../advice/charts.ts";
@@ -132,7 +132,7 @@ function explainRemoval(
   if (applier.decided && applier.with === "replace")
     return `${policy?.replaceOption ?? "a replace"} leaves only what the file has`;
   if (adoptedOwners.length > 0)
-    return `${formatOwnerNames(snapshot, adoptedOwners)} set ${pronoun}, and ${policy?.managerAdoption?.because}`;
+    return `${withVerbSet(formatOwnerNames(snapshot, adoptedOwners))} ${pronoun}, and ${policy?.managerAdoption?.because}`;
   if (isFromChart(snapshot)) return `the chart no longer renders ${pronoun}`;
   return `${pluralize(group.length, "it is", "they are")} no longer in the file`;
 }

@@ -12,6 +12,7 @@ import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
+  withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import type { ConstraintViolation } from "../../../../shared/schema/bounds.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
@@ -228,6 +229,6 @@ function describeClashWithLiveItem(snapshot: Snapshot, path: FieldPath, name: st
   const ownerNames = otherEntries.every((entry) => isEntryOfApplier(snapshot, entry))
     ? "an older apply"
     : formatOwnerNames(snapshot, otherEntries);
-  const ownerClause = otherEntries.length === 0 ? "" : ` (${ownerNames} set it)`;
+  const ownerClause = otherEntries.length === 0 ? "" : ` (${withVerbSet(ownerNames)} it)`;
   return `${formatShortFieldPath(itemPath)} stays beside your new one${ownerClause}, and both are named ${name}`;
 }

@@ -18,6 +18,7 @@ import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
+  withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -85,7 +86,7 @@ export const nullValue: Rule = {
       if (otherOwners.length === 0 || !hasChildren(predictedValue)) continue;
       reportField(
         "keeps",
-        `empty ${fieldName}: what ${formatOwnerNames(snapshot, otherOwners)} set in it stays`,
+        `empty ${fieldName}: what ${withVerbSet(formatOwnerNames(snapshot, otherOwners))} in it stays`,
         otherOwners,
       );
     }

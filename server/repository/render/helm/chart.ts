@@ -12,7 +12,13 @@ import { isVersionInRange, isVersionRange, type RemoteSource } from "../../../io
 import { RenderError, type RenderProblem } from "../model.ts";
 import { throwRenderError, toReadProblem, toRenderProblem } from "../refusals.ts";
 import type { RenderContext } from "../renderer.ts";
-import { type ChartFile, type ChartFiles, type ChartReader, createChartReader } from "./chartFiles.ts";
+import {
+  type ChartFile,
+  type ChartFiles,
+  type ChartReader,
+  createChartReader,
+  getChartFileText,
+} from "./chartFiles.ts";
 import { readChartLock } from "./chartLock.ts";
 import { type ChartDependency, readChartMetadata } from "./dependencies.ts";
 import type { DeclarationLocation, Release } from "./release.ts";
@@ -69,7 +75,7 @@ const updateDependenciesAdvice = 'Run "helm dependency update"';
 
 /** Loads a release's chart with all its dependencies. Throws `RenderError` if that is not possible. */
 export async function loadChart(
-  { chart, remote }: Release,
+  { chart, remote, values }: Release,
   { top, isHelmCommand, reader, fetchedChartCache, sources, signal }: ChartLoadOptions,
 ): Promise<Chart> {
   const files = new Map<string, ChartFile>();
@@ -222,6 +228,17 @@ export async function loadChart(
       );
   }
 
+  /** An archive cannot be opened or edited, so its findings are shown at the top of the last values file. */
+  async function locatePackedChart(): Promise<DeclarationLocation> {
+    const range = { start: 0, end: 0 };
+    const valuesPath = isReadOnly("") ? values.findLast((source) => typeof source === "string") : undefined;
+    // A values file that cannot be read is reported when the values are loaded.
+    const valuesFile = valuesPath && (await reader.readFile(valuesPath, top).catch(() => undefined));
+    return valuesFile
+      ? { file: valuesFile.file, text: getChartFileText(valuesFile), range }
+      : { file: chart, text: "", range };
+  }
+
   const rootChart =
     remote === undefined
       ? { files: await reader.readChart(chart, top), location: chart, root: top, remoteDeclaration: undefined }
@@ -230,7 +247,7 @@ export async function loadChart(
   const isReadOnly = (folder: string): boolean =>
     fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
   const chartDeclaration = isReadOnly("") ? remote?.declaredAt : readChartMetadata(files, "")?.declaredAt;
-  const declaredAt = chartDeclaration ?? { file: chart, text: "", range: { start: 0, end: 0 } };
+  const declaredAt = chartDeclaration ?? (await locatePackedChart());
   for (const refusal of [...reader.omissions.values()].slice(0, maxListedOmissions))
     if (refusal.effect === "lacks") notes.push(refusal.message);
     else leftOut.push(toReadProblem(refusal, declaredAt.file));

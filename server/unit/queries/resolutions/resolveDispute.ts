@@ -6,12 +6,10 @@
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { rewordFinding } from "../../../../shared/ownership/model/finding.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
-import { formatLiveAndFileValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import type { AdvisedIntents, Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
@@ -26,7 +24,7 @@ import {
   orderIntents,
   selectAdvisedIntents,
 } from "../../../checks/resolutions/public.ts";
-import { adviseOnIgnoreRule, isInjectedValue } from "../../../checks/rules/public.ts";
+import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
 import { canAdviseValuesUntried } from "../../builds/fixes/valuesAdvice.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
@@ -216,12 +214,6 @@ function describeDispute(
 ): Omit<DisputeReport, "hunks" | "resolutions" | "failures" | "needsNoQuestion" | "chosen"> {
   const { snapshot, kind, field, leftovers, authorship, habit } = dispute;
   const { path, live = null, sent = null, managers } = field;
-  const showsValues =
-    (kind === "conflict" || kind === "overwrite") &&
-    !isCollection(live) &&
-    !isCollection(sent) &&
-    !isInjectedValue(snapshot, field);
-  const name = formatFieldPaths(kind === "extra" ? leftovers : [field]);
   // Leave out of the fingerprint a value that a controller keeps rewriting, and one that differs with each rendering.
   const stableValues = [
     habit === "rewrites" ? null : live,
@@ -232,7 +224,7 @@ function describeDispute(
     changedBy: authorship.changedBy,
     evidence: authorship.evidence,
     adoption: findAdoption(dispute),
-    subject: showsValues ? `${name} (${formatLiveAndFileValues(field.live, field.sent)})` : name,
+    subject: formatFieldPaths(kind === "extra" ? leftovers : [field]),
     fingerprint: printJson([
       ...stableValues,
       ...leftovers.map((leftover) => leftover.live),

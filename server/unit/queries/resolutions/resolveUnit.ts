@@ -4,6 +4,7 @@ import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
+import { buildDiffsByFinding } from "./findingDiffs.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 import { tryChoices } from "./trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "./unitObjects.ts";
@@ -25,16 +26,20 @@ export async function resolveUnit(
 ): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
   const disputeCount = findings.filter(mayBeDisputed).length;
-  if (disputeCount === 0 || request.admits?.(unitId, disputeCount) === false)
-    return { complete: (object) => object, recipe: undefined };
+  if (disputeCount === 0) return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
-  const resolved = await resolveDisputes(objects, request);
+  const diffsByFinding = buildDiffsByFinding(objects);
+  const resolved = request.admits?.(unitId, disputeCount) === false ? [] : await resolveDisputes(objects, request);
   const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
   const choices = listChoices(resolved);
   return {
     complete: (object) => ({
       ...object,
-      findings: object.findings.map((finding) => completedFindings.get(finding) ?? finding),
+      findings: object.findings.map((finding) => {
+        const diff = diffsByFinding.get(finding);
+        const completed = completedFindings.get(finding) ?? finding;
+        return diff === undefined ? completed : { ...completed, diff };
+      }),
     }),
     recipe: completedFindings.size === 0 ? undefined : await combineChoices(objects, choices),
   };

@@ -30,7 +30,7 @@ import {
 } from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
 import { describeFieldGroup, formatFieldPaths } from "../../wording/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../wording/words.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue, withVerbSet } from "../../wording/words.ts";
 import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "../completeness.ts";
 import { dropRefusedFields, type FieldConflict, listContestedFields, predict, withoutFields } from "../predict.ts";
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "../schemaProblems.ts";
@@ -317,7 +317,7 @@ export function describeRemovals(
     const owners = formatOwnerNames(snapshot, others);
     if (isMap(live) || isList(live))
       phrases.push(`delete${verbSuffix} ${formatShortFieldPath(path)}, including fields owned by ${owners}`);
-    else phrases.push(`delete${verbSuffix} ${describeFieldGroup([{ path }], live)}, which ${owners} set`);
+    else phrases.push(`delete${verbSuffix} ${describeFieldGroup([{ path }], live)}, which ${withVerbSet(owners)}`);
   }
   const deleted = fields.filter(({ becomes, others }) => becomes === "none" && others.length === 0);
   if (deleted[0] !== undefined)

@@ -63,7 +63,7 @@ async function check(
 }
 
 test("a finding is located at the value and names the template line; Secret values are not printed", async () => {
-  const { code, said } = await check("--release store --live live.yaml --field-manager ci");
+  const { code, said } = await check("--release store --live live.yaml --field-manager ci --verbose");
   expect(said).toContain(
     "shop/values.yaml:3:1: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 3) [apply-conflict]",
   );
@@ -75,7 +75,7 @@ test("a finding is located at the value and names the template line; Secret valu
 
 test("Secret values are not printed when .field-ownership.yaml names the release", async () => {
   vi.stubEnv("PATH", pathWithHelm());
-  const { said } = await check("--live live.yaml --field-manager ci", "-f shop/values.yaml");
+  const { said } = await check("--live live.yaml --field-manager ci --verbose", "-f shop/values.yaml");
   expect(said).toContain('> 3 | "replicas": 3');
   expect(said).not.toContain("hunter");
 });
@@ -127,5 +127,6 @@ test("values from stdin still count after a guessed release name is corrected", 
     files,
     '{"replicas": 7}',
   );
-  expect(said).toContain("<stdin>:1:2: error: Apply of store will fail: the autoscaler sets replicas (live 5, file 7)");
+  expect(said).toContain("<stdin>:1:2: error: Apply of store will fail: the autoscaler sets replicas [");
+  expect(said).toContain("  theirs  5\n  mine    7\n");
 });

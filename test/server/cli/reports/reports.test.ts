@@ -121,7 +121,7 @@ function createRun({
 
 describe("textReport", () => {
   test("prints location, severity, message, code, frame, notes and summary, but no hints", () => {
-    expect(printTextReport(createRun({ findings: [conflict, hint] }), false)).toBe(
+    expect(printTextReport(createRun({ findings: [conflict, hint] }), { useColor: false })).toBe(
       `a.yaml:2:8: error: held by kube-controller-manager [apply-conflict]
   Deployment shop/web .spec.replicas
   1 | # 😀
@@ -142,7 +142,10 @@ Apply will fail: 1 error
       serverMessage: "Apply failed:\n- .a\n- .b\u001b",
     };
     const accepted = { ...fine, range: { start: 0, end: 6 } };
-    const lines = printTextReport(createRun({ findings: [conflict], objects: [accepted, refused] }), false).split("\n");
+    const lines = printTextReport(createRun({ findings: [conflict], objects: [accepted, refused] }), {
+      useColor: false,
+      isVerbose: true,
+    }).split("\n");
     expect(lines.slice(7)).toEqual([
       "",
       "Deployment shop/web: kubectl will answer:",
@@ -167,18 +170,20 @@ Apply will fail: 1 error
       "3 objects in 1 file: 3 not checked (no schema; 1 for other reasons)\n",
     ],
   ])("the summary line counts the objects by outcome: %#", (parts, sum) => {
-    expect(printTextReport(createRun(parts), false)).toBe(sum);
+    expect(printTextReport(createRun(parts), { useColor: false })).toBe(sum);
   });
 
   test("colours only when asked to", () => {
     const esc = "\u001b[";
-    expect(printTextReport(createRun({ findings: [conflict] }), true)).toContain(`${esc}1m${esc}31m^^^^^^^^`);
-    expect(printTextReport(createRun({ findings: [conflict] }), false)).not.toContain(esc);
+    expect(printTextReport(createRun({ findings: [conflict] }), { useColor: true })).toContain(
+      `${esc}1m${esc}31m^^^^^^^^`,
+    );
+    expect(printTextReport(createRun({ findings: [conflict] }), { useColor: false })).not.toContain(esc);
   });
 
   test("no control character of a message or file name reaches the terminal", () => {
     const evil = createRun({ name: "a\u001b.yaml", findings: [{ ...conflict, detail: "live value \u001b[2J" }] });
-    expect(printTextReport(evil, false)).not.toContain("\u001b");
+    expect(printTextReport(evil, { useColor: false })).not.toContain("\u001b");
   });
 });
 

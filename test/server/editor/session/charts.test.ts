@@ -111,14 +111,14 @@ test("findings, hovers and fixes are located at the value or the template line",
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await listMessages(it, environment, prod)).toEqual([
-    '"replicas": Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5',
+    '"replicas": Upgrade of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5',
   ]);
   expect((await it.session.getDiagnostics(environment))[0]?.related).toEqual([
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "minReadySeconds: Upgrade of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "replicas: Upgrade of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, "shop/values.yaml", values)).toEqual([]);
 

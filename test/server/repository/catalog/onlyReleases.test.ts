@@ -115,7 +115,7 @@ test("an object that the defaults lack may stay, since the stored values are unk
 test("what the server refuses with the defaults is no error", async () => {
   const immutable = { ...store, content: { immutable: true, data: { level: "stored" } } };
   const { code, said } = await check([immutable]);
-  expect(said).toMatch(/warning: Apply of store may fail: .*without the release's own values/);
+  expect(said).toMatch(/warning: Upgrade of store may fail: .*without the release's own values/);
   expect(code).toBe(0);
   expect((await check([immutable], "--helm shop --release store -n prod")).code).toBe(1);
 });

@@ -149,7 +149,7 @@ test("equal findings are printed once, with the other objects that have them", a
   const { stdout } = await cli("check -f prod -f staging --live live", {
     cwd: folderWith({ ...tree, ...staging }).root,
   });
-  expect(stdout.match(/: error: |kubectl will answer/g)).toHaveLength(2);
+  expect(stdout.match(/: error: /g)).toHaveLength(1);
   expect(stdout).toContain("a.yaml:6:3: note: the same for ConfigMap staging/a of staging");
   expect(stdout).toContain("Apply will fail for 2 of 8 objects: 2 errors; 1 to update, 1 unchanged, 4 not checked");
 });

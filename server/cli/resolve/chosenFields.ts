@@ -1,0 +1,46 @@
+/** Lists the choices of a run, with the lines that each discards. */
+
+import { labelIntent } from "../../../shared/intents.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
+import { describeCaveats } from "../../unit/queries/public.ts";
+import { maxListedFields } from "../reports/findingText.ts";
+import { formatDiffLines } from "../terminal/diffLines.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
+import type { DisputedField } from "./choices.ts";
+import type { ResolveTextOptions } from "./resolutionText.ts";
+
+const indent = "      ";
+
+/** Returns printable lines. Many fields with the same choice and the same caveats take one entry. */
+export function describeChosenFields(
+  fields: readonly DisputedField[],
+  { useColor, isVerbose }: ResolveTextOptions,
+): readonly string[] {
+  const choices = fields.flatMap(({ finding, dispute }) => {
+    const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
+    if (resolution === undefined) return [];
+    const { intent } = resolution;
+    const caveatLines = describeCaveats(resolution).map((caveat) => sanitizeLine(indent + caveat));
+    const objectName = formatObjectKey(finding.object);
+    return { objectName, fieldName: dispute.subject, diff: finding.diff, intent, caveatLines };
+  });
+  const getKey = ({ intent, caveatLines }: (typeof choices)[number]): string => [intent, ...caveatLines].join("\n");
+  const groupsByKey = groupBy(choices, getKey);
+  return choices.flatMap((choice) => {
+    const { objectName, fieldName, diff, intent, caveatLines } = choice;
+    const group = groupsByKey.get(getKey(choice)) ?? [choice];
+    if (isVerbose || group.length <= maxListedFields)
+      return [
+        sanitizeLine(`  ${objectName}: ${fieldName}: ${labelIntent(intent)}`),
+        ...caveatLines,
+        ...formatDiffLines(diff, { useColor, indent, chosen: intent }),
+      ];
+    if (choice !== group[0]) return [];
+    const objectCount = new Set(group.map((one) => one.objectName)).size;
+    const objects = objectCount === 1 ? objectName : formatCount(objectCount, "object");
+    const names = formatList([...new Set(group.map((one) => one.fieldName))], 4);
+    return [sanitizeLine(`  ${group.length} fields of ${objects} (${names}): ${labelIntent(intent)}`), ...caveatLines];
+  });
+}

@@ -1,0 +1,122 @@
+/** How `check` and `resolve` show contested values in a terminal. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { packTgzArchive } from "../../../../server/io/remoteSources/archive.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
+import { pathWithHelm } from "../../../support/helm.ts";
+import { answering, live, manifest, setUp } from "../../../support/resolve.ts";
+
+function printConfigMap(name: string, data: Record<string, string>, metadata: object = {}): string {
+  return JSON.stringify({
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name, namespace: "shop", ...metadata },
+    data,
+  });
+}
+
+function printLiveConfigMap(
+  name: string,
+  data: Record<string, string>,
+  manager: string,
+  metadata: object = {},
+): string {
+  const fieldsV1 = { "f:data": Object.fromEntries(Object.keys(data).map((key) => [`f:${key}`, {}])) };
+  const managedFields = [{ manager, operation: "Update", apiVersion: "v1", fieldsType: "FieldsV1", fieldsV1 }];
+  return printConfigMap(name, data, { ...metadata, managedFields, resourceVersion: "1", uid: name });
+}
+
+/** In each of the ConfigMaps, `manager` owns all keys, with other values. */
+function setUpConflicts(objectCount: number, keys: readonly string[], manager: string) {
+  const names = Array.from({ length: objectCount }, (_, index) => `map${index}`);
+  const createData = (value: string): Record<string, string> => Object.fromEntries(keys.map((key) => [key, value]));
+  const { root } = folderWith({
+    "maps.yaml": names.map((name) => printConfigMap(name, createData("new"))).join("\n---\n"),
+    "live.yaml": names.map((name) => printLiveConfigMap(name, createData("old"), manager)).join("\n---\n"),
+  });
+  return async (line: string): Promise<string> =>
+    (await cli(`${line} -f maps.yaml --live live.yaml --field-manager ci --server-side`, { cwd: root })).stdout;
+}
+
+describe("check", () => {
+  test("shows both values as lines, and the frame and the server's answer only with --verbose", async () => {
+    const { run } = setUp(manifest, live);
+    const { stdout } = await run("check");
+    expect(stdout).toMatch(
+      /^web\.yaml:\d+:\d+: error: Apply will fail: kubectl set changed containers\[app\]\.image \[apply-conflict\]\n {2}Deployment \S+\n {2}theirs {2}app:2\n {2}mine {4}app:1\n {2}help: /m,
+    );
+    expect(stdout).not.toMatch(/will answer|\^\^\^|\(live /);
+    expect((await run("check --verbose")).stdout).toMatch(/\(live 5, file 2\).*\^\^\^.*kubectl will answer/s);
+  });
+
+  test("highlights the differing word in colour", async () => {
+    const { stdout } = await setUp(manifest, live).run("check --color always");
+    expect(stdout).toContain("theirs  app:\u001b[1m2\u001b[22m");
+  });
+
+  test("a few fields of one manager keep their locations, and share their help", async () => {
+    const stdout = await setUpConflicts(1, ["a", "b", "c"], "kubectl-edit")("check");
+    expect(stdout.match(/: error: /g)).toHaveLength(3);
+    expect(stdout.match(/help.*?:/g)).toEqual(["help for all 3:"]);
+  });
+
+  // Resolutions are tried only for the first count.
+  test.each([5, 20])("%i objects that one old manager holds take less than 20 lines", async (count) => {
+    const run = setUpConflicts(count, ["a", "b"], "kubectl-client-side-apply");
+    const stdout = await run("check");
+    expect(stdout).toContain(`  ConfigMap shop/map0, and ${count - 1} more objects\n  theirs  old\n  mine    new\n`);
+    expect(stdout.split("\n").length).toBeLessThan(20);
+    expect((await run("check --verbose")).match(/: error: /g)).toHaveLength(2 * count);
+  });
+
+  test("the fields that a summary leaves out are named", async () => {
+    expect(await setUpConflicts(1, [..."abcdefg"], "kubectl-edit")("check")).toContain(
+      "  also data.f and data.g; --verbose shows each",
+    );
+  });
+
+  test("a conflict of a packed chart is an upgrade's, at the values file, whose values stay hidden", async () => {
+    const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" };
+    const labels = { "app.kubernetes.io/managed-by": "Helm" };
+    const { root } = folderWith({
+      "prod.yaml": '{"password": "planted"}\n',
+      "live.yaml": printLiveConfigMap("web", { a: "old" }, "kubectl-edit", { annotations, labels }),
+    });
+    const files = {
+      "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+      "chart/values.yaml": '{"dns": "Default"}',
+      "chart/templates/web.yaml": `${printConfigMap("web", { a: "new" })}\n`,
+    };
+    const archive = packTgzArchive(new Map(Object.entries(files).map(([name, text]) => [name, Buffer.from(text)])));
+    mkdirSync(path.join(root, ".git"));
+    writeFileSync(path.join(root, "shop-1.0.0.tgz"), archive);
+    const { stdout } = await cli(
+      "check --helm shop-1.0.0.tgz --release shop -n shop --values prod.yaml --live live.yaml --server-side --verbose",
+      { cwd: root, variables: { PATH: pathWithHelm() } },
+    );
+    expect(stdout).toMatch(/^prod\.yaml:1:1: error: Upgrade of shop will fail.*\[apply-conflict\]/m);
+    expect(stdout).not.toContain("planted");
+  });
+});
+
+describe("resolve", () => {
+  test("a question shows both values, and the result marks the one that is discarded", async () => {
+    const { stdout } = await setUp(manifest, live).run("resolve", answering("", "2", "n"));
+    expect(stdout).toMatch(/\(2\/2\) .*image\n {2}theirs {2}app:2\n {2}mine {4}app:1\n/);
+    expect(stdout).toMatch(/image: Take theirs\n.*\n {6}theirs {2}app:2\n {6}mine {4}app:1 {2}\(discarded\)\n/);
+  });
+
+  test("many fields of one manager are listed once, open or chosen", async () => {
+    const run = setUpConflicts(5, ["a", "b"], "kubectl-client-side-apply");
+    const open = await run("resolve");
+    expect(open.match(/Choose with .*/g)).toEqual([
+      "Choose with --choose-all kubectl-client-side-apply=INTENT. --verbose shows each field",
+    ]);
+    expect((await run("resolve --verbose")).match(/Choose with /g)).toHaveLength(10);
+    const chosen = await run("resolve --choose-all kubectl-client-side-apply=take-over");
+    expect(chosen).toContain("10 fields of 5 objects (data.a and data.b): Take over");
+    expect(chosen).toContain("run the 5 commands that --write prints");
+  });
+});
