@@ -48,5 +48,6 @@ async function openReview({ uri, unitName, field, intent }: ResolveFieldParams):
 function findOnlyCommand({ verdict, files, sourceUris, folderWarning, steps }: Review): string | undefined {
   const isSaved = files.length === 0 && listUnsavedDocuments(sourceUris).length === 0;
   const isReady = verdict.outcome === "succeeds" && isSaved && folderWarning === undefined;
-  return isReady && steps.length === 1 && steps[0]?.kind === "command" ? steps[0].line : undefined;
+  const [step] = steps;
+  return isReady && steps.length === 1 && step?.kind === "command" && step.note === undefined ? step.line : undefined;
 }

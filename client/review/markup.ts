@@ -42,7 +42,7 @@ function renderRemainingSteps(steps: readonly ReviewStep[]): string {
     if (line === undefined) return renderWithFlags(text);
     const label = copiedSteps.includes(step) ? "Copied" : "Copy";
     const button = renderButton("link", `copy ${index}`, { kind: "copy", step: index }, label);
-    return `${renderWithFlags(text)} ${button}<pre>${renderWithFlags(line)}</pre>`;
+    return `${renderWithFlags(text)} ${button}${renderCommand(step)}`;
   };
   const items = steps.map((step, index) => (step.kind === "undo" ? "" : `<li>${renderStep(step, index)}</li>`));
   const undos = steps
@@ -50,6 +50,11 @@ function renderRemainingSteps(steps: readonly ReviewStep[]): string {
     .join("");
   const undoFold = undos === "" ? "" : renderFold({ style: "group", key: "undo", summary: "Undo" }, undos);
   return `<ol class="steps">${items.join("")}</ol>${undoFold}`;
+}
+
+function renderCommand({ line, note }: ReviewStep): string {
+  if (line === undefined) return "";
+  return `<pre>${renderWithFlags(line)}</pre>${note === undefined ? "" : `<p class="remark">${escapeHtml(note)}</p>`}`;
 }
 
 function renderFooter(state: ReviewState): string {
@@ -86,11 +91,11 @@ function renderConsequences({ consequences, consequenceSummary, rows, steps, ver
 }
 
 function renderComingSteps({ steps, verdict }: Review): string {
-  const items = steps.map(({ kind, text, line }) => {
-    const lineHtml = line === undefined ? "" : `<pre>${renderWithFlags(line)}</pre>`;
+  const items = steps.map((step) => {
+    const { kind, text, line } = step;
     // A verdict of success names the options already, so a whole command needs no caption.
     const needsCaption = kind !== "command" || line === undefined || verdict.outcome !== "succeeds";
-    return `<li>${needsCaption ? renderWithFlags(text) : ""}${lineHtml}</li>`;
+    return `<li>${needsCaption ? renderWithFlags(text) : ""}${renderCommand(step)}</li>`;
   });
   return items.length === 0 ? "" : `<ol class="steps" aria-label="Then, in a terminal">${items.join("")}</ol>`;
 }

@@ -151,6 +151,8 @@ export interface ReviewStep {
    * file is not written until then.
    */
   readonly line?: string | undefined;
+  /** What the user must read before running `line`. */
+  readonly note?: string | undefined;
 }
 
 /**

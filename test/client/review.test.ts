@@ -94,7 +94,12 @@ test.each(["open", "done", "outdated"] as const)(
       ...{ id: text, name: text, object: text, writer: text, writtenAt: text, isComparable: true, choices },
       ...{ diff: { lines: [line], omittedCount: 1 }, warnings: [text], remarks: [text], obstacles: [text] },
     };
-    const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({ ...step, text, line: text }));
+    const steps = [command, { ...command, kind: "undo" } as const].map((step) => ({
+      ...step,
+      text,
+      line: text,
+      note: text,
+    }));
     const hostile = {
       verdict: { ...review.verdict, text },
       heading: text,

@@ -49,7 +49,7 @@ function describeHarm(
 }
 
 /** `members` are the fields of one row. */
-export function listRemarks(members: readonly ReviewedDispute[]): readonly string[] {
+export function listRowRemarks(members: readonly ReviewedDispute[]): readonly string[] {
   const remarks = members.flatMap((member) => {
     const chosen = findChosen(member);
     if (chosen === undefined) return member.leadId === undefined ? describeOpenField(member) : [];

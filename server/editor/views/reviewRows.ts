@@ -8,7 +8,7 @@ import { keepChoice, type ReviewChoice, type ReviewRow, removeChoice } from "../
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../unit/types/public.ts";
-import { describeSettlement, listRemarks, listWarnings } from "./reviewRemarks.ts";
+import { describeSettlement, listRowRemarks, listWarnings } from "./reviewRemarks.ts";
 
 const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {
   serverSet: "Server-set metadata and status",
@@ -58,7 +58,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     choices,
     chosen: dispute.chosen,
     warnings: [...new Set(members.flatMap(listWarnings))],
-    remarks: listRemarks(members),
+    remarks: listRowRemarks(members),
     obstacles: dispute.chosen === undefined ? [...new Set(members.flatMap(listObstacles))] : [],
     isContested: true,
     needsChoice:

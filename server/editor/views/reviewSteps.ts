@@ -50,8 +50,8 @@ function toApplyStep(
   if (options.length === 0)
     return commands.length > 0 && verdict?.outcome !== "fails" ? { kind: "instruction", text } : undefined;
   // The editor knows a release's values files, but not a flag such as `--set` that a pipeline may add.
-  const reminder = isHelmRelease ? ". Add any other flags that you deploy with" : "";
-  if (applyLine !== undefined) return { kind: "command", text: text + reminder, line: applyLine };
+  const note = isHelmRelease ? "Add any other flags that you deploy with" : undefined;
+  if (applyLine !== undefined) return { kind: "command", text, line: applyLine, ...(note && { note }) };
   // Tell the user to use the option only for the reviewed files. If it were added to the apply of a whole folder, it
   // would also affect files that were not reviewed.
   const scope = unitName === undefined ? ` (${siblings?.areIncluded ? "these files" : "this file"} only)` : "";
