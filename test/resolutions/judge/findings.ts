@@ -36,6 +36,8 @@ const overwriteCodes: ReadonlySet<string> = new Set([
   "apply-conflict",
   "contested-field",
   "edited-by-hand",
+  // Only the warning for an unread Helm 3 release lists the live field, and says that the upgrade may delete it.
+  "excluded-field",
   "image-rollback",
   "injected-placeholder",
   "lost-item",

@@ -32,9 +32,10 @@ export const excludedField: Rule = {
       const sentField = formatShortFieldPath(path);
       const liveField = formatShortFieldPath(stays);
       if (mayBeRemoved) {
-        const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it`;
+        const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it. If the release had it, the upgrade deletes it`;
         report({
           path,
+          fields: [path, stays],
           verdict: "failsIf",
           severity: "warning",
           detail,

@@ -19,8 +19,8 @@ import { type FieldKeptByOtherOwners, predictObjectAfterApply } from "./droppedF
 import { getEntryFate, isCurrentEntry, isWholeObjectKnown } from "./leftovers.ts";
 
 interface SharedLeftover extends FieldKeptByOtherOwners {
-  /** Whether the apply takes over the entry that sent the field, and so would have deleted it. */
-  readonly isAdopted: boolean;
+  /** Whether the entry that sent the field is a server-side applier's own, or is taken over by its apply. */
+  readonly wasOurs: boolean;
 }
 
 /** Also lists fields that the file never had. Only its earlier versions tell these apart. */
@@ -33,7 +33,9 @@ export const listSharedLeftovers: (snapshot: Snapshot) => readonly SharedLeftove
   if (entries.length < 2) return [];
   const hasSentFile = (entry: ManagedFieldsEntry): boolean =>
     isEntryOfApplier(snapshot, entry) || hasDeployedManifest(snapshot, entry);
-  const sharers = entries.filter((entry) => !hasSentFile(entry));
+  const isOurs = (entry: ManagedFieldsEntry): boolean =>
+    isEntryOfApplier(snapshot, entry) || getEntryFate(snapshot, entry) !== "stays";
+  const sharers = entries.filter((entry) => !hasSentFile(entry) && !isOurs(entry));
   const leftoversByPath = new Map<string, SharedLeftover>();
   for (const sender of sharers.length === 0 ? [] : entries.filter(hasSentFile))
     for (const leaf of listOwnedPathsNotInManifest(snapshot, sender)) {
@@ -42,17 +44,19 @@ export const listSharedLeftovers: (snapshot: Snapshot) => readonly SharedLeftove
       const path = leaf.slice(0, findExistingPathPrefix(object.value, leaf, kind.type).length + 1);
       const value = valueAtPath(mergeStringDataIntoData(predictObjectAfterApply(snapshot) ?? null), path, kind.type);
       if (value === undefined) continue;
-      const remainingOwners = entries.filter(
-        (entry) => hasAtOrBelow(entry.fields, path) && getEntryFate(snapshot, entry) === "stays",
-      );
-      const isAdopted = !remainingOwners.includes(sender);
-      leftoversByPath.set(printPath(path), { path, live: value, remainingOwners, isAdopted });
+      const remainingOwners = entries.filter((entry) => hasAtOrBelow(entry.fields, path) && !isOurs(entry));
+      leftoversByPath.set(printPath(path), {
+        path,
+        live: value,
+        remainingOwners,
+        wasOurs: applier.with === "server-side" && isOurs(sender),
+      });
     }
   return [...leftoversByPath.values()];
 });
 
 export function listRemovedSharedLeftovers(snapshot: Snapshot): readonly FieldKeptByOtherOwners[] {
   return listSharedLeftovers(snapshot).filter(
-    ({ path, isAdopted }) => isAdopted || listEarlierValues(snapshot, path).some((value) => value !== null),
+    ({ path, wasOurs }) => wasOurs || listEarlierValues(snapshot, path).some((value) => value !== null),
   );
 }

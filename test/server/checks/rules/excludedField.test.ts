@@ -35,7 +35,7 @@ test("a conflict of another field does not hide it", () =>
 
 test("Helm 3 may remove a value that was edited by hand, if its last release had it", () =>
   against(
-    container(`${from}\n              ^^^^^^^^^ warning excluded-field unless the last release had env[A].value`),
+    container(`${from}\n              ^^^^^^^^^ warning excluded-field If the release had it, the upgrade deletes it`),
     container("value: a # @ops=Update"),
     "with=helm3",
   ));

@@ -19,6 +19,19 @@ data:
   c: x         # @ci @old=Update
 `));
 
+  test("stays if the applier sent it with an Update, before its first server-side apply", () =>
+    checkDiagnostics(`
+//- manifest
+kind: ConfigMap
+data:
+^^^^ hint keeps-field Apply won't delete data.b (live "x"): "ops" sets it too
+  a: x
+//- live
+data:
+  a: x         # @ci=Update
+  b: x         # @ci=Update @ops
+`));
+
   test("an item of a list", () =>
     checkDiagnostics(`
 //- manifest
