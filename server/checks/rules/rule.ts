@@ -42,8 +42,8 @@ export interface RuleFinding
    */
   readonly yieldsToResolutions?: true;
   /**
-   * Set if the finding is about an unknown input itself, such as a random value. A finding that depends on an unknown
-   * input is normally softened, but this finding is not.
+   * Set if the finding is about an unknown input itself, such as a random value or one that the chart rejects. A
+   * finding that depends on an unknown input is normally softened, but this finding is not.
    */
   readonly isAboutUnknownInput?: true;
   /**

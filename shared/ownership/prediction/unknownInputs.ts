@@ -122,8 +122,7 @@ export function softenFindingForUnknownInputs<
   F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>,
 >(snapshot: Snapshot, finding: F, defaultSeverity: SeverityOrOff): F | undefined {
   const input = "isAboutUnknownInput" in finding ? undefined : findUnknownInputAffecting(snapshot, finding.path);
-  if (input === undefined || snapshot.renderFacts?.rejections?.some(({ message }) => message === finding.detail))
-    return finding;
+  if (input === undefined) return finding;
   if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot))
     return undefined;
   return {

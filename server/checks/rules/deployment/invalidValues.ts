@@ -22,6 +22,7 @@ export const invalidValues: Rule = {
         verdict: "fails",
         detail: message,
         advice: "Correct or remove the value",
+        isAboutUnknownInput: true,
       });
   },
 };

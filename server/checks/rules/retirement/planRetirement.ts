@@ -224,8 +224,7 @@ function describeLoss(snapshot: Snapshot, { path, change, text, isDestructive }:
   if (!isDestructive) return "change how its data is stored or kept";
   if (isSecretData(snapshot, path) && change?.after !== undefined)
     return "overwrite a Secret's value, which may have no other copy";
-  // Turn "deletes …" into "delete …", to follow "would".
-  return text.replace(/^(\w+)s\b/, "$1");
+  return `destroy data, since the apply then ${text}`;
 }
 
 function findWithheldFields(snapshot: Snapshot, live: LiveObject, entry: ManagedFieldsEntry): readonly WithheldField[] {

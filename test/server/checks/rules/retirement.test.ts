@@ -151,7 +151,9 @@ spec:
     whenScaled: Delete    # @helm
   volumeClaimTemplates: [{metadata: {name: data}}]  # @helm
 `),
-    ).toContain('ordinals stays with "helm": taking it would delete the claims of 1 pod'));
+    ).toContain(
+      'ordinals stays with "helm": taking it would destroy data, since the apply then deletes the claims of 1 pod',
+    ));
 
   test("be refused as immutable, under a client-side deployer too", () =>
     expect(
