@@ -48,10 +48,10 @@ export function registerComparison(host: FeatureHost, diffView: DiffView): void 
       command: chooseCommand,
       arguments: [diffSide.tabId, choice],
     }));
+    const toLabels = (...titles: readonly (string | undefined)[]): vscode.Command[] =>
+      titles.flatMap((title) => (title === undefined ? [] : { title, command: "" }));
     const commands =
-      diffSide.side === "before"
-        ? [{ title: "Theirs, in the cluster", command: "" }]
-        : [{ title: "Mine", command: "" }, ...choices];
+      diffSide.side === "before" ? toLabels("Theirs", comparison.outcome) : [...toLabels("Mine"), ...choices];
     return commands.map((command) => new vscode.CodeLens(new vscode.Range(line, 0, line, 0), command));
   }
 

@@ -16,14 +16,14 @@ const folder = path.join(root, "docs/pictures");
 const steps = ["sample", "why", "preview", "owners"];
 /** What the README shows one after the other, and for how long. */
 const story = { sample: 2000, why: 4500, solve: 3000, preview: 4500, owners: 3500 };
-/** The left editor and what of a hover is wider, in a window of 1,280 by 800 at two pixels each. */
-const area: Area = { x: 16, y: 76, width: 1464, height: 1120 };
+/** The left editor, in a window of 1,280 by 800 at two pixels each. */
+const area: Area = { x: 16, y: 76, width: 1680, height: 1300 };
 
 /** The side bar and the editor beside it. */
-const changesArea: Area = { x: 0, y: 0, width: 1800, height: 790 };
+const changesArea: Area = { x: 0, y: 0, width: 1900, height: 770 };
 
 /** The right editor group. */
-const reviewArea: Area = { x: 1284, y: 76, width: 1266, height: 1400 };
+const reviewArea: Area = { x: 1284, y: 76, width: 1266, height: 1454 };
 
 const shot = (name: string, part = area): Picture =>
   crop(decodePng(readFileSync(path.join(root, `out/screenshots/${name}.png`))), part);

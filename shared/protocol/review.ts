@@ -194,6 +194,8 @@ export interface FieldComparison {
   readonly title: string;
   readonly theirs: string;
   readonly mine: string;
+  /** What an apply would do now, such as "Apply will fail: conflict with kubectl edit". */
+  readonly outcome?: string;
   /** The commands of the field's choices. Empty if the field is in another file. */
   readonly choices: readonly {
     readonly title: string;

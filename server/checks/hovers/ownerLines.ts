@@ -44,11 +44,8 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
       : [describeApplierEntry(applierEntries[0], subject, atomicNote)];
   const coOwners = earlierOwners.map((entry) => formatOwnerName(subject, entry));
   if (applierEntries.length > 0) coOwners.unshift("this file");
-  const entryText = formatManagedFieldsEntry(latestOwner, subject, atomicNote);
   return [
-    includesManagerName(subject, latestOwner)
-      ? `Set by ${entryText}`
-      : `Set by ${formatOwnerName(subject, latestOwner)} as ${entryText}`,
+    `Set by ${formatManagedFieldsEntry(latestOwner, subject, atomicNote, identifyOwner(subject, latestOwner))}`,
     ...(coOwners.length > 0 ? [`Also set by ${formatList(coOwners)}`] : []),
   ];
 }
@@ -114,6 +111,13 @@ function formatOwnerName(subject: OwnerDescriptionContext, entry: ManagedFieldsE
   return escapeMarkdown(formatOwnerNames(subject, [entry]));
 }
 
+/** Names an owner and its field manager, but only once if the two are alike, as "kubectl edit" and `kubectl-edit`. */
+function identifyOwner(subject: OwnerDescriptionContext, entry: ManagedFieldsEntry): string {
+  if (includesManagerName(subject, entry)) return formatCode(entry.manager);
+  const name = formatOwnerName(subject, entry);
+  return name.replaceAll(" ", "-") === entry.manager ? name : `${name} as ${formatCode(entry.manager)}`;
+}
+
 /** Whether the display name already contains the field manager name. */
 function includesManagerName({ names }: OwnerDescriptionContext, entry: ManagedFieldsEntry): boolean {
   return getManagerDisplayName(entry, names).includes(`"${entry.manager}"`);
@@ -127,15 +131,14 @@ function formatManagedFieldsEntry(
   entry: ManagedFieldsEntry,
   subject: OwnerDescriptionContext,
   atomicNote = "",
+  name = formatCode(entry.manager),
 ): string {
   const { live, now } = subject;
   const role = describeRole(subject, entry);
-  const { manager, apiVersion, time } = entry;
+  const { apiVersion, time } = entry;
   const otherVersion =
     apiVersion === stringAt(live.object, "apiVersion") ? undefined : escapeMarkdown(`wrote it as ${apiVersion}`);
-  const parts = [formatCode(manager), describeHowItWrote(entry), otherVersion, role].filter(
-    (part) => part !== undefined,
-  );
+  const parts = [name, describeHowItWrote(entry), otherVersion, role].filter((part) => part !== undefined);
   const lastWriteText = time === undefined ? "" : ` · last write ${escapeMarkdown(formatAge(time, now))}`;
   return `${parts.join(" · ")}${lastWriteText}${atomicNote}`;
 }

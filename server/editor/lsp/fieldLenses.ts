@@ -6,10 +6,14 @@
 import type { Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type Intent, sortOffers } from "../../../shared/intents.ts";
-import { composeFindingHeadline, composeFindingMessage } from "../../../shared/ownership/model/finding.ts";
+import {
+  composeFindingHeadline,
+  composeFindingMessage,
+  verdictsOfFailures,
+} from "../../../shared/ownership/model/finding.ts";
 import { copyApplyCommand, type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { formatList, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
 import { escapeTitle } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 import type { LensRow } from "./lensRows.ts";
@@ -113,6 +117,13 @@ function fitRow(commands: readonly Command[], optional: readonly Command[]): rea
 
 function measureRow(commands: readonly Command[]): number {
   return commands.reduce((length, { title }) => length + title.length + separatorLength, -separatorLength);
+}
+
+/** Like the start of a field's lens, for a place that does not show the object's verdict. */
+export function describeOutcomeInFull(finding: ContestedFinding): string {
+  const outcome = describeOutcome(finding, finding.contested.others);
+  const isFailure = finding.severity === "error" && verdictsOfFailures.includes(finding.verdict);
+  return escapeTitle(isFailure ? `${finding.operation ?? "Apply"} will fail: ${lowerFirst(outcome)}` : outcome);
 }
 
 /** Says what an apply would do now, since the object's own lens is often scrolled out of view. */

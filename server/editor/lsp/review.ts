@@ -21,6 +21,7 @@ import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
 import { listReviewSteps } from "../views/reviewSteps.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
+import { describeOutcomeInFull } from "./fieldLenses.ts";
 import { listChoiceCommands } from "./offers.ts";
 import { toEditedFile } from "./protocol.ts";
 
@@ -99,7 +100,9 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const comparison = await session.compareField(params.uri, params);
     if (comparison === undefined) return null;
     const finding = await findFinding(session, params);
-    return { ...comparison, choices: finding ? listChoiceCommands(params.uri, finding, contestedFields) : [] };
+    if (finding === undefined) return { ...comparison, choices: [] };
+    const choices = listChoiceCommands(params.uri, finding, contestedFields);
+    return { ...comparison, outcome: describeOutcomeInFull(finding), choices };
   });
 
   async function findFinding(session: Session, { uri, unitName, field }: FieldParams) {

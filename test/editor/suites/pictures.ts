@@ -16,6 +16,12 @@ const settings = {
   "fieldOwnership.owners.inline": "off",
 };
 
+/** A narrow editor makes a picture that can be read when it is small. It is as wide as a hover needs. */
+async function narrowEditor(): Promise<void> {
+  await vscode.commands.executeCommand("vscode.setEditorLayout", { groups: [{ size: 0.68 }, { size: 0.32 }] });
+  await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
+}
+
 const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await vscode.workspace
     .getConfiguration("workbench")
@@ -23,15 +29,14 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   for (const [key, value] of Object.entries(settings))
     await vscode.workspace.getConfiguration().update(key, value, vscode.ConfigurationTarget.Global);
   await vscode.commands.executeCommand("workbench.action.closeSidebar");
-  // A narrow editor makes a picture that can be read when it is small.
-  await vscode.commands.executeCommand("workbench.action.newGroupRight");
-  await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
+  await narrowEditor();
   const document = await open("shop/storefront.yaml");
   await eventually("the conflicts", () => findings(document).length === conflicts);
   await hover(document, "replicas:", "kube-controller-manager");
   putCaret(document, "replicas:");
   await vscode.commands.executeCommand("revealLine", { lineNumber: 5, at: "top" });
   await shows(".squiggly-error", "");
+  await showsDecoration(/live: 5/);
   await settle(document);
   await picture(`sample-${name}`);
 
@@ -54,8 +59,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await showsDecoration(/▎the autoscaler/);
   await picture(`owners-${name}`);
   await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
-  await vscode.commands.executeCommand("workbench.action.newGroupRight");
-  await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
+  await narrowEditor();
   await vscode.commands.executeCommand("fieldOwnership.previewApply");
   await showsInPreview("Apply will fail");
   await shows(lens, "Leave it to them");

@@ -2,7 +2,7 @@
 import * as vscode from "vscode";
 import { inTheme, open, openHover, placeOf, settle, statusItem } from "./editor.ts";
 import { hides, picture, shows, showsInWebView, standsStill } from "./page.ts";
-import { clickLens, lens, showsDecoration, showsInPreview } from "./preview.ts";
+import { clickLens, lens, showsDecoration } from "./preview.ts";
 import { suite } from "./suite.ts";
 
 /** Opens a file with this text in the middle of the window, and waits for a lens. The cursor stays on the first line. */
@@ -59,7 +59,7 @@ export const run: () => Promise<void> = suite({
   "08 Compare for a nested list": async () => {
     await showLine("deploy/orders.yaml", "  rules:", "kubectl patch");
     await clickLens("Compare", `.codelens-decoration:has-text("kubectl patch") a`);
-    await showsInPreview("/status");
+    await shows(".editor.original .view-line", "/webhooks");
     await shows(`.editor.modified ${lens}`, "Keep mine");
     await shoot("08");
   },

@@ -133,7 +133,7 @@ test("the owner that wrote last comes first", () => {
     );
     return { ...given, live: { ...given.live, live: { ...given.live.live, managedFields } } };
   });
-  expect(lines[0]).toMatch(/^Set by kubectl edit as `kubectl-edit` · an edit by hand · last write 1 h/);
+  expect(lines[0]).toMatch(/^Set by kubectl edit · an edit by hand · last write 1 h/);
   expect(lines).toContain('Also set by "ops"');
 });
 

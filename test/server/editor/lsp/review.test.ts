@@ -262,6 +262,7 @@ test("Compare is one diff of the file against the file with their side taken, wi
   const { comparison } = await compare("ConfigMap", { base: "info", mine: "warn", theirs: "debug" });
   expect(comparison).toMatchObject({
     title: "data.level: theirs (kubectl edit) ↔ mine",
+    outcome: "Apply will overwrite kubectl edit",
     theirs: printConfig("ConfigMap", "debug"),
     mine: printConfig("ConfigMap", "warn"),
   });

@@ -132,7 +132,7 @@ test("findings, hovers and fixes are located at the value or the template line",
   );
   expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
   expect(await hover(web, template, "minReady")).toBe(
-    "Set by kubectl edit as `kubectl-edit` · an edit by hand  \nRemove it from the file and it stays 9",
+    "Set by kubectl edit · an edit by hand  \nRemove it from the file and it stays 9",
   );
   expect(await hover(web, template, "Deployment")).toMatch(/^Apply will fail/);
   expect(await hover("shop/values.yaml", values, "replicas")).toBe(
@@ -357,7 +357,7 @@ test("the hover of a HelmRelease's value does not advise removing its line", asy
   open("apps/store.yaml", text);
   await session.waitForLiveReads("apps/store.yaml");
   expect((await session.hoverAt("apps/store.yaml", text.indexOf("ready")))?.markdown).toBe(
-    "Set by kubectl edit as `kubectl-edit` · an edit by hand",
+    "Set by kubectl edit · an edit by hand",
   );
 });
 
