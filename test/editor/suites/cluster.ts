@@ -20,7 +20,7 @@ import {
 import { picture, shows, statusBar } from "./page.ts";
 import { clickLens, lens, showsInPreview } from "./preview.ts";
 import { removeUnownedSteps } from "./removeUnowned.ts";
-import { acceptReviewAndCopy, showsChosen, showsInReview, showsVerdict } from "./review.ts";
+import { acceptReviewAndCopy, closeReview, showsChosen, showsInReview, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -112,6 +112,12 @@ export const run: () => Promise<void> = suite({
       copied,
       /^kubectl apply --server-side --force-conflicts --field-manager=team-cd -f \S+forced\.yaml --context=admin /,
     );
+    await closeReview();
+    await vscode.env.clipboard.writeText("");
+    await shows(lens, "Keeping mine over kubectl scale: apply once with force");
+    await clickLens("Copy the command", `${lens}:not(:has-text("Decided"))`);
+    await eventually("the same command", async () => assert.equal(await vscode.env.clipboard.readText(), copied));
+    await vscode.commands.executeCommand("notifications.clearAll");
     // `kubectl` is not on PATH here, so a function of that name calls ours.
     execFileSync("sh", { input: `kubectl() { "${cluster.kubectlPath}" "$@"; }\n${copied}`, cwd: cluster.folder });
     const applied = await cluster.kubectl([...apply.slice(0, -1), workspaceFile("forced.yaml").fsPath]);
