@@ -21,7 +21,7 @@ import { toChoiceCommand, toCompareCommand, toSharedCommand } from "./offers.ts"
 
 /** The lenses are limited, because each takes a line of the editor. The review lists all fields. */
 const maxRows = 50;
-/** A longer row runs off an editor that shares a laptop's screen with the review. */
+/** A longer row runs off an editor that has half of a laptop's screen. */
 const maxRowLength = 76;
 const separatorLength = " | ".length;
 /** These choices give way in a row that is too long, unless recommended. The hover and the quick fixes have them all. */
