@@ -42,13 +42,20 @@ async function installProject({ chart, values = "team: books\n", isPacked = true
   const realHelm = path.join(inject("deployers"), helm);
   const countingHelm = folderWith().write("helm", `#!/bin/sh\necho >> "${startLog}"\nexec "${realHelm}" "$@"\n`);
   chmodSync(countingHelm, 0o755);
+  const withPlugins = { environment: { HELM_DATA_HOME: folderWith().root } };
   const upgrade = (flags: readonly string[] = [], release = "web", target = namespace): Promise<string> =>
-    must(helm, ["upgrade", "-i", release, chartPath, "-f", "prod.yaml", "-n", target, "--create-namespace", ...flags]);
+    must(
+      helm,
+      ["upgrade", "-i", release, chartPath, "-f", "prod.yaml", "-n", target, "--create-namespace", ...flags],
+      withPlugins,
+    );
   await upgrade();
   const inputs = `--helm ${chartPath} --release web --values prod.yaml -n ${namespace} --kubeconfig ${cluster.kubeconfig}`;
   return {
     namespace,
     upgrade,
+    installPlugin: (): Promise<string> =>
+      must(helm, ["plugin", "install", "web-prod-post-renderer/sh-plugin"], withPlugins),
     write,
     read: (file: string): string => readFileSync(path.join(root, file), "utf8"),
     countStarts: (): number => readFileSync(startLog, "utf8").length,
@@ -205,6 +212,62 @@ describe.each(["helm4", "helm3"] as const)("take-theirs with %s", (helm) => {
     await upgrade();
     await upgrade();
     expect(await kubectl(readPod)).toBe(livePod);
+  });
+});
+
+describe.each(["helm4", "helm3"] as const)("a replacement with %s", (helm) => {
+  const httpProbe = "{httpGet: {path: /, port: 80}, periodSeconds: 5}";
+  const replaceProbe = patchContainer("replace", "/livenessProbe", { tcpSocket: { port: 81 }, periodSeconds: 5 });
+  const renumberPort = `patch service/web --type=json -p ${JSON.stringify([{ op: "replace", path: "/spec/ports/0/port", value: 8080 }])}`;
+  const createServiceChart = (targetPort: string): Files => ({
+    ...createChart("port: 80\n", {}),
+    "templates/service.yaml": `apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec:
+  ports:
+    - name: http
+      port: {{ .Values.port }}
+      targetPort: ${targetPort}
+`,
+  });
+
+  test.each([
+    {
+      name: "a probe that is a value",
+      chart: createChart(`livenessProbe: ${httpProbe}\n`, {
+        container: "          livenessProbe: {{ toJson .Values.livenessProbe }}",
+      }),
+      edit: replaceProbe,
+      values: "livenessProbe:\n  httpGet: null\n  tcpSocket:\n    port: 81\n",
+    },
+    {
+      name: "a probe that the template fixes",
+      chart: createChart("", { container: `          livenessProbe: ${httpProbe}` }),
+      edit: replaceProbe,
+      values: "",
+    },
+    { name: "a port's number", chart: createServiceChart("http"), edit: renumberPort, values: "port: 8080\n" },
+    {
+      name: "a port's number whose value also sets the target",
+      chart: createServiceChart("{{ .Values.port }}"),
+      edit: renumberPort,
+      values: "",
+    },
+  ])("$name", async ({ chart, edit, values }) => {
+    const { kubectl, run, read, upgrade, installPlugin } = await installProject({ chart, helm });
+    await kubectl(edit);
+    const readSpecs = "get deploy,service -o jsonpath={.items[*].spec}";
+    const liveSpecs = await kubectl(readSpecs);
+    const { stdout } = await run("resolve --choose-all kubectl-patch=take-theirs --read-release --write -o json");
+    const { steps, succeeds } = JSON.parse(stdout);
+    expect(succeeds).toBe(true);
+    expect(read("prod.yaml")).toBe(`team: books\n${values}`);
+    const flags = steps.flatMap((step: { arguments?: string[] }) => step.arguments ?? []);
+    if (flags.length > 0 && helm === "helm4") await installPlugin();
+    await upgrade(flags);
+    await upgrade(flags);
+    expect(await kubectl(readSpecs)).toBe(liveSpecs);
   });
 });
 

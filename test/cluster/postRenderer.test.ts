@@ -308,3 +308,31 @@ test("a terminal shows the progress of the search", { timeout }, async () => {
   const { stderr } = await cli(line, { ...options, stderrTerminal: true });
   expect(stderr).toContain("Searching the chart for field 2 of 2\r\u001b[K");
 });
+
+test("leaving replicas is recommended although kustomize drops an empty annotations key", { timeout }, async () => {
+  const { shell, runOnChart } = await installRelease("helm4", {
+    "worker.yaml": templates["worker.yaml"]?.replace("  name: worker\n", "  name: worker\n  annotations:\n") ?? "",
+  });
+  await shell(
+    `kubectl patch deploy/worker --subresource scale --type merge --field-manager kube-controller-manager -p '{"spec":{"replicas":5}}'`,
+  );
+  const { fields } = JSON.parse((await runOnChart("resolve -o json")).stdout);
+  expect(fields[0].resolutions[0]).toMatchObject({ intent: "leave", recommended: true });
+});
+
+test("advice names the post-renderer only for a field that resolve lists", { timeout }, async () => {
+  const { runOnChart } = await installRelease("helm4", {
+    "role.yaml": `apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ .Release.Namespace }}
+aggregationRule:
+  clusterRoleSelectors: [{matchLabels: {example.test/queue: "true"}}]
+rules: []
+`,
+  });
+  const { stdout } = await runOnChart("check");
+  expect(stdout).toContain("[injected-placeholder]");
+  expect(stdout).not.toContain("post-renderer");
+  expect(JSON.parse((await runOnChart("resolve -o json")).stdout).fields).toEqual([]);
+});

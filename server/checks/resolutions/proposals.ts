@@ -39,6 +39,7 @@ import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
+import { findChangedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites } from "./coupledFields.ts";
 import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
@@ -81,7 +82,10 @@ const proposersByKind: Readonly<Record<Dispute["kind"], Proposers>> = {
   overwrite: valueProposers,
   extra: extraFieldProposers,
   "lost-item": { "keep-mine": proposeServerSideApply },
-  "changed-key": { "keep-mine": ({ field: { path } }) => [{ liveChange: { kind: "restore-key", path } }] },
+  "changed-key": {
+    "keep-mine": ({ field: { path } }) => [{ liveChange: { kind: "restore-key", path } }],
+    "take-theirs": proposeLiveKey,
+  },
   excluded: { "keep-mine": proposeLiveRemoval, "take-theirs": proposeReplacement, "take-over": proposeRetiringHolders },
 };
 
@@ -173,6 +177,11 @@ function withCoupledWrites(dispute: Dispute, intent: "take-theirs" | "merge", wr
 function proposeReplacement({ snapshot, field }: Dispute): readonly Steps[] {
   const replacement = findReplacement(snapshot, field.path);
   return replacement === undefined ? [] : [{ writes: replacement.added, displaced: replacement.removed }];
+}
+
+function proposeLiveKey({ snapshot, field: { path } }: Dispute): readonly Steps[] {
+  const change = findChangedKey(snapshot, path);
+  return change === undefined ? [] : [{ writes: [{ path, value: getItemToKeep(snapshot, change) }] }];
 }
 
 function proposeMerge(dispute: Dispute): readonly Steps[] {

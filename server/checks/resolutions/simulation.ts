@@ -9,7 +9,15 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { endsInMergeKey, equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { hasChildren, isCollection, isList, isMap, isTruthy, mapValues } from "../../../shared/fieldpath/value.ts";
+import {
+  hasChildren,
+  isCollection,
+  isList,
+  isMap,
+  isTruthy,
+  listAt,
+  mapValues,
+} from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
@@ -31,6 +39,7 @@ import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/s
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { onlyAddsTo } from "./dispute.ts";
 import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 import { breaksObjectCreation, causesNewFailure } from "./simulateEdits.ts";
@@ -129,6 +138,10 @@ function reachesIntent(
     if (stored === undefined || value === undefined) return stored === value;
     return isStoredAs(applied, path, value, stored);
   };
+  if (kind === "changed-key" && proposal.intent === "take-theirs") {
+    const items = listAt(valueAtPath(objectAfter, field.path.slice(0, -1), applied.kind.type));
+    return hasValue(field.path, undefined) && items.some((item) => equalValues(item, field.live ?? null));
+  }
   const theirFields = kind === "extra" ? leftovers : [field];
   if (proposal.intent === "leave" || proposal.intent === "take-theirs")
     return (
@@ -223,7 +236,7 @@ function predictNextValue(
 }
 
 function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState): LaterEdit {
-  const { path } = dispute.field;
+  const path = findPathAfterResolution(dispute, applied);
   const next = toNextSnapshot(dispute, applied, state);
   const { object, kind } = next;
   const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);
@@ -235,6 +248,12 @@ function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState):
   const edited = { ...next, object: { ...object, value } };
   if (predict(edited).conflicts.some((conflict) => pathsOverlap(conflict.path, path))) return "conflicts";
   return findIgnoredField(edited, path)?.isApplied === false ? "ignored" : "arrives";
+}
+
+/** An item that takes the live merge key moves to the live item's path. */
+function findPathAfterResolution({ snapshot, kind, field: { path } }: Dispute, applied: Snapshot): FieldPath {
+  const hasMoved = kind === "changed-key" && readSentValue(applied, path) === undefined;
+  return (hasMoved ? findChangedKey(snapshot, path)?.liveItem.path : undefined) ?? path;
 }
 
 function isSharedUnderUnforcedApply({ applier, live }: Snapshot, path: FieldPath): boolean {

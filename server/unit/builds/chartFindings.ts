@@ -14,7 +14,7 @@ import { shortenDifferingValues } from "../../../shared/ownership/wording/differ
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
-import { onlyAddsTo } from "../../checks/resolutions/public.ts";
+import { mayBeDisputed, onlyAddsTo } from "../../checks/resolutions/public.ts";
 import {
   adviseApplyingChartCrds,
   adviseOnIgnoreRule,
@@ -121,9 +121,9 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
  * as "set it in your values". The user cannot edit such a chart's templates.
  */
 export function describeChartEdits(traced: TracedFinding): AdviceContext {
-  const { build, object, snapshot, finding } = traced;
+  const { snapshot, finding } = traced;
   if (!isSetByRemoteOrPackedChart(traced)) return {};
-  const patchMethod = describeHowToResolveByPatch(build, object);
+  const patchMethod = describeHowToResolveByPatch(traced);
   const valuesText = "set it in your values";
   if (!isHardCodedInChart(traced)) return { writing: valuesText };
   // Charts often extend a list or map from a value that is empty by default, such as `extraArgs`, which tracing cannot
@@ -257,8 +257,9 @@ function describeHowToPatchChart({ unit, rendering }: UnitBuild, { chartEntry }:
   return getToolProfile(unit).charts.patchAdvice;
 }
 
-/** Like `describeHowToPatchChart`, for a contested field, whose resolution can also create a post-renderer. */
-export function describeHowToResolveByPatch(build: UnitBuild, object: RenderedObject): string | undefined {
-  const newPostRenderer = canPatchAfterRendering(build) ? "with the post-renderer that resolve writes" : undefined;
+/** Like `describeHowToPatchChart`, but `resolve` can also create a post-renderer if the field is contested. */
+export function describeHowToResolveByPatch({ build, object, finding }: TracedFinding): string | undefined {
+  const newPostRenderer =
+    mayBeDisputed(finding) && canPatchAfterRendering(build) ? "with the post-renderer that resolve writes" : undefined;
   return describeHowToPatchChart(build, object) ?? newPostRenderer;
 }

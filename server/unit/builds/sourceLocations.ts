@@ -362,7 +362,7 @@ function describeSourceEdits(traced: TracedFinding): AdviceContext {
   if (isInFileDeclaringObject(object, source)) return describeChartEdits(traced);
   return {
     ...describeChartEdits(traced),
-    removal: source.isMerged ? "write null instead" : describeFieldRemoval(build, object, source),
+    removal: source.isMerged ? "write null instead" : describeFieldRemoval(traced),
   };
 }
 
@@ -382,7 +382,9 @@ export function findAdviceContext(
     : describeSourceEdits({ build, object, source, snapshot, finding });
 }
 
-function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, key, writtenBy }: FieldSource): string {
+function describeFieldRemoval(traced: TracedFinding): string {
+  const { build, object, source } = traced;
+  const { file, key, writtenBy } = source;
   // A `count` key belongs to an entry of a kustomization's `replicas` list. Kustomize applies that entry after the
   // patches, so a patch alone cannot remove the field.
   if (
@@ -394,7 +396,7 @@ function describeFieldRemoval(build: UnitBuild, object: RenderedObject, { file, 
   if (build.release === undefined && object.chartEntry === undefined)
     return writtenBy === undefined ? "remove the field with a patch" : "remove the field where it is used";
   if (object.sources.get("")?.isDeclaration !== true) return "remove the field from the template";
-  const patchMethod = describeHowToResolveByPatch(build, object);
+  const patchMethod = describeHowToResolveByPatch(traced);
   return patchMethod === undefined
     ? "set a chart value that switches the field off"
     : `remove the field ${patchMethod}`;

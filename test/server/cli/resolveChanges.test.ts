@@ -267,3 +267,35 @@ test("a replaced probe has no keep-mine under a client-side apply, and resolve s
   const { stdout } = await cli("resolve -f web.yaml --live live.json --apply-with client-side", { cwd: root });
   expect(stdout).toMatch(/this apply does not remove the live .*tcpSocket\. Change both fields in one kubectl edit/);
 });
+
+describe("a port whose number was changed by hand", () => {
+  const edited = "# @kubectl-edit=Update";
+  const setUpService = (target: string, liveTarget: number) =>
+    setUp(
+      `kind: Service\nspec:\n  type: NodePort\n  ports:\n  - name: web # public\n    port: 80\n${target}`,
+      `spec:
+  type: NodePort # @ci
+  ports:
+  - name: web ${edited}
+    port: 8080 ${edited}
+    protocol: TCP ${edited}
+    nodePort: 30080 ${edited}
+    targetPort: ${liveTarget} ${edited}
+`,
+    );
+
+  test.each([
+    ["only the number", "    targetPort: 3000\n", 3000, "    targetPort: 3000\n"],
+    ["the target that was changed with it", "    targetPort: 3000\n", 4000, "    targetPort: 4000\n"],
+    ["the target that was the old number's default", "", 80, "    targetPort: 80\n"],
+    ["no target that is the new number's default", "", 8080, ""],
+  ])("take-theirs writes %s", async (_, target, liveTarget, writtenTarget) => {
+    const { runJson, read, text } = setUpService(target, liveTarget);
+    const { fields, succeeds } = await runJson("resolve --choose-all kubectl-edit=take-theirs --write");
+    expect(read()).toBe(text.replace(`port: 80\n${target}`, `port: 8080\n${writtenTarget}`));
+    expect(succeeds).toBe(true);
+    expect(fields[0].resolutions).toContainEqual(
+      expect.objectContaining({ intent: "take-theirs", recommended: false, laterEdit: "conflicts" }),
+    );
+  });
+});

@@ -4,10 +4,11 @@
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { asMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
@@ -128,6 +129,21 @@ export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): Advised
   if (simulateCommand(snapshot, { kind: "jsonPatch", operations }) === undefined) return undefined;
   const command = buildPatchCommand(target, "put the file's value back", operations, listOperations("sent", "live"));
   return command && { ...command, runsFirst: true };
+}
+
+/**
+ * The live item, to be written in place of the file's. What the server fills in by itself, such as a node port, is left
+ * out. A `targetPort` that was only the default of the old number is not, since a new cluster would lack it.
+ */
+export function getItemToKeep(snapshot: Snapshot, { liveItem, path, fields }: ChangedKey): Value {
+  const sent = asMap(valueAtPath(snapshot.object.value, path, snapshot.kind.type));
+  const live = asMap(liveItem.live);
+  const isWritten = (name: string): boolean =>
+    sent.has(name) ||
+    fields.some((key) => key.name === name) ||
+    compareLiveValueWithDefault(snapshot, [...liveItem.path, ...fieldPath(name)]) === "other";
+  const names = [...new Set([...sent.keys(), ...live.keys()])].filter((name) => live.has(name) && isWritten(name));
+  return new Map(names.map((name) => [name, live.get(name) ?? null]));
 }
 
 /** Builds the finding for a list item whose merge key was changed in the cluster. */

@@ -6,8 +6,8 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { type FieldPath, getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { equalPaths, type FieldPath, fieldPath, getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
+import { isMap, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { timeInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -87,7 +87,9 @@ export function findChartSideEffects(
     const type = snapshot?.kind.type ?? deducedType;
     const changedFields = [...splitDifference({ path: [], before: object.value, after: edited }, type, () => true)]
       .map((difference) => ({ ...difference, object, snapshot }))
-      .filter((field) => !isIntended(field) && !getsLiveValue(field) && !isVolatile(field));
+      .filter(
+        (field) => !isIntended(field) && !getsLiveValue(field) && !isVolatile(field) && !dropsEmptyMetadata(field),
+      );
     fields.push(...changedFields);
     obstacle ??= findHarm(changedFields, edited);
   }
@@ -102,6 +104,12 @@ export function findChartSideEffects(
 function getsLiveValue({ path, after, snapshot }: AffectedField): boolean {
   const live = snapshot && valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
   return after !== undefined && live !== undefined && equalValues(after, live);
+}
+
+/** Kustomize drops `annotations` that hold nothing from every object that passes through a post-renderer. */
+function dropsEmptyMetadata({ path, before = null, after }: AffectedField): boolean {
+  const isEmpty = before === null || (isMap(before) && before.size === 0);
+  return after === undefined && isEmpty && equalPaths(path.slice(-2), fieldPath("metadata", "annotations"));
 }
 
 /** Whether the field differs between any two renderings, because it prints the time. */

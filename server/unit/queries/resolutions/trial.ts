@@ -112,7 +112,7 @@ export async function tryChoices(
   const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
   const preview: Preview = {
     files: written.files,
-    editTexts: written.choices.flatMap(({ editText }) => editText ?? []),
+    editTexts: [...new Set(written.choices.flatMap(({ editText }) => editText ?? []))],
     lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
     publicTexts: written.choices.flatMap(listPublicTexts),
     commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],

@@ -141,7 +141,12 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const { snapshot } = dispute;
   const { context, file, build } = object.scope;
   const objectIndex = (build?.file ?? file).parts.indexOf(object.located.yamlDocument);
+  const { writes = [], displaced = [] } = proposal;
   const targets = listFieldChanges(choice).map((field) => ({ snapshot, objectIndex, field }));
+  // The last write of a replacement takes the displaced fields along.
+  const joinedTargets = targets
+    .slice(0, targets.length - displaced.length)
+    .map((target, index) => (index === writes.length - 1 ? { ...target, displaced } : target));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const isReviewed = !choice.isUnasked;
   const kept = await (build === undefined
@@ -156,7 +161,7 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
           mayMoveFlags: isReviewed,
           mayPostRender: isReviewed,
         },
-        targets,
+        joinedTargets,
       ));
   if (kept === undefined) return { failure: explainUnpatchedManifest(file) };
   const { results, texts, textsBefore } = kept;

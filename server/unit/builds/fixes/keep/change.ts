@@ -1,4 +1,5 @@
 /** Defines a change of one rendered field, and the candidate edits that may carry it out. */
+import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import type { FieldChange } from "../../../../checks/resolutions/public.ts";
@@ -16,6 +17,8 @@ export interface FieldToChange {
   /** The object's position in the build. */
   readonly objectIndex: number;
   readonly field: FieldChange;
+  /** The field's siblings that cannot stay beside its new value, such as `value` beside `valueFrom`. */
+  readonly displaced?: readonly FieldPath[];
 }
 
 export interface KeepScope {

@@ -5,9 +5,17 @@
  */
 
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
+import { listAt } from "../../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../../../shared/ownership/model/snapshot.ts";
+import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { formatList } from "../../../../../shared/util/text.ts";
-import { holdsMaskedValue, listWrittenChanges, withLiveValue } from "../../../../checks/resolutions/public.ts";
+import {
+  type FieldChange,
+  hasLiveValue,
+  holdsMaskedValue,
+  listWrittenChanges,
+  withLiveValue,
+} from "../../../../checks/resolutions/public.ts";
 import { findFieldSource } from "../../../../repository/render/public.ts";
 import type { SideEffect } from "../chartSideEffects.ts";
 import type { CandidateTexts } from "../leave/candidate.ts";
@@ -46,61 +54,131 @@ export interface KeptValues {
 /** Limits the fields changed in one run, since each one renders the unit at least once. */
 const maxFields = 50;
 
+interface Failure {
+  readonly reason: string;
+}
+
+/** The edits that make some changes. `texts` has only the files that they edit. */
+interface MadeEdits extends Pick<VerifiedEdit, "texts" | "sideEffects" | "movesFlags"> {
+  readonly textsBefore: CandidateTexts | undefined;
+}
+
 /** Changes the fields one after another, each on the texts that the fields before it produced. */
 export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToChange[]): Promise<KeptValues> {
-  const { build } = scope;
   let textsBefore: CandidateTexts | undefined;
   let texts: CandidateTexts = new Map();
-
-  async function changeField(target: FieldToChange): Promise<KeepResult> {
-    const { snapshot, objectIndex } = target;
-    if (holdsMaskedValue(target.field))
-      return { reason: "the values of a Secret are never written to files. Copy it yourself" };
-    let editedTexts = texts;
-    // One value may set several fields, so an earlier edit may have made this change too.
-    let result: KeepResult = { file: [...texts.keys()].at(-1) ?? build.path, sideEffects: [] };
-    for (const field of listWrittenChanges(snapshot, target.field)) {
-      // The build's own rendering may hold only some objects.
-      const unit = await renderWithSources(
-        build,
-        new Map([...scope.earlierTexts, ...editedTexts]),
-        snapshot,
-        field.path,
-      );
-      textsBefore ??= unit.rendering.files;
-      const object = findCounterpart(build, objectIndex, unit);
-      if (object === undefined)
-        return { reason: unit.rendering.refusal?.message ?? "the object is no longer rendered" };
-      const fixedObject = withLiveValue(object.value, field, snapshot.kind.type, getUpToDateLiveObject(snapshot.live));
-      if (equalValues(fixedObject, object.value)) continue;
-      const change = { ...target, field, unit, object, fixedObject };
-      const found = await searchOwnOrSharedEdit(scope, change, editedTexts);
-      const edit =
-        "reason" in found && scope.mayPostRender ? await searchPatch(scope, change, editedTexts, found) : found;
-      if ("reason" in edit) return edit;
-      editedTexts = new Map([...editedTexts, ...edit.texts]);
-      const { sideEffects, movesFlags } = edit;
-      result = { file: [...edit.texts.keys()][0] ?? build.path, sideEffects, ...(movesFlags && { movesFlags }) };
-    }
-    texts = editedTexts;
-    return result;
-  }
-
   const results: KeepResult[] = [];
-  for (const [index, target] of fields.entries())
-    results.push(
+  for (const [index, target] of fields.entries()) {
+    const made =
       index < maxFields
-        ? await changeField(target)
-        : { reason: `only ${maxFields} fields are tried at a time. Run the command again` },
-    );
+        ? await changeField(scope, target, texts)
+        : { reason: `only ${maxFields} fields are tried at a time. Run the command again` };
+    if ("reason" in made) {
+      results.push(made);
+      continue;
+    }
+    textsBefore ??= made.textsBefore;
+    // One value may set several fields, so an earlier edit may have made this change too.
+    const file = [...made.texts.keys()][0] ?? [...texts.keys()].at(-1) ?? scope.build.path;
+    texts = new Map([...texts, ...made.texts]);
+    results.push({ file, sideEffects: made.sideEffects, ...(made.movesFlags && { movesFlags: true }) });
+  }
   return { results, texts, textsBefore: textsBefore ?? new Map() };
+}
+
+async function changeField(
+  scope: KeepScope,
+  target: FieldToChange,
+  texts: CandidateTexts,
+): Promise<MadeEdits | Failure> {
+  const { snapshot, field, displaced = [] } = target;
+  if (holdsMaskedValue(field)) return { reason: "the values of a Secret are never written to files. Copy it yourself" };
+  // The write comes first, since a removal also takes away the parents that it empties.
+  const changes = [...listWrittenChanges(snapshot, field), ...displaced.map((path) => ({ path, live: undefined }))];
+  // One value of a chart often sets both sides of a replacement, and the object is invalid with only one of them.
+  return scope.build.release !== undefined && displaced.length > 0
+    ? changeAtOnce(scope, target, changes, texts)
+    : changeInSteps(scope, target, changes, texts);
+}
+
+async function changeInSteps(
+  scope: KeepScope,
+  target: FieldToChange,
+  changes: readonly FieldChange[],
+  texts: CandidateTexts,
+): Promise<MadeEdits | Failure> {
+  let made: MadeEdits = { texts: new Map(), textsBefore: undefined, sideEffects: [] };
+  for (const change of changes) {
+    const step = await changeAtOnce(scope, target, [change], new Map([...texts, ...made.texts]));
+    if ("reason" in step) return step;
+    made = {
+      ...made,
+      ...step,
+      texts: new Map([...made.texts, ...step.texts]),
+      textsBefore: made.textsBefore ?? step.textsBefore,
+      sideEffects: [...made.sideEffects, ...step.sideEffects],
+    };
+  }
+  return made;
+}
+
+/** Searches for one edit that makes all the changes, which are in the same map or list. */
+async function changeAtOnce(
+  scope: KeepScope,
+  target: FieldToChange,
+  changes: readonly FieldChange[],
+  texts: CandidateTexts,
+): Promise<MadeEdits | Failure> {
+  const change = await prepareChange(scope, target, changes, texts);
+  if ("reason" in change) return change;
+  const textsBefore = change.unit.rendering.files;
+  if (equalValues(change.fixedObject, change.object.value)) return { texts: new Map(), textsBefore, sideEffects: [] };
+  const found = await searchOwnOrSharedEdit(scope, change, texts);
+  if (!("reason" in found)) return { ...found, textsBefore };
+  if (changes.length > 1) {
+    const inSteps = await changeInSteps({ ...scope, mayPostRender: false }, target, changes, texts);
+    if (!("reason" in inSteps)) return inSteps;
+  }
+  const patch = scope.mayPostRender ? await searchPatch(scope, change, texts, found) : found;
+  return "reason" in patch ? patch : { ...patch, textsBefore };
+}
+
+/**
+ * Renders the unit, and makes the changes in its object. Several changes count as one change of their parent. So does
+ * a new merge key, after which the item is no longer at its path.
+ */
+async function prepareChange(
+  { build, earlierTexts }: KeepScope,
+  { snapshot, objectIndex, field: targetField }: FieldToChange,
+  changes: readonly FieldChange[],
+  texts: CandidateTexts,
+): Promise<PendingChange | Failure> {
+  const { type } = snapshot.kind;
+  const [first = targetField] = changes;
+  const parentPath = first.path.slice(0, -1);
+  const tracedPath = changes.length > 1 ? parentPath : first.path;
+  // The build's own rendering may hold only some objects.
+  const unit = await renderWithSources(build, new Map([...earlierTexts, ...texts]), snapshot, tracedPath);
+  const object = findCounterpart(build, objectIndex, unit);
+  if (object === undefined) return { reason: unit.rendering.refusal?.message ?? "the object is no longer rendered" };
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  // An earlier edit may have given the item its new key already. It must not be added a second time.
+  const isItem = first.path.at(-1)?.kind === "key";
+  const items = isItem ? listAt(valueAtPath(object.value, parentPath, type)) : [];
+  const fixedObject = changes
+    .filter(({ live = null }) => !items.some((item) => equalValues(item, live)))
+    .reduce((value, change) => withLiveValue(value, change, type, liveObject), object.value);
+  const changesKey = isItem && !hasLiveValue(fixedObject, first, type);
+  const field =
+    changes.length > 1 || changesKey ? { path: parentPath, live: valueAtPath(fixedObject, parentPath, type) } : first;
+  return { snapshot, objectIndex, field, unit, object, fixedObject };
 }
 
 async function searchOwnOrSharedEdit(
   scope: KeepScope,
   change: PendingChange,
   texts: CandidateTexts,
-): Promise<VerifiedEdit | { readonly reason: string }> {
+): Promise<VerifiedEdit | Failure> {
   const sharedCandidates: Candidate[] = [];
   async function* listOwnCandidates(): AsyncGenerator<Candidate> {
     for await (const candidate of listCandidates(scope, change, texts))
@@ -123,8 +201,8 @@ async function searchPatch(
   scope: KeepScope,
   change: PendingChange,
   texts: CandidateTexts,
-  failure: { readonly reason: string },
-): Promise<VerifiedEdit | { readonly reason: string }> {
+  failure: Failure,
+): Promise<VerifiedEdit | Failure> {
   const { unit, object, snapshot, field, fixedObject } = change;
   const isRemoval = field.live === undefined;
   // A patch would hide a value that the user can set, once the release has a values file.
@@ -138,7 +216,8 @@ async function searchPatch(
   if (patch === undefined) return { reason: mentionUnusedPostRenderer(unit, failure.reason) };
   const edit = await searchEdit(scope, change, texts, [{ texts: patch.texts, isGuess: false }]);
   if (!("reason" in edit)) return edit;
-  return { reason: `${explainFailedPatch(await renderWithEdits(scope, texts, patch.texts))}, and ${failure.reason}` };
+  const patched = await renderWithEdits(scope, texts, patch.texts);
+  return { reason: `${edit.wasRuledOut ? edit.reason : explainFailedPatch(patched)}, and ${failure.reason}` };
 }
 
 /** Names the other units that use a file which the edit changes. */

@@ -22,6 +22,12 @@ import {
 import { haveSameFlags } from "./listValues.ts";
 import { judgeSideEffects } from "./sideEffects.ts";
 
+interface FailedSearch {
+  readonly reason: string;
+  /** Whether an edit was found, and `reason` says what speaks against it. */
+  readonly wasRuledOut: boolean;
+}
+
 /**
  * Renders the candidate edits in turn, and returns the first that gives the wanted value. An edit that adds a list item
  * at another position than in the live object, or that changes more of a chart, is returned only if no other works.
@@ -31,7 +37,7 @@ export async function searchEdit(
   change: PendingChange,
   texts: CandidateTexts,
   candidates: AsyncIterable<Candidate> | Iterable<Candidate>,
-): Promise<VerifiedEdit | { readonly reason: string }> {
+): Promise<VerifiedEdit | FailedSearch> {
   const { build } = scope;
   const { unit, object, objectIndex, snapshot } = change;
   let reason: string | undefined;
@@ -78,7 +84,10 @@ export async function searchEdit(
     else fallbacks.push({ ...candidate, sideEffects: [...sideEffects, { name: order }] });
   }
   const [fallback] = fallbacks.toSorted((a, b) => a.sideEffects.length - b.sideEffects.length);
-  return fallback ?? { reason: reason ?? rejectionReason ?? describeMissingEdit(unit, object, change.field) };
+  if (fallback !== undefined) return fallback;
+  return reason === undefined
+    ? { reason: rejectionReason ?? describeMissingEdit(unit, object, change.field), wasRuledOut: false }
+    : { reason, wasRuledOut: true };
 }
 
 function printsWantedFlags({ unit, snapshot, field }: PendingChange, editedObject: Value): boolean {
