@@ -249,7 +249,7 @@ spec:
     },
     { name: "a port's number", chart: createServiceChart("http"), edit: renumberPort, values: "port: 8080\n" },
     {
-      name: "a port's number whose value also sets the target",
+      name: "a port that shares its value",
       chart: createServiceChart("{{ .Values.port }}"),
       edit: renumberPort,
       values: "",
@@ -269,6 +269,22 @@ spec:
     await upgrade(flags);
     expect(await kubectl(readSpecs)).toBe(liveSpecs);
   });
+});
+
+test.each([
+  ["is written to the value that holds it", "c=3", "config:\n  main: |\n    a=1\n    b=2\n    c=3\n"],
+  ["never becomes template code", "c={{.Release.Name}}", ""],
+])("a text that passes through tpl %s", async (_, line, values) => {
+  const { kubectl, run, read } = await installProject({
+    chart: {
+      "values.yaml": "config:\n  main: |\n    a=1\n    b=2\n",
+      "templates/settings.yaml":
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata:\n  app.conf: |\n    {{- tpl .Values.config.main . | nindent 4 }}\n",
+    },
+  });
+  await kubectl(`patch configmap/settings -p ${JSON.stringify({ data: { "app.conf": `a=1\nb=2\n${line}\n` } })}`);
+  expect(await run("resolve --choose-all kubectl-patch=take-theirs --write")).toMatchObject({ code: 0 });
+  expect(read("prod.yaml")).toBe(`team: books\n${values}`);
 });
 
 test("a pod annotation goes to the documented value, and not to an older or a global one", async () => {

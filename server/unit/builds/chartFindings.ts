@@ -167,11 +167,12 @@ function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): 
 }
 
 /** Returns the advice for a field that the chart sets to null, which deletes a value that other managers have set. */
-function adviseOnNulledField({ build, object, snapshot, finding }: TracedFinding): Advice | undefined {
+function adviseOnNulledField(traced: TracedFinding): Advice | undefined {
+  const { snapshot, finding } = traced;
   const { code, path, managers, removalResult, verdict } = finding;
   if (removalResult !== undefined || code !== nullValue.code || verdict !== "changes" || managers.length === 0)
     return undefined;
-  const method = describeHowToPatchChart(build, object);
+  const method = describeHowToResolveByPatch(traced);
   const ignoreAdvice = method === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
   if (ignoreAdvice !== undefined) return { advice: ignoreAdvice };
   return {

@@ -97,6 +97,7 @@ async function passesDraft(field: ChartField, writes: Guess): Promise<boolean> {
 async function* listGuesses(field: KnownField): AsyncGenerator<Guess> {
   yield* listTracedWrites(field);
   yield* listWritesIntoFilledLists(field);
+  yield* listWritesIntoEqualTexts(field);
   const slots = [...listImageSlots(field), ...listSlotsByName(field)];
   // Each rank is probed alone, so that no value hides a better one. The best adds to the chart's own content.
   const getRank = ({ keys }: ValueSlot): number =>
@@ -235,6 +236,18 @@ function listWritesIntoFilledLists(field: KnownField): readonly Guess[] {
       .listKeys((_, value) => replaceItems(value) !== undefined)
       .map((keys) => [{ keys, value: replaceItems(known.get(keys)) }]);
   });
+}
+
+/** Guesses writes to the values that hold the same text of several lines, such as a configuration file. */
+function listWritesIntoEqualTexts({ object, change: { path, live }, type, known }: KnownField): readonly Guess[] {
+  const rendered = valueAtPath(object.value, path, type);
+  // Charts often pass such a value to `tpl`, and a live value must never become template code.
+  if (typeof rendered !== "string" || typeof live !== "string" || live.includes("{{")) return [];
+  const text = rendered.trim();
+  if (!text.includes("\n")) return [];
+  return known
+    .listKeys((_, value) => typeof value === "string" && value.trim() === text)
+    .map((keys) => [{ keys, value: live }]);
 }
 
 function listImageSlots({ object, change: { path, live }, type, known }: KnownField): readonly ValueSlot[] {
