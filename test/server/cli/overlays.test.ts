@@ -39,10 +39,10 @@ test("a finding is reported once for each overlay that has it", async () => {
   const told = stdout.split("\n").filter((line) => line.includes("error:"));
   expect(told).toEqual([
     expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/dev will fail: "ops" sets data.word \[/,
+      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/dev will fail: "ops" sets data.word\. This file also serves/,
     ),
     expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/prod will fail: "ops" sets data.word \[/,
+      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/prod will fail: "ops" sets data.word\. This file also serves/,
     ),
   ]);
   expect(stdout.match(/theirs .*/g)).toEqual(["theirs  b", "theirs  c"]);
