@@ -30,7 +30,7 @@ window.addEventListener("message", ({ data }) => {
 });
 
 function focusFirstQuestion() {
-  (main.querySelector(".row.open .choice") ?? main.querySelector("button.main"))?.focus();
+  (main.querySelector(".row.open .choice") ?? main.querySelector(".content"))?.focus();
 }
 
 window.addEventListener("focus", () => {

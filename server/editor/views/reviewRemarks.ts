@@ -92,8 +92,10 @@ function describeNewFiles({ edit }: ReviewedDispute, { files }: Resolution): rea
 }
 
 function describeCommands({ commands }: Resolution): readonly string[] {
-  // Taking over an object may require a step first, without which the former deployer would later delete the object.
-  const previews = commands.flatMap(({ preview = [], fixedPreview }) => fixedPreview ?? preview);
+  // A prerequisite is the first step in the footer.
+  const previews = commands.flatMap(({ preview = [], fixedPreview = preview, prerequisites = [] }) =>
+    fixedPreview.filter((sentence) => !prerequisites.includes(sentence)),
+  );
   const hasPatch = commands.some(({ patch }) => patch !== undefined);
   return hasPatch ? [...previews, `writes its patch to ${patchFolder}/ in your workspace`] : previews;
 }
