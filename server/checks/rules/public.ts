@@ -18,7 +18,6 @@ export {
   type ConflictingObject,
   findForceDamage,
   findOpenConflict,
-  isInjectedValue,
   type OpenConflict,
 } from "./advice/force.ts";
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
