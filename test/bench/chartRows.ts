@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { type Row, readFlags } from "./figures.ts";
-import { printLargeCrd } from "./fluxRepository.ts";
+import { createOperatorChart, operatorValues } from "./operatorChart.ts";
 import { type Bench, cli, measureInTurns, ratioRow } from "./plans.ts";
 
 /**
@@ -11,7 +11,8 @@ import { type Bench, cli, measureInTurns, ratioRow } from "./plans.ts";
  */
 export async function chartRows({ root, time, write }: Bench): Promise<readonly Row[]> {
   const { charts } = readFlags();
-  if (charts === undefined) write(createOperatorChart("charts/operator"));
+  if (charts === undefined)
+    write({ ...createOperatorChart("charts/operator"), "charts/operator.yaml": operatorValues });
   const folder = path.resolve(charts ?? path.join(root, "charts"));
   const rows: Row[] = [];
   for (const name of readdirSync(folder).filter((entry) => existsSync(path.join(folder, entry, "Chart.yaml")))) {
@@ -25,92 +26,43 @@ export async function chartRows({ root, time, write }: Bench): Promise<readonly 
     );
     rows.push(ratioRow(`the untouched chart ${name} / helm upgrade --dry-run=server`, ours, helm, 0.7));
   }
-  return charts === undefined ? [...rows, ...(await contestedChartRows(time, path.join(folder, "operator")))] : rows;
+  return charts === undefined ? [...rows, ...(await contestedChartRows(time))] : rows;
 }
 
-/** Measures the installed chart after four edits by hand. */
-async function contestedChartRows(time: Bench["time"], chart: string): Promise<readonly Row[]> {
-  const flags = ["-n", "operator", "--reset-values"];
+/** Measures the installed chart after four edits by hand. As public charts are, it is packed, with values in Git. */
+async function contestedChartRows(time: Bench["time"]): Promise<readonly Row[]> {
+  const run = (line: string, expected: RegExp) => time("charts", line.split(" "), expected);
+  await run("helm package operator", /saved/);
+  await run("git init", /Git/);
+  await run("git add operator.yaml operator-1.0.0.tgz", /^/);
+  await run(
+    "git -c user.name=bench -c user.email=bench@example.org commit --date=2020-01-01T00:00 -m values",
+    /values/,
+  );
+  const addFlag = [{ op: "add", path: "/spec/template/spec/containers/0/args/-", value: "--trace" }];
   for (const edit of [
-    "set image deploy/operator-controller main=mirror.example.org/controller:1.0.0",
+    "set image deploy/operator-controller main=mirror.example.org/operator/controller:1.0.1",
     "set resources deploy/operator-controller --requests=cpu=50m",
+    `patch deploy/operator-injector --type=json --patch=${JSON.stringify(addFlag)}`,
     "scale deploy/operator-webhook --replicas=3",
-    "scale deploy/operator-injector --replicas=2",
   ])
-    await time(".", ["kubectl", ...edit.split(" "), "-n", "operator"], /deployment/);
-  const inputs = ["--helm", chart, "--release", "operator", ...flags];
+    await run(`kubectl ${edit} -n operator`, /deployment/);
+  const flags = "-n operator --values operator.yaml";
+  const runOurs = (command: string, expected: RegExp) =>
+    time(
+      "charts",
+      [...cli, ...`${command} --helm operator-1.0.0.tgz --release operator ${flags}`.split(" ")],
+      expected,
+    );
   const [check = 0, resolve = 0, helm = 0] = await measureInTurns(
     3,
-    () => time(".", [...cli, "check", ...inputs], /4 errors/),
-    () => time(".", [...cli, "resolve", ...inputs], /4 open fields/),
-    () => time(".", ["helm", "upgrade", "operator", chart, ...flags, "--dry-run=server"], /pending-upgrade/),
+    () => runOurs("check", /4 errors/),
+    // A search that gives up would be quick, so each field must get the choice that needs one.
+    () => runOurs("resolve", /(?:\[take-theirs\].*){4}4 open fields/s),
+    () => run(`helm upgrade operator operator-1.0.0.tgz ${flags} --dry-run=server`, /pending-upgrade/),
   );
   return [
     ratioRow("check with four contested fields / helm upgrade --dry-run=server", check, helm, 2.5),
     ratioRow("resolve with four contested fields / helm upgrade --dry-run=server", resolve, helm, 5),
   ];
-}
-
-/**
- * A chart as operators have them: large CRDs among the templates, helpers, a values schema, and three workloads with
- * many roles.
- */
-function createOperatorChart(folder: string): Record<string, string> {
-  const parts = ["controller", "webhook", "injector"];
-  const partSchema = { type: "object", properties: { replicas: { type: "integer" }, image: { type: "string" } } };
-  const files = {
-    "Chart.yaml": "apiVersion: v2\nname: operator\nversion: 1.0.0\nappVersion: 1.0.0\n",
-    "values.yaml": `crds: true\n${parts.map((part) => `${part}:\n  replicas: 1\n  image: ${part}\n  resources: {requests: {cpu: 10m}}\n`).join("")}`,
-    "values.schema.json": JSON.stringify({
-      type: "object",
-      properties: Object.fromEntries(parts.map((part) => [part, partSchema])),
-    }),
-    "templates/_helpers.tpl": `{{- define "labels" -}}
-app.kubernetes.io/instance: {{ .Release.Name }}
-app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
-{{- end }}
-`,
-    ...Object.fromEntries(parts.map((part) => [`templates/${part}.yaml`, printWorkloadTemplate(part)])),
-    ...Object.fromEntries(
-      ["Issuer", "Order", "Challenge", "Store"].map((kind) => [
-        `templates/crd-${kind}.yaml`,
-        `{{- if .Values.crds }}\n${printLargeCrd(kind, "operator.example.org")}{{- end }}\n`,
-      ]),
-    ),
-  };
-  return Object.fromEntries(Object.entries(files).map(([name, text]) => [`${folder}/${name}`, text]));
-}
-
-function printWorkloadTemplate(part: string): string {
-  const rbac = "rbac.authorization.k8s.io";
-  const name = `{{ .Release.Name }}-${part}`;
-  const header = (apiVersion: string, kind: string, suffix = ""): string => `---
-apiVersion: ${apiVersion}
-kind: ${kind}
-metadata:
-  name: ${name}${suffix}
-  labels: {{- include "labels" . | nindent 4 }}
-`;
-  const roles = ["issuers", "orders", "challenges", "stores", "events"].map(
-    (resource) => `${header(`${rbac}/v1`, "ClusterRole", `-${resource}`)}rules:
-- {apiGroups: [operator.example.org], resources: [${resource}], verbs: [get, list, watch, update]}
-${header(`${rbac}/v1`, "ClusterRoleBinding", `-${resource}`)}roleRef: {apiGroup: ${rbac}, kind: ClusterRole, name: "${name}-${resource}"}
-subjects: [{kind: ServiceAccount, name: "${name}", namespace: "{{ .Release.Namespace }}"}]
-`,
-  );
-  return `${header("v1", "ServiceAccount")}${roles.join("")}${header("v1", "Service")}spec:
-  selector: {app: ${part}}
-  ports: [{port: 443}]
-${header("apps/v1", "Deployment")}spec:
-  replicas: {{ .Values.${part}.replicas }}
-  selector: {matchLabels: {app: ${part}}}
-  template:
-    metadata: {labels: {app: ${part}}}
-    spec:
-      serviceAccountName: ${name}
-      containers:
-      - name: main
-        image: "{{ .Values.${part}.image }}:{{ .Chart.AppVersion }}"
-        resources: {{- toYaml .Values.${part}.resources | nindent 10 }}
-`;
 }
