@@ -74,7 +74,7 @@ export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToC
         ? await changeField(scope, target, texts)
         : { reason: `only ${maxFields} fields are tried at a time. Run the command again` };
     if ("reason" in made) {
-      results.push(made);
+      results.push({ reason: made.reason });
       continue;
     }
     textsBefore ??= made.textsBefore;
