@@ -1,12 +1,15 @@
 /** How `check` and `resolve` show contested values in a terminal. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { packTgzArchive } from "../../../../server/io/remoteSources/archive.ts";
+import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { cli } from "../../../support/cli.ts";
+import { liveCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
 import { answering, live, manifest, setUp } from "../../../support/resolve.ts";
+import { startSession } from "../../../support/session.ts";
 
 function printConfigMap(name: string, data: Record<string, string>, metadata: object = {}): string {
   return JSON.stringify({
@@ -77,27 +80,72 @@ describe("check", () => {
     );
   });
 
-  test("a conflict of a packed chart is an upgrade's, at the values file, whose values stay hidden", async () => {
-    const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" };
-    const labels = { "app.kubernetes.io/managed-by": "Helm" };
+  test("a warning about the whole apply is printed once", async () => {
+    const toSecret = (text: string): string => text.replace("ConfigMap", "Secret");
     const { root } = folderWith({
-      "prod.yaml": '{"password": "planted"}\n',
-      "live.yaml": printLiveConfigMap("web", { a: "old" }, "kubectl-edit", { annotations, labels }),
+      "all.yaml": [
+        ...["a", "b"].map((name) => printConfigMap(name, { key: "new" })),
+        toSecret(printConfigMap("c", { key: "bmV3" })),
+      ].join("\n---\n"),
+      "live.yaml": [
+        printLiveConfigMap("a", { key: "old" }, "kubectl-edit"),
+        printLiveConfigMap("b", { key: "old" }, "kubectl-patch"),
+        toSecret(printLiveConfigMap("c", { key: "b2xk" }, "rotation-controller")),
+      ].join("\n---\n"),
     });
-    const files = {
-      "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
-      "chart/values.yaml": '{"dns": "Default"}',
-      "chart/templates/web.yaml": `${printConfigMap("web", { a: "new" })}\n`,
-    };
-    const archive = packTgzArchive(new Map(Object.entries(files).map(([name, text]) => [name, Buffer.from(text)])));
-    mkdirSync(path.join(root, ".git"));
+    const { stdout } = await cli("check -f all.yaml --live live.yaml --field-manager ci --server-side", { cwd: root });
+    expect(stdout.match(/To undo that edit, apply once with force/g)).toHaveLength(2);
+    expect(stdout.match(/Don't force yet/g)).toHaveLength(1);
+    expect(stdout).toContain("  theirs  (hidden, 3 bytes)\n");
+  });
+});
+
+describe("a conflict of a packed chart", () => {
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "shop" };
+  const labels = { "app.kubernetes.io/managed-by": "Helm" };
+  const tree = {
+    "prod.yaml": '{"password": "planted"}\n',
+    "live/web.yaml": printLiveConfigMap("web", { a: "old" }, "kubectl-edit", { annotations, labels }),
+  };
+  const chartFiles = {
+    "chart/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
+    "chart/values.yaml": '{"dns": "Default"}',
+    "chart/templates/web.yaml": `${printConfigMap("web", { a: "new" })}\n`,
+  };
+  const archive = packTgzArchive(new Map(Object.entries(chartFiles).map(([name, text]) => [name, Buffer.from(text)])));
+
+  afterEach(() => vi.unstubAllEnvs());
+
+  test("is an upgrade's, at the values file, whose values stay hidden", async () => {
+    const { root } = folderWith(tree);
     writeFileSync(path.join(root, "shop-1.0.0.tgz"), archive);
     const { stdout } = await cli(
-      "check --helm shop-1.0.0.tgz --release shop -n shop --values prod.yaml --live live.yaml --server-side --verbose",
+      "check --helm shop-1.0.0.tgz --release shop -n shop --values prod.yaml --live live --server-side --verbose",
       { cwd: root, variables: { PATH: pathWithHelm() } },
     );
     expect(stdout).toMatch(/^prod\.yaml:1:1: error: Upgrade of shop will fail.*\[apply-conflict\]/m);
     expect(stdout).not.toContain("planted");
+  });
+
+  test("is shown in the values file by the editor", async () => {
+    vi.stubEnv("PATH", pathWithHelm());
+    const entry = "{path: prod.yaml, release: shop, namespace: shop, chart: shop-1.0.0.tgz, manager: ci}";
+    const liveObject = parseJson(tree["live/web.yaml"]).value;
+    const { cluster } = liveCluster(
+      ({ kind }) => (kind === "ConfigMap" ? liveObject : undefined),
+      () => undefined,
+      Date.now(),
+    );
+    const { root, session, open } = startSession(
+      { ...tree, ".field-ownership.yaml": `paths:\n- ${entry}\n` },
+      { cluster, now: Date.now },
+    );
+    writeFileSync(path.join(root, "shop-1.0.0.tgz"), archive);
+    open("prod.yaml", tree["prod.yaml"]);
+    await session.waitForLiveReads("prod.yaml");
+    const findings = await session.getDiagnostics("prod.yaml");
+    session.dispose();
+    expect(findings.map(({ message }) => message)).toContainEqual(expect.stringContaining("data.a"));
   });
 });
 
