@@ -34,7 +34,7 @@ const getObjectsByDocument = memoize(
 );
 
 /** Implements `Rendering.renderDraft`. */
-export async function renderDraft(
+export async function runDraft(
   { inputs, manifest }: { readonly inputs: HelmInputs; readonly manifest: ReleaseManifest },
   run: HelmRunner,
   values: Value,

@@ -14,7 +14,7 @@ import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
 import { createChartReader, getChartFileText, isInChartFile } from "./chartFiles.ts";
 import { readChartMetadata } from "./dependencies.ts";
-import { renderDraft } from "./drafts.ts";
+import { runDraft } from "./drafts.ts";
 import { throwDuplicateKeyError } from "./duplicateKey.ts";
 import { listFieldSwitches } from "./fieldSwitches.ts";
 import { chooseHelm, findHelmMajor } from "./helmVersion.ts";
@@ -105,7 +105,7 @@ export function createChartRenderer(): ChartRenderer {
     const metadata = readChartMetadata(chart.files, "");
     return {
       objects,
-      renderDraft: (values, wantedKind) => renderDraft({ inputs, manifest }, run, values, wantedKind),
+      renderDraft: (values, wantedKind) => runDraft({ inputs, manifest }, run, values, wantedKind),
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),
       ...(errors.length > 0 && { errors }),
