@@ -4,12 +4,14 @@
  */
 
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import { mayResolveToLiveValue } from "../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { assumeChartValuesAreNew } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
 import { compareByCategory } from "../rules/consequences/categories.ts";
 import type { Consequence } from "../rules/consequences/consequences.ts";
 import { listConsequences } from "../rules/consequences/consequences.ts";
+import { nameField } from "../rules/consequences/differenceText.ts";
 import { predictResolvedState } from "./simulation.ts";
 
 /**
@@ -20,7 +22,8 @@ export function listConsequencesOfApply(snapshot: Snapshot, applied: Snapshot): 
   const objectAfterCommands = getUpToDateLiveObject(applied.live);
   const listFor = (state: Snapshot | undefined): readonly Consequence[] => {
     const objectAfter = state && predictResolvedState(state)?.object;
-    return objectAfter === undefined ? [] : listConsequences(snapshot, objectAfter, objectAfterCommands);
+    const consequences = objectAfter === undefined ? [] : listConsequences(snapshot, objectAfter, objectAfterCommands);
+    return consequences.map((consequence) => withoutPlaceholder(applied, consequence));
   };
   const certain = listFor(applied);
   const uncertain = listFor(assumeChartValuesAreNew(applied))
@@ -33,4 +36,13 @@ export function listConsequencesOfApply(snapshot: Snapshot, applied: Snapshot): 
       }),
     );
   return [...certain, ...uncertain].sort(compareByCategory);
+}
+
+/** A placeholder is not what will be sent. The real value may well be the live one, as after a chart's `lookup`. */
+function withoutPlaceholder({ object, kind }: Snapshot, consequence: Consequence): Consequence {
+  const { category, path, change } = consequence;
+  if (typeof change?.after !== "string" || !mayResolveToLiveValue(object, path, kind.type, change.before))
+    return consequence;
+  const text = `may change ${nameField(path)}, whose value is known only at apply time`;
+  return { category, path, text };
 }
