@@ -78,7 +78,7 @@ export function keepTogether(blocks: readonly DiffBlock[]): readonly DiffBlock[]
 }
 
 /** For each line, the index of the nearest earlier line that is indented less. */
-function findParentLines(lines: readonly string[]): readonly (number | undefined)[] {
+export function findParentLines(lines: readonly string[]): readonly (number | undefined)[] {
   const openLines: { readonly index: number; readonly indent: number }[] = [];
   return lines.map((line, index) => {
     const indent = line.slice(1).search(/\S/);

@@ -1,8 +1,5 @@
 /** The images that an apply changes, which a reviewer wants to see before any diff. */
 import { isList, isMap, mapValues, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
-import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
-import { formatKindNamespaceName } from "../../io/files/public.ts";
-import type { InputChange } from "../../unit/types/public.ts";
 
 /**
  * Lists each change as "registry/web:1.0 → 1.1". Covers pods, custom resources with an `image`, and the usual values of
@@ -24,7 +21,7 @@ export function revertImageChanges(
   const [oldImage, newImage] = key === "image" || key === "imageName" ? [readImage(before), readImage(after)] : [];
   if (before !== undefined && oldImage !== undefined && newImage !== undefined) {
     if (oldImage === newImage) return after;
-    onChange(describeChange(oldImage, newImage));
+    onChange(describeImageChange(oldImage, newImage));
     if (!isMap(before) || !isMap(after)) return isMap(before) || isMap(after) ? after : before;
     return ["repository", "tag", "digest"].reduce((image, part) => withEntry(image, part, before.get(part)), after);
   }
@@ -41,40 +38,20 @@ export function revertImageChanges(
   );
 }
 
-/** Like `listImageChanges`, for an input that was not rendered. A chart value reads "app.image.tag: 1.0 → 1.1". */
-export function listImageValueChanges({ before, after }: InputChange): readonly string[] {
-  const formerObjects = indexObjects(before);
-  if (formerObjects.size > 0)
-    return [...indexObjects(after)].flatMap(([name, object]) => listImageChanges(formerObjects.get(name), object));
-  const readImages = (text: string) =>
-    text
-      .split("\n")
-      .map((line) => line.split(": "))
-      .filter(([key = "", value = "("]) => /\bimage(?:\.tag(?:\]\.value)?)?$/.test(key) && !value.startsWith("("));
-  const oldValues = new Map(readImages(before).map(([key, value]) => [key, value]));
-  return readImages(after).flatMap(([key, value]) =>
-    (oldValues.get(key) ?? value) === value ? [] : `${key}: ${oldValues.get(key)} → ${value}`,
-  );
-}
-
-function indexObjects(text: string): ReadonlyMap<string, Value> {
-  const objects = /^apiVersion: /m.test(text) ? readDocumentsAsKubectl(text).documents : [];
-  const isPublic = (object: Value): boolean =>
-    stringAt(object, "metadata", "name") !== undefined && stringAt(object, "kind") !== "Secret";
-  return new Map(objects.filter(isPublic).map((object) => [formatKindNamespaceName(object), object]));
-}
-
 function readImage(image: Value | undefined): string | undefined {
   const tag = valueAt(image, "tag");
   const digest = stringAt(image, "digest");
   const version = `${tag ? `:${tag}` : ""}${digest ? `@${digest}` : ""}`;
   const reference = version === "" ? image : `${valueAt(image, "repository") ?? "image"}${version}`;
-  return typeof reference === "string" && /^[\w./:@-]{1,400}$/.test(reference)
-    ? reference.replace(/(@sha256:\w{12})\w+/, "$1…")
-    : undefined;
+  return typeof reference === "string" ? shortenReference(reference) : undefined;
 }
 
-function describeChange(oldImage: string, newImage: string): string {
+/** Cuts off most of a digest. Undefined if the text is no image reference, nor a part of one. */
+export function shortenReference(text: string): string | undefined {
+  return /^[\w./:@-]{1,400}$/.test(text) ? text.replace(/(\bsha256:\w{12})\w+/, "$1…") : undefined;
+}
+
+export function describeImageChange(oldImage: string, newImage: string): string {
   const getName = (image: string): string => image.replace(/@.*/, "").replace(/:[^:/]*$/, "");
   const version = getName(oldImage) === getName(newImage) ? newImage.slice(getName(newImage).length + 1) : "";
   return `${oldImage} → ${version || newImage}`;

@@ -11,7 +11,8 @@ import type { PlanRequest } from "../inputs/planInputs.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DiffSide, listDiffLines, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 import { type DiffBlock, keepTogether, splitIntoBlocks } from "./diffBlocks.ts";
-import { listImageChanges, listImageValueChanges, revertImageChanges } from "./imageChanges.ts";
+import { listImageChanges, revertImageChanges } from "./imageChanges.ts";
+import { extractImageChanges } from "./imageLines.ts";
 import { mergeRehashedObjects } from "./rehashedObjects.ts";
 
 export interface ReportedObjectDiff {
@@ -63,18 +64,14 @@ function printInputDiff({ unit, environment }: Plan, change: InputChange, format
     name: `${title} (${side})`,
     text: change[side].replace(/.+/g, sanitizeLine),
   });
-  const { text, blocks } = compareTexts(toSide("before"), toSide("after"), format);
-  return {
-    action: "update",
-    title,
-    environment,
-    images: listImageValueChanges(change),
-    qualifier: ", not rendered",
-    text,
-    // Keep the file's blocks together: a piece of a template, such as a lone "end", is meaningless without the file's
-    // other edits.
-    blocks: keepTogether(blocks),
-  };
+  const before = toSide("before");
+  const after = toSide("after");
+  const heading = { action: "update", title, environment, qualifier: ", not rendered" } as const;
+  if (format !== "blocks") return { ...heading, ...compareTexts(before, after, format) };
+  const { images, lines } = extractImageChanges(listDiffLines(before, after));
+  // Keep the file's blocks together: a piece of a template, such as a lone "end", is meaningless without the file's
+  // other edits.
+  return { ...heading, images, text: "", blocks: keepTogether(splitIntoBlocks(lines)) };
 }
 
 function compareTexts(

@@ -551,7 +551,7 @@ describe("a unit that cannot be rendered", () => {
     };
     const comment = await prepare({ ...underFlux, ...submodule, ...files("a", 1) }, files("b", 2)).getComment();
     for (const line of [
-      "+images[web].newTag: v2",
+      "- ` web:v1 → v2 ` in",
       "+  mode: b",
       "(hidden, 9 bytes, changed)",
       "+stringData.other: (hidden, changed)",

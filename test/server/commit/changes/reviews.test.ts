@@ -192,6 +192,7 @@ test("a chart that was not fetched shows its version and values, and the flag th
   expect(stdout).toContain("-helmCharts[web].version: 1.0.0\n+helmCharts[web].version: 1.1.0");
   expect(stdout).toContain("+replicas: 2\n+password: (hidden, changed)");
   expect(stdout).toContain("- ` image.tag: v1 → v2 ` in");
+  expect(stdout).not.toContain("+image.tag");
   expect(stdout).not.toContain("planted");
 });
 
