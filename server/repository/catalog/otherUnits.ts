@@ -4,6 +4,7 @@ import path from "node:path";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
+import { isExcludedFrom } from "./excludedFiles.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 
 export interface NamedUnit {
@@ -27,14 +28,21 @@ export function createOtherUnitFinder(files: WorkspaceFiles, finder: UnitFinder)
     }));
   });
 
+  function findReaders(file: string): readonly ApplyUnit[] {
+    const users = finder.findAllUnitsUsing(file);
+    const readers = users.filter((user) => !isExcludedFrom(user, file));
+    // Keep the finder's own list if possible, since `nameUnitsApart` is cached by its identity.
+    return readers.length === users.length ? users : readers;
+  }
+
   function findOtherUnitsUsing(unit: ApplyUnit, file: string): readonly NamedUnit[] {
     // If exactly one unit applies this unit's deployer object, treat that unit as the parent and do not list it as
     // another user of the file. This holds even if it does not change the deployer object.
-    const appliers = unit.declaration === undefined ? [] : finder.findAllUnitsUsing(unit.declaredAt.file);
+    const appliers = unit.declaration === undefined ? [] : findReaders(unit.declaredAt.file);
     const ownIds = new Set(
       [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
     );
-    return nameUnitsApart(finder.findAllUnitsUsing(file)).filter((other) => !ownIds.has(other.unit.id));
+    return nameUnitsApart(findReaders(file)).filter((other) => !ownIds.has(other.unit.id));
   }
 
   /** Finds the other units that the generator in `file`, such as an ApplicationSet, makes from the same template. */

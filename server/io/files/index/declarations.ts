@@ -78,6 +78,8 @@ export interface DeclaredSource {
   readonly readMode: "chart" | "directory" | "tree" | "nested" | "opaque";
   /** The values files and component folders in this repository that the source uses. */
   readonly inputs: readonly string[];
+  /** The globs that select among the folder's files. In them, `*` matches slashes too. */
+  readonly filePatterns?: Readonly<Record<"include" | "exclude", string | undefined>>;
 }
 
 export interface ApplyDeclaration extends DeclaredApply {

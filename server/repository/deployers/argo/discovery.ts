@@ -138,10 +138,13 @@ async function declareSource(source: Value, application: Value, repository: Repo
     folder === undefined
       ? []
       : stringsAt(source, "kustomize", "components").map((component) => path.resolve(folder, component));
+  const [include, exclude] = ["include", "exclude"].map((key) => stringAt(source, "directory", key));
+  const hasFilePatterns = sourceType === "directory" && Boolean(include || exclude);
   return {
     folder,
     readMode:
       sourceType === "plugin" ? "opaque" : valueAt(source, "directory", "recurse") === true ? "tree" : "directory",
     inputs: componentFolders,
+    ...(hasFilePatterns && { filePatterns: { include, exclude } }),
   };
 }
