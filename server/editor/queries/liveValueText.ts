@@ -41,6 +41,6 @@ function printLine({ line, isExact }: PlacedDiffLine): string {
 
 function shortenToDifference({ text, highlight }: DiffLine): string {
   if (highlight === undefined || text.length <= maxWholeValueLength) return text;
-  const start = Math.max(...["/", " ", ","].map((separator) => text.lastIndexOf(separator, highlight.start - 1)));
+  const start = Math.max(...["/", ":", " ", ","].map((separator) => text.lastIndexOf(separator, highlight.start - 1)));
   return start <= 0 ? text : `…${text.slice(start)}`;
 }

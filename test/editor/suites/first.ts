@@ -59,7 +59,10 @@ const tests = suite({
   "a lens that is wider than its editor is noticed": async () => {
     await vscode.commands.executeCommand("fieldOwnership.openSample");
     await shows(lens, "Conflict with the autoscaler");
-    await vscode.commands.executeCommand("vscode.setEditorLayout", { groups: [{ size: 0.3 }, { size: 0.7 }] });
+    await vscode.commands.executeCommand("vscode.setEditorLayout", {
+      orientation: 0,
+      groups: [{ size: 0.3 }, { size: 0.7 }],
+    });
     await eventually("the cut", async () => assert.match((await cutOffLenses()).join(), /autoscaler/));
   },
 

@@ -18,7 +18,10 @@ const settings = {
 
 /** A narrow editor makes a picture that can be read when it is small. It is as wide as a hover needs. */
 async function narrowEditor(): Promise<void> {
-  await vscode.commands.executeCommand("vscode.setEditorLayout", { groups: [{ size: 0.68 }, { size: 0.32 }] });
+  await vscode.commands.executeCommand("vscode.setEditorLayout", {
+    orientation: 0,
+    groups: [{ size: 0.68 }, { size: 0.32 }],
+  });
   await vscode.commands.executeCommand("workbench.action.focusFirstEditorGroup");
 }
 
