@@ -17,7 +17,7 @@ const steps = ["sample", "why", "preview", "owners"];
 /** What the README shows one after the other, and for how long. */
 const story = { sample: 2000, why: 4500, solve: 3000, preview: 4500, owners: 3500 };
 /** The left editor, in a window of 1,280 by 800 at two pixels each. */
-const area: Area = { x: 16, y: 76, width: 1680, height: 1300 };
+const area: Area = { x: 16, y: 76, width: 1722, height: 1040 };
 
 /** The side bar and the editor beside it. */
 const changesArea: Area = { x: 0, y: 0, width: 1900, height: 770 };

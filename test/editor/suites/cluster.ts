@@ -12,6 +12,7 @@ import {
   openHover,
   openLiveObject,
   row,
+  settle,
   squiggles,
   typeInMenu,
   workspaceFile,
@@ -89,6 +90,9 @@ export const run: () => Promise<void> = suite({
   "after the fix the apply succeeds, and the field keeps its owner": async () => {
     const document = await open("web.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
+    // The cursor is restored on the squiggle, so VS Code looks for code actions itself, which can cancel our request.
+    await shows(lens, "Conflict with");
+    await settle(document);
     await applyFix(document, "replicas:", "Leave it to them");
     await document.save();
     const applied = await cluster.kubectl(apply);
