@@ -125,5 +125,7 @@ export async function run(): Promise<void> {
   if (vscode.workspace.workspaceFolders === undefined) return openSample();
   // The new window opens the sample by itself, which must be over before a test closes it.
   await shows(".gettingStartedContainer", "See why the apply will fail");
+  // The command waits for that opening, which ends by setting the layout.
+  await vscode.commands.executeCommand("fieldOwnership.openSample");
   await tests();
 }
