@@ -9,7 +9,7 @@ import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
-import { hasAtOrBelow } from "../../../fieldpath/set.ts";
+import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
 import { hasSecretValues } from "../../../masking/writtenText.ts";
@@ -26,6 +26,7 @@ import { writesWholeObjects } from "../../owners/managers.ts";
 import {
   findAppliersManagedFieldsEntry,
   isAppliersSecondaryEntry,
+  isEntryOfApplier,
   ownsLastAppliedAnnotation,
 } from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
@@ -46,7 +47,7 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
   if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noDroppedFields;
   const previouslySent = findPreviouslySentFields(snapshot);
   const ownPaths = previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent);
-  const droppedPaths = [...ownPaths, ...findAdoptedPathsNotInManifest(snapshot)];
+  const droppedPaths = [...ownPaths, ...findAdoptedPathsNotInManifest(snapshot), ...findPathsClearedByPatch(snapshot)];
   // A misspelled or duplicated field does not count as removed.
   const duplicateErrors = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
   const invalidPaths = [...listIntendedPathsOfTypos(snapshot), ...duplicateErrors.map(getValidationErrorPath)];
@@ -177,6 +178,27 @@ function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[]
     )
     .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
     .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other");
+}
+
+/**
+ * The fields of other managers that go with a struct which Helm 3 had created. The estimate of an unread release lacks
+ * such a struct, but the patch may clear it anyway: a volume keeps only the source that the patch lists.
+ */
+function findPathsClearedByPatch(snapshot: Snapshot): readonly FieldPath[] {
+  const { applier, live, object, kind } = snapshot;
+  const ownEntry = findAppliersManagedFieldsEntry(snapshot);
+  if (!applier.decided || applier.with !== "helm3" || live.state !== "live" || ownEntry === undefined) return [];
+  const { verdict, result } = predict(snapshot);
+  if (verdict === "unchanged" || result === undefined) return [];
+  const isCleared = (path: FieldPath): boolean => {
+    const struct = findShortestAbsentPath(object.value, path, snapshot) ?? path;
+    const wasOurs = struct.length < path.length && struct.at(-1)?.kind === "field" && has(ownEntry.fields, struct);
+    return wasOurs && valueAtPath(result.object, struct, kind.type) === undefined;
+  };
+  return live.live.managedFields
+    .filter((entry) => entry.subresource === "" && !isEntryOfApplier(snapshot, entry))
+    .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
+    .filter((path) => isCleared(path) && compareLiveValueWithDefault(snapshot, path) === "other");
 }
 
 /**

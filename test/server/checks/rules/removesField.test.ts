@@ -350,3 +350,25 @@ data:
 data:
   b: x         # @ci
 `));
+
+test("Helm 3 deletes an edit by hand with the volume source that the chart has replaced", () =>
+  checkDiagnostics(`
+//- manifest with=helm3
+kind: Deployment
+spec:
+  template:
+    spec:
+      volumes:
+        - name: settings
+          ^^^^^^^^^^^^^^ warning removes-field delete volumes[settings].configMap, including fields owned by kubectl edit
+          secret: { secretName: settings }
+//- live
+spec:
+  template:
+    spec:
+      volumes:
+        - name: settings     # .@ci=Update @ci=Update
+          configMap:         # .@ci=Update
+            name: hotfix     # @kubectl-edit=Update
+            defaultMode: 420 # @ci=Update
+`));
