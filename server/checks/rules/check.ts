@@ -143,7 +143,7 @@ function runRules(
       if (draft === undefined) return;
       // The brief detail lacks any caveat that was added above.
       const briefDetail = draft.detail === ruleFinding.detail ? draft.briefDetail : undefined;
-      const causeTexts = draft.causeTexts ?? listRefusedChanges(snapshot, draft);
+      const causeTexts = draft.causeTexts ?? listHarmfulChanges(snapshot, draft);
       const finding = {
         ...draft,
         briefDetail,
@@ -166,13 +166,16 @@ function runRules(
 
 const maxCauseTexts = 100;
 
-/** The scalars in which the live and the sent value of a refused field differ. Undefined for any other finding. */
-function listRefusedChanges(
+/**
+ * The scalars in which a field's live and sent value differ, if that fails the apply or loses data. Undefined for any
+ * other finding.
+ */
+function listHarmfulChanges(
   { object, live, kind }: Snapshot,
   { path, severity, verdict, managers }: Draft,
 ): readonly string[] | undefined {
   const isRefusal = managers.length === 0 && (severity === "error" || verdictsOfFailures.includes(verdict));
-  if (!isRefusal || path.length === 0 || hasSecretValues(object)) return undefined;
+  if (!(isRefusal || verdict === "losesData") || path.length === 0 || hasSecretValues(object)) return undefined;
   const before = new Set(listScalarTexts(valueAtPath(getUpToDateLiveObject(live), path, kind.type)));
   const after = new Set(listScalarTexts(valueAtPath(object.value, path, kind.type)));
   return [...before, ...after].filter((text) => before.has(text) !== after.has(text)).slice(0, maxCauseTexts);

@@ -48,5 +48,6 @@ export function findScaleDownDeletingClaims(snapshot: Snapshot): RuleFinding | u
     verdict: "losesData",
     detail: `delete the claims of the pods that go: it cuts replicas from ${before} to ${after}`,
     advice: `To keep them, set whenScaled: Retain, or keep ${before} replicas`,
+    causeTexts: [String(before), String(after)],
   };
 }

@@ -1,4 +1,5 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../../shared/manifest/objectKey.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listInvalidPaths } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
@@ -47,7 +48,15 @@ export const recreatesObject: Rule = {
     const verdict = losesData ? "losesData" : "changes";
     const lostObjects = [readObjectKey(live)];
     if (refusedSnapshot === undefined) {
-      const statement = { path: fieldPath("kind"), verdict, lostObjects, detail: `${effect}: ${because}` } as const;
+      const releases = [readReleaseAnnotations(live), snapshot.policy?.release];
+      const causeTexts = releases.flatMap((release) => [release?.name ?? "", release?.namespace ?? ""]);
+      const statement = {
+        path: fieldPath("kind"),
+        verdict,
+        lostObjects,
+        causeTexts,
+        detail: `${effect}: ${because}`,
+      } as const;
       report(
         losesData
           ? { ...statement, advice: "Undo that change, or back up the data first" }
