@@ -87,6 +87,7 @@ test("the dry run comes before kubectl's fields are taken over", async () => {
   const { code, findings, report } = await checkFleet("dry-run-before-takeover");
   expect(report.findings[0]?.resolutions).toMatchObject([
     { intent: "keep-mine", recommended: false, steps: [{ kind: "command" }] },
+    { intent: "take-theirs", recommended: false, steps: [{ kind: "edit", edits: [{ newText: "81" }] }] },
   ]);
   expect(findings).toEqual([
     expect.stringMatching(/^error invalid-field: .*number of ports\[http\] was changed .* \(live 81, file 80\)/),

@@ -93,7 +93,7 @@ test("an error that has only moved to another line is old", async () => {
   expect(stdout).toContain("The base has this error too");
 });
 
-test("an edit of a manifest that a partial build leaves out is shown as written, with its image", async () => {
+test("an edit of a manifest that a partial build leaves out is shown by its image, once", async () => {
   const deployment = (name: string, image: string, envFrom: readonly object[]): object => ({
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -112,5 +112,6 @@ test("an edit of a manifest that a partial build leaves out is shown as written,
   };
   const { stdout } = await check(createHistory(tree, { "app/web.yaml": printWeb("web:2") }), "markdown");
   expect(stdout).toContain("- ` web:1 → 2 ` in ` app/web.yaml of app `");
-  expect(stdout).toMatch(/\n\+ +image: web:2\n/);
+  expect(stdout).toContain("app/web.yaml (changed; edits Deployment shop/web)");
+  expect(stdout).not.toContain("image: web:2");
 });
