@@ -102,8 +102,9 @@ export function toDiffUris(tab: Pick<DiffTab, "id">, diff: ObjectDiff): readonly
 }
 
 export function parseDiffUri({ scheme, query }: vscode.Uri): DiffSide | undefined {
+  if (scheme !== diffScheme) return undefined;
   const [side, ...ids] = query.split(".");
-  if (scheme !== diffScheme || (side !== "before" && side !== "after")) return undefined;
+  if (side !== "before" && side !== "after") return undefined;
   const [tabId = "", diffId = ""] = ids.map((id) => Buffer.from(id, "base64url").toString());
   return { tabId, diffId, side };
 }

@@ -239,7 +239,8 @@ export const run: () => Promise<void> = suite({
     const document = await open("web.yaml");
     await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
-    assert.ok((await titlesOf(document))[0]?.startsWith(conflict));
+    const titles = await titlesOf(document);
+    assert.ok(titles[0]?.startsWith(conflict), titles.join(" | "));
     await eventually("the status", async () => assert.equal(await statusBar(), "1 apply conflict · admin · not saved"));
   },
 

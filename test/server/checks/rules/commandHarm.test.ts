@@ -18,11 +18,12 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/forcedApply.ts": "afterCommand",
   "server/cli/audit/nextCommands.ts": "it names commands of this tool, which never write to the cluster",
-  "server/cli/resolve/combinedResult.ts": "it quotes a flag of resolve",
+  "server/cli/resolve/openFields.ts": "it quotes a flag of resolve",
   "server/cli/resolve/recipeSteps.ts": "it names resolve, which never writes to the cluster",
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
   "server/commit/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
   "server/commit/migrate/scripts.ts": "it names a script of such files",
+  "server/unit/queries/resolutions/helmLine.ts": "it is the upgrade whose consequences the review has simulated",
 };
 
 test("every file that composes a command line gives it a model", () => {

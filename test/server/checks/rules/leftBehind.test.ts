@@ -105,10 +105,21 @@ ${printLastApplied('{"a":"x","legacy":"on"}')}data:
 `));
 });
 
+test("a co-owned field is no leftover, since it stays with its other manager", () =>
+  checkDiagnostics(`
+//- manifest manager=helm
+kind: ConfigMap
+data:
+^^^^ hint keeps-field "other" sets it too
+  a: x
+//- live
+data:
+  b: x     # @helm=Update @other
+`));
+
 describe("no finding", () => {
   test.each([
     ["another's", "b: x     # @other"],
-    ["a co-owned field", "b: x     # @helm=Update @other"],
     ["still in the file", "a: x     # @helm=Update"],
   ])("%s", (_, live) =>
     checkDiagnostics(`
