@@ -240,7 +240,7 @@ export const run: () => Promise<void> = suite({
     await eventually("a lens", async () => assert.ok((await lenses())[0]?.startsWith(conflict)));
     await edit(document, "replicas: 3", "replicas: [3");
     const titles = await titlesOf(document);
-    assert.ok(titles[0]?.startsWith(conflict), titles.join(" | "));
+    assert.ok(titles[0]?.startsWith(`$(error) ${conflict}`), titles.join(" | "));
     await eventually("the status", async () => assert.equal(await statusBar(), "1 apply conflict · admin · not saved"));
   },
 
