@@ -14,7 +14,7 @@ test.each([
   ["flux-job", "-f clusters -f apps -R --crds crds.yaml", 1, /help: .*kustomize.toolkit.fluxcd.io\/force: enabled/],
   ["common-labels", "-k prod", 1, /^prod\/kustomization.yaml:7:3: error.*help: If commonLabels adds crew/s],
   ["adopted-release-custom-resource", "-f release.yaml", 0, /1 to update/],
-  ["inline-values", "-f app.yaml", 0, /> 14 \| +replicas: 2/],
+  ["inline-values", "-f app.yaml", 0, /^app\.yaml:14:9: warning.*theirs +5\n +mine +2\n/s],
 ])("%s", async (name, flags, code, output) => {
   const { root } = folderWith();
   symlinkSync(join(inject("deployers"), "helm4"), join(root, "helm"));
