@@ -4,6 +4,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
 import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
@@ -36,22 +37,25 @@ export const listSharedLeftovers: (snapshot: Snapshot) => readonly SharedLeftove
   const isOurs = (entry: ManagedFieldsEntry): boolean =>
     isEntryOfApplier(snapshot, entry) || getEntryFate(snapshot, entry) !== "stays";
   const sharers = entries.filter((entry) => !hasSentFile(entry) && !isOurs(entry));
+  if (sharers.length === 0) return [];
+  const isSharedChoice = (leaf: FieldPath): boolean =>
+    sharers.some(({ fields }) => has(fields, leaf)) && compareLiveValueWithDefault(snapshot, leaf) !== "default";
+  const sharedLeaves = entries.filter(hasSentFile).flatMap((sender) =>
+    listOwnedPathsNotInManifest(snapshot, sender)
+      .filter(isSharedChoice)
+      .map((leaf) => ({ sender, leaf })),
+  );
+  if (sharedLeaves.length === 0 || !isWholeObjectKnown(snapshot)) return [];
+  const objectAfter = mergeStringDataIntoData(predictObjectAfterApply(snapshot) ?? null);
   const leftoversByPath = new Map<string, SharedLeftover>();
-  for (const sender of sharers.length === 0 ? [] : entries.filter(hasSentFile))
-    for (const leaf of listOwnedPathsNotInManifest(snapshot, sender)) {
-      if (!sharers.some(({ fields }) => has(fields, leaf))) continue;
-      if (compareLiveValueWithDefault(snapshot, leaf) === "default" || !isWholeObjectKnown(snapshot)) continue;
-      const path = leaf.slice(0, findExistingPathPrefix(object.value, leaf, kind.type).length + 1);
-      const value = valueAtPath(mergeStringDataIntoData(predictObjectAfterApply(snapshot) ?? null), path, kind.type);
-      if (value === undefined) continue;
-      const remainingOwners = entries.filter((entry) => hasAtOrBelow(entry.fields, path) && !isOurs(entry));
-      leftoversByPath.set(printPath(path), {
-        path,
-        live: value,
-        remainingOwners,
-        wasOurs: applier.with === "server-side" && isOurs(sender),
-      });
-    }
+  for (const { sender, leaf } of sharedLeaves) {
+    const path = leaf.slice(0, findExistingPathPrefix(object.value, leaf, kind.type).length + 1);
+    const value = valueAtPath(objectAfter, path, kind.type);
+    if (value === undefined) continue;
+    const remainingOwners = entries.filter((entry) => hasAtOrBelow(entry.fields, path) && !isOurs(entry));
+    const wasOurs = applier.with === "server-side" && isOurs(sender);
+    leftoversByPath.set(printPath(path), { path, live: value, remainingOwners, wasOurs });
+  }
   return [...leftoversByPath.values()];
 });
 
