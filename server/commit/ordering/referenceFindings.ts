@@ -7,7 +7,7 @@ import type { OfferedObject, Target } from "../../../shared/ownership/refusals/r
 import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
-import { formatList, pluralize } from "../../../shared/util/text.ts";
+import { formatList, lowerFirst, pluralize } from "../../../shared/util/text.ts";
 import { brokenReference, consequenceByUser, describeTarget } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
@@ -131,6 +131,7 @@ export function wordBrokenReferences(
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
     // For a Flux reference, name the Kustomization or HelmRelease that waits. The parent that applies it does not fail.
     const unitName = owner === user && reference.user === "flux" ? user.planned.object.name : owner.run.unit.name;
+    const hook = findPossibleCreator(group[0]);
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",
       detail: `${consequenceByUser[reference.user]}: ${cause}${fillerNote ?? ""}`,
@@ -142,6 +143,11 @@ export function wordBrokenReferences(
             ? `Change the reference to ${suggestion}`
             : `Did you mean ${suggestion}? Otherwise add it`,
       ...(owner.run.unit.source.kind !== "files" && { unitName }),
+      ...(hook && {
+        severity: "information",
+        detail: `${target} does not exist yet. The hook ${formatObjectKey(hook)} runs first, and may create it`,
+        advice: `If it does not, ${lowerFirst(consequenceByUser[reference.user])}`,
+      }),
     });
     if (finding === undefined) continue;
     const related = sites.flatMap(({ file, range }) =>
@@ -153,6 +159,13 @@ export function wordBrokenReferences(
     getOrCompute(findingsByKey, finding.object, () => []).push({ ...finding, related: ownRelated, fixes });
   }
   return findingsByKey;
+}
+
+/** Charts often generate credentials and certificates in a hook, so their absence before it proves nothing. */
+function findPossibleCreator({ user, reference, offer, loss }: BrokenReference): ObjectKey | undefined {
+  const isAbsent = offer === undefined && loss === undefined;
+  const mayBeGenerated = reference.user === "pod" && ["Secret", "ConfigMap"].includes(reference.kind);
+  return isAbsent && mayBeGenerated ? user.links.earlierHook : undefined;
 }
 
 function getSite({ reference, offer }: BrokenReference): FieldSite {

@@ -14,6 +14,7 @@ import {
 import type { Plan, PredictedUnit } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import { findCollisions } from "./collisions.ts";
+import { withEarlierHooks } from "./earlierHooks.ts";
 import { findEarlyReferences } from "./earlyReferences.ts";
 import type { PlanContext } from "./fragment.ts";
 import { type LinkedObject, withFinding } from "./linkedObjects.ts";
@@ -37,14 +38,15 @@ export async function relateObjects(
     isInSync ||
     startsNothing(config.decision) ||
     (build && placements.findOtherCluster(build.file)) !== undefined;
-  const links = await readUnitLinks(objects, live, isAtRest);
-  if (isAtRest) return { ...plan, links };
+  const writtenLinks = await readUnitLinks(objects, live, isAtRest);
+  if (isAtRest) return { ...plan, links: writtenLinks };
   let sequence: ApplySequence | undefined;
   const listSteps = () => objects.map(({ getStep }) => getStep());
   const getSequence = (): ApplySequence | undefined =>
     (sequence ??= createSequence
       ? createSequence(config, listSteps())
       : build?.release && createHelmSequence(listSteps()));
+  const links = withEarlierHooks(writtenLinks, objects, getSequence);
   // A reinstall has no collisions, because its uninstall deletes the old objects before the new ones are created.
   const collisions = config.decision?.uninstall
     ? []

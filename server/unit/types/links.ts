@@ -33,6 +33,8 @@ export interface ObjectLinks {
    * object lists its own name, since its copies get that name.
    */
   readonly requestedNames: readonly string[];
+  /** A hook whose pods run before this object is applied. Set only if a target of `references` is absent. */
+  readonly earlierHook?: ObjectKey;
 }
 
 export interface LinkedReference extends Reference {

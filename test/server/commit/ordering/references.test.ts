@@ -493,6 +493,27 @@ describe("with a cluster that lacks the target", () => {
     ]);
   });
 
+  const hookIn = (phase: string): object => ({ "argocd.argoproj.io/hook": phase });
+  test.each<[string, object[], RegExp]>([
+    [
+      "a Secret, after a hook",
+      [secretUser, job({}, hookIn("PreSync"))],
+      /^information .*Secret shop\/login does not exist yet. The hook Job shop\/\S+ runs first, and may create it/,
+    ],
+    ["a ConfigMap, after a hook", [deployment(fromConfigMap("settings")), job({}, hookIn("PreSync"))], /^information /],
+    ["before a hook", [secretUser, job({}, hookIn("PostSync"))], /^warning /],
+    ["the hook's own", [job(fromSecret("login"), hookIn("PreSync"))], /^warning /],
+    ["after a hook that runs nothing", [secretUser, configMap("a", undefined, hookIn("PreSync"))], /^warning /],
+    ["a Service", [ingress("a", "web"), job({}, hookIn("PreSync"))], /^warning /],
+  ])("a missing target is only a note if an earlier hook may create it: %s", async (_, objects, expected) => {
+    const { root } = folderWith({
+      ".git/HEAD": "",
+      "cluster/app.yaml": application(),
+      "app/all.yaml": printObjects(...objects),
+    });
+    expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual([expect.stringMatching(expected)]);
+  });
+
   const wave = (number: number): object => ({ "argocd.argoproj.io/sync-wave": `${number}` });
   test.each<[string, object[], RegExp | undefined]>([
     [
