@@ -3,17 +3,22 @@
  * Helm's last release. If that release was not read, these consequences are included and marked as uncertain.
  */
 
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { mayResolveToLiveValue } from "../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { assumeChartValuesAreNew } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
+import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { compareByCategory } from "../rules/consequences/categories.ts";
 import type { Consequence } from "../rules/consequences/consequences.ts";
 import { listConsequences } from "../rules/consequences/consequences.ts";
 import { nameField } from "../rules/consequences/differenceText.ts";
-import { predictResolvedState } from "./simulation.ts";
+import { predictResolvedState, setConflictsAside } from "./simulation.ts";
+import { withApplyOptions } from "./steps.ts";
 
 /**
  * Lists how the live object of `snapshot` changes when `applied` is applied. `applied` is the same snapshot after a
@@ -37,6 +42,42 @@ export function listConsequencesOfApply(snapshot: Snapshot, applied: Snapshot): 
       }),
     );
   return [...certain, ...uncertain].sort(compareByCategory);
+}
+
+/**
+ * Selects the consequences that the apply has without any resolution, and those of forcing its conflicts, each of which
+ * has a choice of its own. What force destroys is never incidental, since one force reaches all conflicts.
+ */
+export function selectIncidentalConsequences(
+  snapshot: Snapshot,
+  consequences: readonly Consequence[],
+): ReadonlySet<Consequence> {
+  const isIncidental = (consequence: Consequence): boolean =>
+    indexIncidentalConsequences(snapshot)
+      .get(printPath(consequence.path))
+      ?.some((other) => haveSameResult(consequence, other)) === true;
+  return new Set(consequences.filter(isIncidental));
+}
+
+const indexIncidentalConsequences: (snapshot: Snapshot) => ReadonlyMap<string, readonly Consequence[]> = memoize(
+  (snapshot) => {
+    const unforced = listConsequencesOfApply(snapshot, setConflictsAside(snapshot));
+    const hasConflicts = predict(snapshot).conflicts.length > 0;
+    const forced = hasConflicts
+      ? listConsequencesOfApply(snapshot, withApplyOptions(snapshot, [{ kind: "force" }]))
+      : [];
+    return groupBy([...unforced, ...forced.filter(({ isDestructive }) => !isDestructive)], ({ path }) =>
+      printPath(path),
+    );
+  },
+);
+
+function haveSameResult(a: Consequence, b: Consequence): boolean {
+  return (
+    a.category === b.category &&
+    a.isUncertain === b.isUncertain &&
+    equalValues(a.change?.after ?? null, b.change?.after ?? null)
+  );
 }
 
 /**

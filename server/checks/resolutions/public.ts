@@ -28,7 +28,11 @@
 export { type Adoption, findAdoption } from "./adoption.ts";
 export type { AdviceContext, AdvisedIntents } from "./advice.ts";
 export { adviseOnDispute, selectAdvisedIntents } from "./advice.ts";
-export { listConsequencesOfApply, listPossibleConsequences } from "./applyConsequences.ts";
+export {
+  listConsequencesOfApply,
+  listPossibleConsequences,
+  selectIncidentalConsequences,
+} from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";

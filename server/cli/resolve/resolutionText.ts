@@ -1,6 +1,5 @@
 /** Words resolutions and recipes for a terminal. */
 
-import { isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
@@ -35,7 +34,7 @@ export function describeDisputedField(
     ...(dispute.adoption === undefined ? [] : [`  ${dispute.adoption.text.advice}`]),
     ...resolutions.flatMap((resolution, index) => [
       `  ${label(resolution, index)} ${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`,
-      ...listRemarks(finding, withoutShownChanges(field, resolution)).map((remark) => `      ${remark}`),
+      ...listRemarks(finding, resolution).map((remark) => `      ${remark}`),
     ]),
     ...[...failures].map(([intent, reason]) => `  Not possible: ${intent}, since ${reason}`),
     ...(finding.unknownManagers ?? []).map(suggestRole),
@@ -48,18 +47,6 @@ export function describeDisputedField(
     ]),
     ...lines.map(sanitizeLine),
   ];
-}
-
-/** Leaves out a plain change of the field's value, which its diff lines already show. */
-function withoutShownChanges({ finding }: DisputedField, resolution: Resolution): Resolution {
-  if (finding.diff === undefined || resolution.intent !== "keep-mine") return resolution;
-  const effects = resolution.effects.map(({ object, consequences }) => ({
-    object,
-    consequences: consequences.filter(
-      ({ category, isDestructive, path }) => category !== "value" || isDestructive || !isAtOrBelow(path, finding.path),
-    ),
-  }));
-  return { ...resolution, effects };
 }
 
 export function describeLeftOutField(field: LeftOutField, options: ResolveTextOptions): readonly string[] {

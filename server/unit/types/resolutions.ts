@@ -85,6 +85,8 @@ export interface Preview {
 export interface ObjectEffects {
   readonly object: ObjectKey;
   readonly consequences: readonly Consequence[];
+  /** For a single resolution: those of `consequences` that the apply has anyway, or that a conflict's choice decides. */
+  readonly incidental?: ReadonlySet<Consequence>;
 }
 
 /** The chosen resolutions of one apply, simulated together. */

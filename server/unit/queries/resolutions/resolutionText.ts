@@ -1,6 +1,6 @@
 /** The words for a tried resolution, which the command line and the editor's review share. */
 
-import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { labelIntent } from "../../../../shared/intents.ts";
 import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
@@ -53,24 +53,38 @@ const remarksByLaterEdit: Readonly<Record<LaterEdit, string | undefined>> = {
 };
 
 /**
- * Lists the remarks shown for a resolution: its effects on the finding's field, and anything that it destroys in any
- * object. If the resolution runs a command, its effects on the finding's whole object are listed. The remaining effects
- * depend on the user's other choices, and are shown together with those choices.
+ * Lists what a resolution causes: the changes of the fields that it decides, the changes that the apply would not make
+ * without it, and a restart that follows from either. Of other objects, only what it destroys is listed. The remaining
+ * effects are shown once, for all choices together.
  */
 export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Resolution): readonly string[] {
-  const { commands, effects } = resolution;
-  const paths = finding.fields ?? [finding.path];
-  const texts = effects.flatMap(({ object, consequences }) => {
-    const isOwnObject = object.kind === finding.object.kind && object.name === finding.object.name;
-    const isShown = ({ path, category, isDestructive }: Consequence): boolean =>
-      isDestructive === true ||
-      (isOwnObject &&
-        (commands.length > 0
-          ? category !== "bookkeeping"
-          : category !== "restart" && paths.some((own) => pathsOverlap(own, path))));
+  const { intent, effects, coupledPaths, deletedPaths } = resolution;
+  const decidedPaths = [...(finding.fields ?? [finding.path]), ...coupledPaths, ...deletedPaths];
+  // The diff lines above the choices already show the change from theirs to mine.
+  const isInDiff = ({ category, isDestructive, path }: Consequence): boolean =>
+    finding.diff !== undefined &&
+    intent === "keep-mine" &&
+    category === "value" &&
+    !isDestructive &&
+    isAtOrBelow(path, finding.path);
+  const texts = effects.flatMap(({ object, consequences, incidental }) => {
+    if (object.kind !== finding.object.kind || object.name !== finding.object.name)
+      return consequences
+        .filter((consequence) => consequence.isDestructive && !incidental?.has(consequence))
+        .map(({ text }) => `${text} (${formatObjectKey(object)})`);
+    const isDecided = ({ path }: Consequence): boolean => decidedPaths.some((decided) => pathsOverlap(decided, path));
+    const isCaused = (consequence: Consequence): boolean =>
+      consequence.category === "restart"
+        ? consequences.some(
+            (other) => other.category !== "restart" && isAtOrBelow(other.path, consequence.path) && isCaused(other),
+          )
+        : isDecided(consequence) || !incidental?.has(consequence);
     return consequences
-      .filter(isShown)
-      .map(({ text }) => (isOwnObject ? text : `${text} (${formatObjectKey(object)})`));
+      .filter(isCaused)
+      .filter((consequence) =>
+        consequence.category === "bookkeeping" ? isDecided(consequence) : !isInDiff(consequence),
+      )
+      .map(({ text }) => text);
   });
   return [...texts, ...describeCaveats(resolution)];
 }

@@ -25,6 +25,7 @@ import {
   listConsequencesOfApply,
   listPossibleConsequences,
   planCommands,
+  selectIncidentalConsequences,
   setConflictsAside,
   simulateResolution,
   withApplyOptions,
@@ -238,7 +239,11 @@ function tryObject(
   return {
     choices: triedChoices,
     commands,
-    effects: { object: key, consequences },
+    effects: {
+      object: key,
+      consequences,
+      ...(!keepsConflictsOpen && { incidental: selectIncidentalConsequences(snapshot, consequences) }),
+    },
     hasOpenConflict: openPaths.length > 0,
     isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(verdict) && !hasError(prepared),
     destroysOthersData: destroyedPaths.some((path) => !isDecidedElsewhere(object, choices, path)),
