@@ -34,8 +34,16 @@ export interface FieldResolutions {
    * "Apply will …" or "Apply won't …".
    */
   readonly applyEffect?: string | undefined;
+  /** Set if the deployer has that effect by itself. It holds only for a finding that says that the field changes. */
+  readonly reversion?: Reversion | undefined;
   /** The recommended one first. */
   readonly offers: readonly Offer[];
+}
+
+export interface Reversion {
+  readonly tool: string;
+  /** Such as "Flux reverts this within 10 minutes". */
+  readonly text: string;
 }
 
 export interface Offer {

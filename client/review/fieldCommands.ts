@@ -45,9 +45,9 @@ async function openReview({ uri, unitName, field, intent }: ResolveFieldParams):
 }
 
 /** The command line of a review that has nothing to edit, to save or to warn of. */
-function findOnlyCommand({ verdict, files, sourceUris, folderWarning, steps }: Review): string | undefined {
+function findOnlyCommand({ verdict, caution, files, sourceUris, folderWarning, steps }: Review): string | undefined {
   const isSaved = files.length === 0 && listUnsavedDocuments(sourceUris).length === 0;
-  const isReady = verdict.outcome === "succeeds" && isSaved && folderWarning === undefined;
+  const isReady = verdict.outcome === "succeeds" && isSaved && (folderWarning ?? caution) === undefined;
   const [step] = steps;
   return isReady && steps.length === 1 && step?.kind === "command" && step.note === undefined ? step.line : undefined;
 }

@@ -73,13 +73,15 @@ function renderFooter(state: ReviewState): string {
   return `<footer>${renderVerdict(state)}${outlook}<div class="actions">${button}${diffLink}</div></footer>`;
 }
 
-function renderVerdict({ review: { verdict }, phase, notice }: ReviewState): string {
+function renderVerdict({ review: { verdict, caution }, phase, notice }: ReviewState): string {
   const render = (style: string, symbol: string, html: string): string =>
     `<div class="verdict ${style}">${symbol}<span class="text">${html}</span></div>`;
   if (phase === "checking" || phase === "writing") return render("notChecked", "", "Checking the apply…");
   if (phase === "outdated") return render("notChecked", "", escapeHtml(notice ?? ""));
   const noticeHtml = notice === undefined ? "" : ` <span class="notice">${escapeHtml(notice)}</span>`;
   const { outcome, text } = verdict;
+  if (caution !== undefined)
+    return render("caution", renderSymbol("⚠\ufe0e"), `${renderWithFlags(text)}. ${escapeHtml(caution)}${noticeHtml}`);
   return render(outcome, renderSymbol(symbolsByOutcome[outcome]), renderWithFlags(text) + noticeHtml);
 }
 

@@ -56,7 +56,7 @@ footer { display: flex; flex: none; flex-direction: column; box-sizing: border-b
   border-top: 1px solid var(--rule); background: var(--vscode-sideBar-background); }
 .verdict { display: flex; font-weight: 600; }
 .verdict.succeeds .symbol { color: var(--vscode-testing-iconPassed); }
-.verdict.losesData .symbol { color: var(--caution); }
+.verdict.losesData .symbol, .verdict.caution .symbol { color: var(--caution); }
 .verdict.fails .symbol { color: var(--error); }
 .notice { display: block; font-weight: normal; }
 .outlook { overflow-y: auto; }

@@ -68,6 +68,11 @@ export interface Review {
   readonly unit: string;
   readonly unitName?: string | undefined;
   readonly verdict: VerdictAfterEdits;
+  /**
+   * Set if the apply succeeds, but undoes a change or leaves out an edit for which nothing is chosen. A sentence that
+   * names those rows. The verdict then has no tick.
+   */
+  readonly caution?: string | undefined;
   /** Set if an apply of the whole folder fails on files that the review leaves out. A sentence that names them. */
   readonly folderWarning?: string | undefined;
   readonly rows: readonly ReviewRow[];
@@ -120,6 +125,8 @@ export interface ReviewRow {
   readonly isContested: boolean;
   /** Whether the apply fails until the field has a choice. */
   readonly needsChoice: boolean;
+  /** Set if the row only reports what the apply does, and so has no choices. */
+  readonly isNotice?: true;
   /** Set if force takes nothing from anybody. This sentence then stands in place of the lines and choices. */
   readonly settlement?: string | undefined;
   /** The heading under which rows that need no attention are folded. */

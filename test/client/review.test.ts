@@ -124,3 +124,10 @@ test("a flag stays on one line", () => {
   const markup = renderReview(toState({ verdict: { outcome: "succeeds", text: "Apply with --force-conflicts" } }));
   expect(markup).toContain('<span class="flag">--force-conflicts</span>');
 });
+
+test("a caution takes the tick from a verdict of success, and stays text", () => {
+  expect(renderReview(toState({}))).toContain("✓");
+  const html = renderReview(toState({ caution: "Check what happens to <img>" }));
+  expect(html).toContain("The apply will succeed. Check what happens to ");
+  expect(html).not.toMatch(/✓|<img/);
+});

@@ -4,6 +4,7 @@ import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type FieldResolutions, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
+import { describeReversion } from "../../../shared/ownership/wording/reversion.ts";
 import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
@@ -64,8 +65,14 @@ export function describeContestedField(
     isEditByHand: dispute.habit === "hand",
     isMerged: findHarmlessForce(dispute) === "includesTheirs",
     applyEffect: describeApplyEffect(dispute, others),
+    reversion: isDrift(dispute) ? describeReversion(dispute.snapshot, dispute.field.path) : undefined,
     offers,
   };
+}
+
+/** A field that only the user has changed stays as it is until they push. */
+function isDrift({ kind, authorship }: Dispute): boolean {
+  return kind === "extra" || (kind === "overwrite" && authorship.changedBy !== "me");
 }
 
 function hasNoSteps({ intent, writes, liveChange, options }: Proposal): boolean {

@@ -14,6 +14,7 @@ import {
 import { copyApplyCommand, type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, lowerFirst, toSanitizedLine } from "../../../shared/util/text.ts";
+import { needsDecision } from "../../unit/queries/public.ts";
 import { escapeTitle, failurePrefix } from "./codeLenses.ts";
 import { type ContestedFields, type ContestedFinding, toFocus } from "./contestedFields.ts";
 import type { LensRow } from "./lensRows.ts";
@@ -36,9 +37,7 @@ export function listFieldRows(
   fields: ContestedFields,
   forcedApply: Command | undefined,
 ): readonly LensRow[] {
-  const problems = findings.filter(
-    ({ severity, verdict }) => severity === "error" || severity === "warning" || verdict === "changes",
-  );
+  const problems = findings.filter(needsDecision);
   const lines = [...groupBy(problems, ({ range }) => document.positionAt(range.start).line).values()];
   return lines.slice(0, maxRows).map((lineFindings) => ({
     position: document.positionAt(lineFindings[0].range.start),
@@ -149,9 +148,11 @@ export function describeOutcomeInFull(finding: ContestedFinding): string {
 
 /** Says what an apply would do now, since the object's own lens is often scrolled out of view. */
 function describeOutcome(
-  { verdict, severity, isDeferred, operation, contested: { applyEffect } }: ContestedFinding,
+  { verdict, severity, isDeferred, operation, contested: { applyEffect, reversion } }: ContestedFinding,
   others: string,
 ): string {
+  if (verdict === "changes" && !isDeferred && reversion !== undefined && applyEffect !== undefined)
+    return `${reversion.tool} will ${applyEffect}`;
   switch (verdict) {
     case "fails":
     case "failsEvenForced":

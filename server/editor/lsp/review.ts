@@ -58,6 +58,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
       fields: removal.disputes.map(({ id, finding: { dispute } }) => ({ id, dispute })),
       files,
       effects: removal.preview?.effects ?? [],
+      noticeIds: removal.notices?.map(({ id }) => id),
       verdict: removal.verdict,
     });
     return {

@@ -18,11 +18,11 @@ export function hasRows({ fields, disputes }: UnownedFieldRemoval): boolean {
   return disputes.length > 0 || fields.some(({ state }) => state !== "locked");
 }
 
-/** Undefined if there is nothing to choose. `fileName` is that of the file from which the review was opened. */
+/** Undefined if there is nothing to show. `fileName` is that of the file from which the review was opened. */
 export function buildReviewContent(removal: UnownedFieldRemoval, fileName: string): ReviewContent | undefined {
   const { unit, unitName, clusterName, verdict, siblings, isExportedLiveObject } = removal;
-  if (verdict === undefined || !hasRows(removal)) return undefined;
   const rows = listReviewRows(removal);
+  if (verdict === undefined || !(hasRows(removal) || rows.some(isShownNotice))) return undefined;
   const name = unitName ?? formatList([fileName, ...(siblings?.areIncluded ? siblings.names : [])]);
   // The verdict must name the open fields as their rows do.
   const openNames = rows.filter(({ needsChoice }) => needsChoice).map((row) => row.name);
@@ -36,6 +36,7 @@ export function buildReviewContent(removal: UnownedFieldRemoval, fileName: strin
     unit,
     unitName: unitName && toSanitizedLine(unitName),
     verdict: { ...verdict, text: toSanitizedLine(verdictText) },
+    caution: verdict.outcome === "succeeds" ? describeUnsettledRows(rows) : undefined,
     folderWarning: describeOmittedSiblings(removal),
     rows,
     consequences,
@@ -43,8 +44,25 @@ export function buildReviewContent(removal: UnownedFieldRemoval, fileName: strin
   };
 }
 
+function isShownNotice({ isNotice, group }: ReviewRow): boolean {
+  return isNotice === true && group === undefined;
+}
+
+function describeUnsettledRows(rows: readonly ReviewRow[]): string | undefined {
+  const unsettled = rows.filter((row) => isShownNotice(row) || (row.isContested && row.chosen === undefined));
+  if (unsettled.length === 0) return undefined;
+  return `Check what happens to ${formatList([...new Set(unsettled.map(({ name }) => name))])}`;
+}
+
+function composeHeading(removal: UnownedFieldRemoval, rows: readonly ReviewRow[]): string {
+  const noticeCount = rows.filter(isShownNotice).length;
+  const parts = hasRows(removal) ? [countChoices(removal, rows)] : [];
+  if (noticeCount > 0) parts.push(`${formatCount(noticeCount, "finding")} to check`);
+  return parts.join(" · ");
+}
+
 /** Counts fields, as the status bar and kubectl do, even where two of them share a row. */
-function composeHeading({ disputes, fields }: UnownedFieldRemoval, rows: readonly ReviewRow[]): string {
+function countChoices({ disputes, fields }: UnownedFieldRemoval, rows: readonly ReviewRow[]): string {
   if (disputes.length === 0)
     return `${formatCount(fields.filter(({ state }) => state === "ticked").length, "field")} to remove`;
   const total = countDisputes(disputes);

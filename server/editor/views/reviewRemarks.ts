@@ -2,13 +2,14 @@
 
 import path from "node:path";
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
-import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
+import type { Intent, Reversion } from "../../../shared/intents.ts";
+import { composeShortHeadline, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
 import { droppedEditWords } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { describeCaveats } from "../../unit/queries/public.ts";
-import type { Resolution, ReviewedDispute } from "../../unit/types/public.ts";
+import type { Resolution, ReviewedDispute, ReviewNotice } from "../../unit/types/public.ts";
 
 function findChosen({ finding: { dispute } }: ReviewedDispute): Resolution | undefined {
   return dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
@@ -60,7 +61,28 @@ export function listRowRemarks(members: readonly ReviewedDispute[]): readonly st
       ...describeCaveats({ ...chosen, dropsEdit: false }),
     ];
   });
-  return [...new Set(remarks)].map(capitalize);
+  const reversions = members.flatMap(({ finding }) =>
+    adviseOnReversion(finding, finding.contested?.reversion, finding.dispute.chosen),
+  );
+  return [...new Set([...remarks, ...reversions])].map(capitalize);
+}
+
+export function listNoticeRemarks({ finding, reversion }: ReviewNotice): readonly string[] {
+  return [
+    ...(finding.advice === undefined ? [] : [finding.advice]),
+    ...adviseOnReversion(finding, reversion, undefined),
+  ];
+}
+
+/** The deployer reads from Git, so saving the review's edits does not stop it. */
+function adviseOnReversion(
+  { verdict, isDeferred }: FindingStatement,
+  reversion: Reversion | undefined,
+  chosen: Intent | undefined,
+): readonly string[] {
+  if (reversion === undefined || isDeferred || (verdict !== "changes" && verdict !== "changesRepeatedly")) return [];
+  if (chosen === undefined) return [`${reversion.text}. To keep it, put it into your files, then commit and push`];
+  return [chosen === "keep-mine" || chosen === "take-over" ? reversion.text : `${reversion.text}: commit and push`];
 }
 
 /** The lines of a plain conflict speak for themselves. Other findings need their sentence. */

@@ -1,25 +1,32 @@
-/** Builds the review's rows: one for each change of another manager, and one for each field that nobody contests. */
+/** Builds the review's rows: one for each change of another manager, each notice, and each uncontested field. */
 
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { labelIntent } from "../../../shared/intents.ts";
+import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { buildFieldDiff } from "../../../shared/ownership/wording/buildFieldDiff.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { keepChoice, type ReviewChoice, type ReviewRow, removeChoice } from "../../../shared/protocol/review.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import type { LocatedUnownedField, ReviewedDispute, UnownedFieldRemoval } from "../../unit/types/public.ts";
-import { describeSettlement, listRowRemarks, listWarnings } from "./reviewRemarks.ts";
+import type {
+  LocatedUnownedField,
+  ReviewedDispute,
+  ReviewNotice,
+  UnownedFieldRemoval,
+} from "../../unit/types/public.ts";
+import { describeSettlement, listNoticeRemarks, listRowRemarks, listWarnings } from "./reviewRemarks.ts";
 
 const groupsByCause: Readonly<Partial<Record<LocatedUnownedField["cause"], string>>> = {
   serverSet: "Server-set metadata and status",
   default: "Defaults that the server fills in again",
 };
 
-export function listReviewRows({ disputes, fields }: UnownedFieldRemoval): readonly ReviewRow[] {
+export function listReviewRows({ disputes, notices = [], fields }: UnownedFieldRemoval): readonly ReviewRow[] {
   const partnersByLeadId = groupBy(disputes, ({ leadId }) => leadId);
   const leads = partnersByLeadId.get(undefined) ?? [];
   return [
     ...leads.map((lead) => toChangeRow(lead, partnersByLeadId.get(lead.id) ?? [])),
+    ...notices.map(toNoticeRow),
     ...fields.filter((field) => !disputes.some((dispute) => asksAbout(dispute, field))).map(toRemovalRow),
   ].map(sanitizeRow);
 }
@@ -104,6 +111,28 @@ function listChoices({ finding }: ReviewedDispute, partners: readonly ReviewedDi
 
 function listObstacles({ finding }: ReviewedDispute): readonly string[] {
   return [...finding.dispute.failures].map(([intent, reason]) => `${labelIntent(intent)}: ${reason}`);
+}
+
+function toNoticeRow(notice: ReviewNotice): ReviewRow {
+  const { id, finding, isHarmless } = notice;
+  const headline = composeShortHeadline(finding);
+  const isNote = finding.severity === "information";
+  return {
+    id,
+    coupledIds: [],
+    name: formatList((finding.fields ?? [finding.path]).map(formatShortFieldPath)),
+    object: formatObjectKey(finding.object),
+    diff: { lines: [], omittedCount: 0 },
+    isComparable: false,
+    choices: [],
+    warnings: isNote ? [] : [headline],
+    remarks: [...(isNote ? [headline] : []), ...listNoticeRemarks(notice)],
+    obstacles: [],
+    isContested: false,
+    needsChoice: false,
+    isNotice: true,
+    group: isHarmless ? "Left alone by the apply" : undefined,
+  };
 }
 
 function toRemovalRow({ id, name, object, reason, cause, state, isSafeToRemove }: LocatedUnownedField): ReviewRow {

@@ -28,6 +28,7 @@ export {
   summarizeEffects,
 } from "./resolutions/resolutionText.ts";
 export { listShownFindings } from "./shownFindings.ts";
+export { needsDecision } from "./unowned/disputeChoices.ts";
 export { describeOpenChoices } from "./unowned/unitRemoval.ts";
 export { getUnownedFields } from "./unowned.ts";
 export { createFailedDryRunReport } from "./verifications.ts";

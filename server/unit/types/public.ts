@@ -50,5 +50,6 @@ export type {
   LocatedUnownedField,
   RemoveUnownedFieldsOptions,
   ReviewedDispute,
+  ReviewNotice,
   UnownedFieldRemoval,
 } from "./unowned.ts";

@@ -1,4 +1,5 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Reversion } from "../../../shared/intents.ts";
 import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
@@ -41,6 +42,8 @@ export interface UnitRemoval {
   readonly problems: readonly string[];
   readonly fields: readonly LocatedUnownedField[];
   readonly disputes: readonly ReviewedDispute[];
+  /** Only a review has them. */
+  readonly notices?: readonly ReviewNotice[];
   readonly files: readonly FileEdits[];
   /** All steps and what they change. Absent if they were not simulated together, or do not work together. */
   readonly preview?: Preview | undefined;
@@ -69,6 +72,15 @@ export interface ReviewedDispute {
   /** Undefined unless the chosen resolution edits files. */
   readonly edit: ReviewedEdit | undefined;
   readonly finding: ObjectFinding<PlanFinding> & { readonly dispute: DisputeReport };
+}
+
+/** A change that the apply undoes, or an edit that does not arrive, for which the review has no choice. */
+export interface ReviewNotice {
+  readonly id: string;
+  readonly finding: ObjectFinding<PlanFinding>;
+  readonly reversion: Reversion | undefined;
+  /** Set for a note about another manager's field that the apply leaves alone. Its quick fixes have the choices. */
+  readonly isHarmless: boolean;
 }
 
 export interface ReviewedEdit {

@@ -47,6 +47,8 @@ export interface ApplyPolicy {
   readonly succeedsOtherDeployers?: boolean;
   /** After the apply, every field of the manifest that is not ignored is reset to the manifest's value. */
   readonly correctsDrift?: boolean;
+  /** Set if the deployer undoes changes in the cluster on a schedule. `interval` is a Go duration, such as "10m". */
+  readonly driftSchedule?: { readonly interval: string | undefined } | undefined;
   /** All labels that the deployer adds to the manifest. If absent, they are inferred from the field manager's name. */
   readonly trackingLabels?: ReadonlyMap<string, string> | undefined;
   /** The tracking annotations that the deployer sets on an object that it does not track yet. */

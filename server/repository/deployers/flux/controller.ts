@@ -125,3 +125,9 @@ export function findUnknownOptions(
     .slice(0, 5)
     .map((key) => `${[...path, key].join(".")} of ${describeController(controller)} is not modelled`);
 }
+
+/** The cluster's interval counts, since an edit of it has no effect before it is pushed. */
+export function readDriftSchedule({ controller, liveController }: ApplyRequest): ApplyPolicy["driftSchedule"] {
+  const spec = valueAt(liveController ?? controller?.value, "spec");
+  return valueAt(spec, "suspend") === true ? undefined : { interval: stringAt(spec, "interval") };
+}

@@ -35,6 +35,7 @@ import {
   hasLabelOrAnnotation,
   listRequiredSources,
   readDependencies,
+  readDriftSchedule,
   readOwnerLabels,
   readSameClusterInventory,
 } from "./controller.ts";
@@ -192,6 +193,7 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     dropsUnknownFields: true,
     succeedsOtherDeployers: true,
     correctsDrift,
+    driftSchedule: correctsDrift ? readDriftSchedule(request) : undefined,
     trackingLabels: ownerLabels && new Map(ownerLabels).set("app.kubernetes.io/managed-by", "Helm"),
     replaceOption: "upgrade.force",
     clientSideVersionsText:

@@ -9,6 +9,7 @@ interface ShownChoices {
   readonly fields: readonly { readonly id: string; readonly dispute: DisputeReport }[];
   readonly files: readonly FileEdits[];
   readonly effects: readonly ObjectEffects[];
+  readonly noticeIds?: readonly string[] | undefined;
   readonly verdict?: VerdictAfterEdits | undefined;
 }
 
@@ -16,7 +17,7 @@ interface ShownChoices {
  * Identifies what the user was shown of some choices, to detect a change of a file or a live object before they are
  * written. It is a hash, since the files may hold a Secret's values.
  */
-export function takeFingerprint({ fields, files, effects, verdict }: ShownChoices): string {
+export function takeFingerprint({ fields, files, effects, noticeIds, verdict }: ShownChoices): string {
   const choices = fields.map(({ id, dispute }) => [id, dispute.fingerprint, dispute.chosen]);
   const texts = files.map(({ path, text }) => [path, text]);
   const changedPaths = effects.map(({ object, consequences }) => [
@@ -24,6 +25,6 @@ export function takeFingerprint({ fields, files, effects, verdict }: ShownChoice
     consequences.map(({ path }) => printPath(path)),
   ]);
   return createHash("sha256")
-    .update(JSON.stringify([verdict, choices, texts, changedPaths]))
+    .update(JSON.stringify([verdict, choices, texts, changedPaths, noticeIds]))
     .digest("hex");
 }

@@ -1,5 +1,6 @@
 /** Decides which disputes the removal of unowned fields covers, and their resolutions if there is no review. */
 
+import type { Finding } from "../../../../shared/ownership/model/finding.ts";
 import { chooseForUnowned, identifyDispute } from "../../../checks/resolutions/public.ts";
 import type { LocatedUnownedField } from "../../types/unowned.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
@@ -28,11 +29,19 @@ export function selectDisputes(
       return isInScope(target, options) && (dispute.kind === "conflict" || dispute.kind === "overwrite");
     if (finding.severity === "error" || dispute.kind === "conflict" || identifyDispute(dispute) === review.focus?.field)
       return true;
-    return isInScope(target, options) && (finding.severity === "warning" || dispute.kind === "overwrite");
+    return isInScope(target, options) && (needsDecision(finding) || dispute.kind === "overwrite");
   });
 }
 
-export function isInScope({ object: { located } }: UnitDispute, { objects }: LineRemovalOptions): boolean {
+/** Whether a contested field gets a lens, and therefore a row with its choices in the review. */
+export function needsDecision({ severity, verdict }: Pick<Finding, "severity" | "verdict">): boolean {
+  return severity === "error" || severity === "warning" || verdict === "changes";
+}
+
+export function isInScope(
+  { object: { located } }: Pick<UnitDispute, "object">,
+  { objects }: LineRemovalOptions,
+): boolean {
   return objects?.some(({ summary }) => summary.id === located.summary.id) ?? true;
 }
 

@@ -24,7 +24,7 @@ import { listScopeObjects } from "../resolutions/scopePlan.ts";
 import { noSteps, type Steps, tryChoices } from "../resolutions/trial.ts";
 import { getSnapshot, type UnitDispute, type UnitObject } from "../resolutions/unitObjects.ts";
 import { findSourceFile } from "../sourceFiles.ts";
-import { chooseUnasked, maxDisputes, selectDisputes } from "./disputeChoices.ts";
+import { chooseUnasked, isInScope, maxDisputes, selectDisputes } from "./disputeChoices.ts";
 import {
   getFieldId,
   type LineRemoval,
@@ -36,6 +36,7 @@ import {
 import { leavePendingFields } from "./pendingFields.ts";
 import { type ChosenDispute, chooseInReview } from "./reviewedChanges.ts";
 import { toReviewedDispute } from "./reviewedDispute.ts";
+import { listNotices } from "./reviewNotices.ts";
 import { judgeApply, type ReviewExtent } from "./verdict.ts";
 
 /**
@@ -72,12 +73,15 @@ export async function planUnitRemoval(
       const row = removal.fields.find(({ id }) => id === getDisputedFieldId(target));
       resolved.push(await chooseUnasked(objects, target, row, removed, options));
     }
-  if (removal.fields.length + resolved.length === 0) return removal;
+  const reviewedObjects = review === undefined ? [] : objects.filter((object) => isInScope({ object }, options));
+  const notices = reviewedObjects.flatMap((object) => listNotices(object, resolved, removal.fields));
+  if (removal.fields.length + resolved.length === 0 && notices.every(({ isHarmless }) => isHarmless)) return removal;
   const resolvedByFieldId = new Map(resolved.map((result) => [getDisputedFieldId(result.target), result]));
   return {
     ...removal,
     fields: removal.fields.map((field) => followResolution(field, resolvedByFieldId.get(field.id))),
     disputes: resolved.map((result) => toReviewedDispute(result, getDisputedFieldId(result.target), scope)),
+    notices,
     clusterName: findClusterName(objects),
     ...(await combineSteps(scope, extent, objects, resolved, removed, review !== undefined)),
   };

@@ -77,6 +77,7 @@ test("the file's own args, toleration and memory limit are not removed", async (
       "tolerations: take-theirs keep-mine",
       "containers[app].args: keep-mine take-theirs",
       "containers[app].resources.limits.memory: keep-mine take-theirs leave",
+      "env[DEBUG]: ",
     ]
   `);
   expect(textAfter(shown)).toBe(withoutReplicas);
