@@ -1,4 +1,7 @@
-/** The text report of `check`: the findings, each as `file:line:column: severity: message [code]`, and a summary line. */
+/**
+ * The text report of `check`: the findings, each as `file:line:column: severity: message [code]`, the objects that
+ * change, and a summary line.
+ */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { findMostCommonString, formatCount } from "../../../shared/util/text.ts";
@@ -24,6 +27,7 @@ import { countRunTotals, type PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { foldAdoptionFindings } from "./adoptedReleases.ts";
 import { printChangedFiles } from "./changedFiles.ts";
+import { listChangeLines } from "./changeLines.ts";
 import { groupFindingsByCause } from "./findingGroups.ts";
 import { createFindingPrinter, formatLocation, type TextOptions } from "./findingText.ts";
 import { createTextStyles, type TextStyles } from "./textStyles.ts";
@@ -75,7 +79,11 @@ export function printTextReport(run: PlanRun, options: TextOptions): string {
   }
   if (!options.isVerbose && listFindings(run.plans.map(foldAdoptionFindings)).length < listFindings(run.plans).length)
     blocks.push("More findings have the same cause, a release with two deployers: --verbose shows them");
-  const summary = [...listVerdictLines(run.plans).map(sanitizeLine), formatSummary(run, styles)].join("\n");
+  const isVerbose = options.isVerbose === true;
+  const changeLines = needsShortReport(run.plans) && !isVerbose ? [] : listChangeLines(run.plans, isVerbose);
+  const summary = [...changeLines, ...listVerdictLines(run.plans).map(sanitizeLine), formatSummary(run, styles)].join(
+    "\n",
+  );
   if (needsShortReport(run.plans) && blocks.join("\n\n").split("\n").length > maxLinesOnWrongCluster) {
     const lines = listShortFindings(run.plans, groups, ({ plan, finding }) => formatLocation(run, plan, finding));
     blocks.splice(0, blocks.length, lines.map(sanitizeLine).join("\n"));

@@ -138,7 +138,7 @@ const noExtent: ApplyExtent = { conflicts: 0, errors: 0, fields: 0 };
 function measureExtent(
   snapshot: Snapshot,
   action: PlanAction,
-): Pick<ObjectOutcome, "extent" | "conflictPaths" | "restartsPods"> {
+): Pick<ObjectOutcome, "extent" | "conflictPaths" | "changedPaths" | "restartsPods"> {
   if (action === "fail") {
     const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
     const conflictPaths = predict(snapshot).conflicts.map(({ path }) => path);
@@ -149,7 +149,11 @@ function measureExtent(
   const change = action !== "update" || isPartialManifest(snapshot) ? undefined : measureChangeExtent(snapshot);
   return change === undefined
     ? { extent: noExtent }
-    : { extent: { ...noExtent, fields: change.fields }, ...(change.rollsOut && { restartsPods: true }) };
+    : {
+        extent: { ...noExtent, fields: change.fields },
+        changedPaths: change.paths,
+        ...(change.rollsOut && { restartsPods: true }),
+      };
 }
 
 function adviseOnUnreadRelease({ releaseHistory }: Snapshot): NextStep {

@@ -39,6 +39,7 @@ export {
   formatActionCounts,
   getStoredKey,
   isUnitFailure,
+  listCountedObjects,
   listFindings,
   listReasonsNotChecked,
   listSentObjects,

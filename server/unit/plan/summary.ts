@@ -86,13 +86,13 @@ export function countActions(plans: readonly Plan[]): ActionCounts {
     counts.notChecked += gaps.length + leftOut.filter(({ broken }) => broken).length;
   }
   for (const { action, hook } of listRepeatedObjects(plans)) if (hook?.isCounted !== false) counts[action]--;
-  return { ...counts, delete: counts.delete - countRecreatedMoves(plans) };
+  return { ...counts, delete: counts.delete - listRecreatedMoves(plans).length };
 }
 
 export function countObjects(plans: readonly Plan[]): number {
   return (
     plans.reduce((sum, { objects }) => sum + objects.length, 0) -
-    countRecreatedMoves(plans) -
+    listRecreatedMoves(plans).length -
     listRepeatedObjects(plans).length
   );
 }
@@ -124,16 +124,27 @@ function listRepeatedObjects(plans: readonly Plan[]): readonly PlannedObject[] {
 }
 
 /** An object that one unit deletes and another creates again is counted once, as replaced. */
-function countRecreatedMoves(plans: readonly Plan[]): number {
-  if (plans.length < 2) return 0;
-  const listMoved = (role: string, wantedAction: PlanAction): readonly string[] =>
+function listRecreatedMoves(plans: readonly Plan[]): readonly PlannedObject[] {
+  if (plans.length < 2) return [];
+  const listMoved = (role: string, wantedAction: PlanAction): readonly PlannedObject[] =>
     plans.flatMap(({ objects }) =>
-      objects.flatMap(({ object, action, handover }) =>
-        handover?.role === role && action === wantedAction ? getObjectId(object) : [],
-      ),
+      objects.filter(({ action, handover }) => handover?.role === role && action === wantedAction),
     );
-  const replacedIds = new Set(listMoved("arrives", "replace"));
-  return listMoved("leaves", "delete").filter((id) => replacedIds.has(id)).length;
+  const replacedIds = new Set(listMoved("arrives", "replace").map(({ object }) => getObjectId(object)));
+  return listMoved("leaves", "delete").filter(({ object }) => replacedIds.has(getObjectId(object)));
+}
+
+/** Lists the objects that `countActions` counts for an action, each with its plan. */
+export function listCountedObjects(
+  plans: readonly Plan[],
+  action: PlanAction,
+): readonly { readonly plan: Plan; readonly planned: PlannedObject }[] {
+  const uncounted = new Set([...listRepeatedObjects(plans), ...listRecreatedMoves(plans)]);
+  return plans.flatMap((plan) =>
+    plan.objects
+      .filter((planned) => planned.action === action && planned.hook?.isCounted !== false && !uncounted.has(planned))
+      .map((planned) => ({ plan, planned })),
+  );
 }
 
 /**

@@ -105,6 +105,8 @@ export interface ObjectOutcome {
   readonly extent: ApplyExtent;
   /** The fields on which the apply conflicts, whether or not a finding reports them. */
   readonly conflictPaths?: readonly FieldPath[];
+  /** Where an update changes the object, if that is known. It means nothing once `action` is another one. */
+  readonly changedPaths?: readonly FieldPath[];
   /** Whether the update changes the pod template. */
   readonly restartsPods?: true;
   /** The reasons why the real result may differ from the predicted `action`. Each becomes a gap of the plan. */

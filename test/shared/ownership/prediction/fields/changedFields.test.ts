@@ -19,7 +19,7 @@ const container = (memory: string): string => `      containers:
               memory: ${memory} # @ci
 `;
 
-function extent(replicas: number, here: string, live: string): ChangeExtent | undefined {
+function extent(replicas: number, here: string, live: string): Omit<ChangeExtent, "paths"> | undefined {
   const [snapshot] = readFixture(`
 //- manifest manager=ci
 kind: Deployment
@@ -35,10 +35,11 @@ spec:
     spec:
 ${live}
 `).snapshots;
-  return snapshot && measureChangeExtent(snapshot);
+  const measured = snapshot && measureChangeExtent(snapshot);
+  return measured && { fields: measured.fields, rollsOut: measured.rollsOut };
 }
 
-test.each<[string, ChangeExtent | undefined, Parameters<typeof extent>]>([
+test.each<[string, ReturnType<typeof extent>, Parameters<typeof extent>]>([
   ["a field of the template", { fields: 1, rollsOut: true }, [2, container("2Gi"), container("1Gi")]],
   ["a field beside it", { fields: 1, rollsOut: false }, [3, container("1Gi"), container("1Gi")]],
   [
