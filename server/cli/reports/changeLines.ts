@@ -1,4 +1,4 @@
-/** Names what a plan changes, one line per object: `~ Deployment shop/web   image; pods restart`. It prints no value. */
+/** Names what a plan changes, one line per object: `~ Deployment shop/web   image; pods restart`. Never a value. */
 
 import type { FieldPath, PathElement } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -76,7 +76,7 @@ function nameFields(paths: readonly FieldPath[]): readonly string[] {
   return [...new Set(names)].map(sanitizeLine);
 }
 
-/** The item of a set is named by its value, which must not be printed. In `env[A].value`, the last step adds nothing. */
+/** A set's item is named by its value, which must not be printed. In `env[A].value`, the last step adds nothing. */
 function withoutValue(path: FieldPath): FieldPath {
   const last = path.at(-1);
   return last?.kind === "value" || (isField(last, "value") && path.at(-2)?.kind === "key") ? path.slice(0, -1) : path;

@@ -85,7 +85,7 @@ export interface Preview {
 export interface ObjectEffects {
   readonly object: ObjectKey;
   readonly consequences: readonly Consequence[];
-  /** For a single resolution: those of `consequences` that the apply has anyway, or that a conflict's choice decides. */
+  /** For a single resolution: the `consequences` that the apply has anyway, or that a conflict's choice decides. */
   readonly incidental?: ReadonlySet<Consequence>;
 }
 

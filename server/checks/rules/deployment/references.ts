@@ -13,7 +13,7 @@ import type { UnitRule } from "../rule.ts";
  * A hook or an Argo CD wave cannot use what comes later. For a hook that is an error, since the tool waits for it in
  * vain. Nor can a workload use a Helm hook that `hook-succeeded` deletes.
  *
- * A missing Secret or ConfigMap is only a note if a hook's Job or Pod runs before the workload, since that may create it.
+ * A missing Secret or ConfigMap is only a note if a hook's Job or Pod runs before the workload, and may create it.
  *
  * Nothing is reported for an `optional` reference, for one that was broken before, or for an object that a controller
  * makes, as from an ExternalSecret, SealedSecret or Certificate, unless that lists its keys and lacks the one that is
