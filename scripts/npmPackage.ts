@@ -3,7 +3,7 @@
  * which is private because it describes the extension and lists packages that the bundles hold already.
  * `npm run package:npm` then packs the folder.
  */
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { packagedReadme } from "./packagedReadme.ts";
 
@@ -17,6 +17,8 @@ const files = [
   "dist/ThirdPartyNotices.txt",
   "CHANGELOG.md",
   "LICENSE",
+  // Findings point to these pages.
+  ...globSync(["docs/*.md", "docs/rules/*.md"], { cwd: root }),
 ];
 
 rmSync(folder, { recursive: true, force: true });

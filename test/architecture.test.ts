@@ -197,6 +197,18 @@ test("only the table of managers tests how a manager's name is spelled", () => {
   );
 });
 
+test("the ledger knows no manager's name or role", () => {
+  const files = sources.filter((file) => file.startsWith("shared/ownership/prediction/ledger/"));
+  expect(files).not.toEqual([]);
+  // owners.ts only reads field sets and schemas for the ledger.
+  const isAboutManagers = (file: string): boolean => /ownership\/(?:wording\/|owners\/(?!owners\.ts))/.test(file);
+  expect(files.flatMap(importsOf).filter(isAboutManagers)).toEqual([]);
+  for (const file of files) {
+    const code = readFileSync(path.join(root, file), "utf8").replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, "");
+    expect(code, file).not.toMatch(/manager|role|\bnames\b|OfApplier/i);
+  }
+});
+
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {
   // The runner reads the text for positions and ignore comments, and quotes none of it.
   const runner = ["check", "locateFinding", "missingFields"].map((name) => `server/checks/rules/${name}.ts`);

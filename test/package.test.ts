@@ -133,6 +133,7 @@ test("the npm package runs standalone", () => {
   const { name, version, bin } = JSON.parse(readFileSync(path.join(root, "dist/npm/package.json"), "utf8"));
   const program = path.join(root, "dist/npm", bin["kubectl-ownership"]);
   expect(execFileSync(process.execPath, [program, "--version"], { encoding: "utf8" })).toContain(version);
+  expect(readFileSync(path.join(root, "dist/npm/docs/rules/keeps-field.md"), "utf8")).toContain("What to do");
   // Among several programs, npx runs only the one that is named after the package.
   expect(bin[name]).toBe(bin["kubectl-ownership"]);
   const completer = path.join(root, "dist/npm", bin["kubectl_complete-ownership"]);

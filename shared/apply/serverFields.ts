@@ -71,4 +71,4 @@ function keepTemplateGeneration(object: ValueMap, live: ValueMap): ValueMap {
   return new Map(object).set("metadata", new Map(metadata).set("annotations", updatedAnnotations));
 }
 
-const templateGenerationAnnotation = "deprecated.daemonset.template.generation";
+export const templateGenerationAnnotation = "deprecated.daemonset.template.generation";

@@ -71,10 +71,18 @@ export function getChildValue(value: Value, element: PathElement, type: SchemaTy
   if (element.kind === "field") return isMap(value) ? value.get(element.name) : undefined;
   if (!isList(value)) return undefined;
   if (element.kind === "index") return value[Number(element.index)];
+  return listItemsWithKey(value, element, type)[0];
+}
+
+/** The items of a list that have this key. There are several if the list has duplicates. */
+export function listItemsWithKey(
+  value: Value | undefined,
+  element: PathElement,
+  type: SchemaType | undefined,
+): readonly Value[] {
   const list = type && resolveSchemaType(type)?.list;
-  return type === undefined || list === undefined
-    ? undefined
-    : getItemsByPathElement(value, list, type).get(getElementId(element))?.items[0];
+  if (!isList(value) || type === undefined || list === undefined) return [];
+  return getItemsByPathElement(value, list, type).get(getElementId(element))?.items ?? [];
 }
 
 /** Memoized, because one path is looked up in the manifest, the live object and each earlier version. */

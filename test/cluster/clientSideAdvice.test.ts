@@ -42,7 +42,7 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   await release(given);
   await scale(given);
   expect(await adviceFor(given)).toContain(
-    "Remove the line to leave it to the autoscaler, after one reset to the default",
+    "To leave it to the autoscaler, remove the line, after one reset to the default",
   );
   write("left.yaml", left);
   write("released.yaml", await must("helm3", ["get", "manifest", "released"]));
@@ -52,7 +52,7 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   for (const flags of [["--released", "released.yaml"], ["--read-release"]]) {
     const { stdout } = await run("check", ["-f", "left.yaml", ...flags]);
     expect(stdout).toContain("Apply will cut replicas from 5 to 1, the default: it is no longer in the file");
-    expect(stdout).toContain("help: Each upgrade repeats this until one succeeds");
+    expect(stdout).toContain("help: See the guide docs/rules/removes-field.md");
   }
 
   await release(left);

@@ -214,7 +214,7 @@ test("a script retires a manager in a whole folder, keeps finalizers, and skips 
   const apply = "kubectl apply --server-side --field-manager ci -f new";
   await run(`kubectl apply --server-side --field-manager Terraform -f old && ${apply}`);
   const { stdout } = await attempt("ownership migrate --retire terraform -f new --field-manager ci");
-  expect(stdout).toContain("terraform state rm");
+  expect(stdout).toContain("If Terraform's state still lists this object, first make it let go");
   expect(stdout).toContain("would drop a finalizer");
   expect(readFileSync(path.join(root, "retirement.sh"), "utf8").match(/^kubectl patch/gm)).toHaveLength(2);
   await run(`kubectl patch configmap/one -p '{"data":{"old":"edited"}}'`);

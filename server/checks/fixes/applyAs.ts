@@ -1,6 +1,6 @@
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { isJsonText } from "../../../shared/manifest/printYaml.ts";
-import { findRemovalsIfManifestComplete } from "../../../shared/ownership/prediction/fields/conditionalRemovals.ts";
+import { listRemovalsInDoubt } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import type { FixProvider } from "./fix.ts";
 
@@ -34,11 +34,7 @@ export const declarePartialOrComplete: FixProvider = {
   propose({ snapshot }) {
     const { text } = snapshot.document;
     const offset = findCommentOffset(text);
-    if (
-      offset === undefined ||
-      snapshot.rendered !== undefined ||
-      findRemovalsIfManifestComplete(snapshot).length === 0
-    )
+    if (offset === undefined || snapshot.rendered !== undefined || listRemovalsInDoubt(snapshot).length === 0)
       return [];
     return [
       {

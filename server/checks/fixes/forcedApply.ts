@@ -7,7 +7,8 @@ import { isLabelledAsHelms } from "../../../shared/manifest/helmMetadata.ts";
 import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getForceConflictsOption } from "../../../shared/ownership/owners/managers.ts";
-import { findDroppedFields, isPartialManifest } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
+import { findDroppedFields } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { composeApplyCommand, findCommonKubectlTarget } from "../../../shared/ownership/wording/kubectlCommands.ts";
 

@@ -6,7 +6,7 @@ export type { FindingToFix, Fix, OfferedFix } from "./fix.ts";
 export { fixAll } from "./fixAll.ts";
 export { listHoverLinkFixes, listPreferredFixes, listSimulatedFixes } from "./fixes.ts";
 export { composeForcedKubectlApply, type SavedFile } from "./forcedApply.ts";
-export { type ChosenField, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
+export { type ChosenField, listValuesSetByHand, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export { leaveFieldId } from "./safeResolution.ts";
 export { isExportedFromCluster } from "./unowned/candidates.ts";

@@ -18,9 +18,10 @@ import { explainEquivalentValues } from "../../../shared/ownership/wording/chang
 import { capitalize } from "../../../shared/util/text.ts";
 import { explainChartCrd } from "../rules/advice/chartCrds.ts";
 import { describeForceDamage } from "../rules/advice/force.ts";
-import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule } from "../rules/advice/ignoreRule.ts";
+import { pointToGuide } from "../rules/advice/guides.ts";
+import { adviseNarrowingIgnoreRule, adviseOnIgnoreRule, hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
-import { isSecretData, separateSecretInstruction } from "../rules/advice/secrets.ts";
+import { isSecretData } from "../rules/advice/secrets.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { findAdoption } from "./adoption.ts";
@@ -173,7 +174,7 @@ function describeProposal(speech: Speech, proposal: Proposal): Advice {
     case "keep-mine":
       return {
         ...composeAdvice(describeKeepingMine(speech, proposal)),
-        ...(proposal.liveChange?.kind === "exchange" && {
+        ...(proposal.liveChange !== undefined && {
           command: planCommands(speech.dispute.snapshot, [proposal.liveChange])?.[0],
         }),
       };
@@ -200,7 +201,7 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | Advic
   const { snapshot, kind, field, authorship } = dispute;
   const { purpose, advice } = getIntentWords(dispute, proposal).long;
   const wholeAdvice = advice?.(nameOptions(speech, proposal));
-  if (kind === "lost-item" || proposal.liveChange?.kind === "exchange") return wholeAdvice;
+  if (kind === "lost-item" || proposal.liveChange !== undefined) return wholeAdvice;
   const optOut = advisePlatformOptOut(snapshot, field.managers);
   const undoDrift =
     proposal.options?.some((option) => option.kind === "undo-drift") && snapshot.policy?.advice?.undoDrift;
@@ -275,8 +276,8 @@ function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { live
 }
 
 /**
- * Explains why an expected resolution, such as forcing or leaving the field, is unavailable, and what to do instead,
- * such as reconfiguring the other manager. `stated` holds the intents that the advice already names.
+ * Explains why an expected resolution, such as forcing or leaving the field, is unavailable. What remains cannot be
+ * simulated, so it is left to a guide. `stated` holds the intents that the advice already names.
  */
 function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly string[] {
   const { snapshot, kind, field, habit } = dispute;
@@ -286,22 +287,20 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (forceObstacle === "excluded")
     return stated.includes("keep-mine")
       ? []
-      : [
-          "To keep the file's value, make this change with kubectl edit first: force would leave a field that it excludes",
-        ];
+      : ["Force would leave a field that the file's value excludes", pointToGuide("rules/excluded-field")];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
-  const reconfiguration = `If ${ownerNames} writes it again, configure it to write your value, or to leave this field alone`;
+  const guide = pointToGuide("field-keeps-changing");
+  const reconfiguration = `It changes back if ${ownerNames} writes it again. ${guide}`;
   // Both remedies, copying the live value and leaving the field to the controller, would drop the user's edit. So also
-  // advise reconfiguring the controller.
+  // point to the guide on reconfiguring the controller.
   const dropsEdit = kind === "overwrite" && habit === "controller" && dispute.authorship.hasOwnEdit;
   if (stated.includes("leave") && habit === "unknown" && mayBeWrittenByJob(snapshot, field))
     return ["If a Job writes it, such as a hook of the chart, only leaving it ends the conflict"];
   if (stated.includes("leave")) return dropsEdit ? [reconfiguration] : [];
-  if (kind === "overwrite" && isSecretData(snapshot, field.path))
-    return [`To keep it, first ${separateSecretInstruction}`];
+  if (kind === "overwrite" && isSecretData(snapshot, field.path)) return [pointToGuide("rules/takes-over")];
   const isDeployer = (owner: ManagedFieldsEntry): boolean => classifyManager(snapshot, owner).kind === "deployer";
   if (kind === "overwrite" && field.managers.length > 0 && field.managers.every(isDeployer))
-    return ["To deploy it from one place only, first protect it from pruning in the other"];
+    return [pointToGuide("move-between-tools")];
   const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
   const writingFailure = failures?.get("take-theirs");
@@ -313,26 +312,20 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
     return ["If a pipeline sets it, copy it before each apply, with kubectl ownership fix --keep-live image --write"];
   if (habit !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");
-  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
-  if (ignoreDrift !== undefined)
-    return [`To leave it to ${ownerNames} between upgrades, ${ignoreDrift}. Each upgrade still overwrites it`];
   if (isRuntimePlaceholder(snapshot, field) && snapshot.policy?.release && isNeededForCreation(snapshot, field.path))
-    return [
-      `The ${snapshot.object.kind} can't be created without this placeholder. If ${ownerNames} can create it, leave it the whole object: ${keepPolicyInstruction}, then switch it off in the chart`,
-    ];
-  if (leavingFailure !== undefined) {
-    const mayForce = describeForceDamage(snapshot, field) === undefined && !isSecretData(snapshot, field.path);
-    const cure = isRuntimePlaceholder(snapshot, field)
-      ? `. It is only a placeholder, so have it removed from the chart${mayForce ? ", or force every upgrade" : ""}`
-      : "";
-    return [`No edit leaves it to ${ownerNames}: ${leavingFailure}${cure}`];
-  }
-  const ignoreRuleAdvice = adviseOnIgnoreRule(snapshot, field.path) ?? snapshot.policy?.advice?.withoutIgnoreRules;
-  if (ignoreRuleAdvice !== undefined) return stated.includes("merge") ? [] : [ignoreRuleAdvice];
-  if (hasChildren(field.sent) && stated.length > Number(stated.includes("keep-mine"))) return [];
-  return [
-    `The file can't leave it to ${ownerNames}: configure ${ownerNames} to write your value, or to leave this field alone`,
-  ];
+    return [`The ${snapshot.object.kind} can't be created without this placeholder`, guide];
+  if (leavingFailure !== undefined) return [`No edit leaves it to ${ownerNames}: ${leavingFailure}`, guide];
+  const { advice, lacksIgnoreRules, tool } = snapshot.policy ?? {};
+  if (lacksIgnoreRules && !stated.includes("merge")) return [`This version of ${tool} has no ignore rules`, guide];
+  if (advice?.ignoreField !== undefined && hasPendingEdit(snapshot, field.path))
+    return stated.includes("merge") ? [] : ["An ignore rule would stop your edit too", guide];
+  if (
+    advice?.ignoreDrift === undefined &&
+    hasChildren(field.sent) &&
+    stated.length > Number(stated.includes("keep-mine"))
+  )
+    return [];
+  return [`The file can't leave it to ${ownerNames}`, guide];
 }
 
 function mentionChartCrd({ snapshot, kind, field }: Dispute): readonly string[] {
@@ -370,8 +363,8 @@ function mentionOwnOldEntry({ snapshot, kind, field, habit }: Dispute): readonly
   return isShared ? ["An older managedFields entry of this file owns it too"] : [];
 }
 
-function describeDoingNothing({ authorship }: Dispute): string {
+function describeDoingNothing({ authorship, code }: Dispute): string {
   return authorship.changedBy === "me"
     ? "The change is yours, so the apply needs nothing more"
-    : "Check that each of these changes is yours";
+    : pointToGuide(`rules/${code}`);
 }

@@ -4,7 +4,10 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getDecisiveSnapshot } from "../../../shared/ownership/refusals/decisiveWrite.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import { describeForceDamage } from "../rules/advice/force.ts";
+import { pointToGuide } from "../rules/advice/guides.ts";
 import { listDrafts, toFinding, type UnadvisedDraft } from "../rules/check.ts";
+import type { RowFinding } from "../rules/rule.ts";
 import { adviseOnDispute } from "./advice.ts";
 import { findDispute, mayBeDisputed } from "./dispute.ts";
 
@@ -13,22 +16,30 @@ export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize
   if (snapshot.document.kind !== "objects") return [];
   if (getDecisiveSnapshot(snapshot) !== snapshot) return checkSnapshot(getDecisiveSnapshot(snapshot));
   return listDrafts(snapshot).map(({ advise, origin, ...draft }) =>
-    toFinding({ ...draft, ...adviseFromResolutions(draft.code, origin), ...advise?.() }, snapshot),
+    toFinding({ ...draft, ...adviseOnFinding(draft, origin), ...advise?.() }, snapshot),
   );
 });
 
-/**
- * The advice for a finding about another manager's field. If its rule gives advice of its own, only the offers are
- * added.
- */
-function adviseFromResolutions(
-  code: string,
+function adviseOnFinding(
+  { code, severity }: Pick<Finding, "code" | "severity">,
   { snapshot, finding }: UnadvisedDraft["origin"],
 ): Partial<Finding> | undefined {
   const subject = { code, ...(finding.verdict === "losesData" && { dataLoss: true as const }) };
-  if (!mayBeDisputed({ ...subject, managers: finding.managers ?? [] })) return undefined;
-  const dispute = findDispute(snapshot, { code, path: finding.path });
+  const isDisputed = mayBeDisputed({ ...subject, managers: finding.managers ?? [] });
+  const dispute = isDisputed ? findDispute(snapshot, { code, path: finding.path }) : undefined;
   const advice = dispute && adviseOnDispute(dispute);
-  const hasOwnAdvice = (finding.advice !== undefined && !finding.yieldsToResolutions) || !mayBeDisputed(subject);
-  return hasOwnAdvice ? advice && { contested: advice.contested } : advice;
+  if (finding.rows === undefined)
+    return finding.advice !== undefined || !mayBeDisputed(subject) ? advice && { contested: advice.contested } : advice;
+  if (dispute?.kind === "conflict") return { ...advice, forceDamage: describeForceDamage(snapshot, dispute.field) };
+  if (advice !== undefined || severity === "hint") return advice;
+  if (finding.missingInput !== undefined) return { advice: requestsByInput[finding.missingInput] };
+  const needsGuide =
+    severity === "error" || severity === "warning" || (severity === "information" && finding.verdict !== "changes");
+  return finding.cure?.() ?? (needsGuide ? { advice: pointToGuide(`rules/${code}`) } : undefined);
 }
+
+const requestsByInput: Readonly<Record<NonNullable<RowFinding["missingInput"]>, string>> = {
+  applier: "Name the tool that applies this file to get the fixes",
+  completeness: "If not, set partial: true in .field-ownership.yaml",
+  release: "Pass --read-release to find out",
+};

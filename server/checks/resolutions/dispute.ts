@@ -7,7 +7,6 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { has } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isCollection, isList, isMap, isTruthy, stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
@@ -17,29 +16,30 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringData.ts";
 import { hasManagerTrait } from "../../../shared/ownership/owners/managers.ts";
-import { isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, isManualEdit } from "../../../shared/ownership/owners/roles.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isCertificateInjection } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findLeftovers } from "../../../shared/ownership/prediction/fields/leftovers.ts";
-import { isScaleToZero, listUndoneUnownedChanges } from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { isScaleToZero, toRowField } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { type ExclusiveFieldPair, findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
-import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { excludedField } from "../rules/deployment/excludedField.ts";
 import { staysOutOfSync } from "../rules/deployment/staysOutOfSync.ts";
+import { rateRow } from "../rules/ledger/severity.ts";
 import { lostItem } from "../rules/lists/lostItem.ts";
 import { replacesList } from "../rules/lists/replacesList.ts";
 import { applyConflict } from "../rules/ownership/applyConflict.ts";
@@ -152,10 +152,10 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
   const [firstLeftover] = leftovers;
   const toDispute = (kind: Dispute["kind"], field: FieldConflict): Dispute =>
     createDispute({ snapshot, code, kind, field, leftovers });
-  if (pair !== undefined) return toDispute("excluded", { ...readField(snapshot, path), managers: pair.keepers });
+  if (pair !== undefined) return toDispute("excluded", { ...toRowField(snapshot, path), managers: pair.keepers });
   if (firstLeftover !== undefined) {
     const managers = [...new Set(leftovers.map(({ owner }) => owner))];
-    if (code === invalidField.code) return toDispute("excluded", { ...readField(snapshot, path), managers });
+    if (code === invalidField.code) return toDispute("excluded", { ...toRowField(snapshot, path), managers });
     return toDispute("extra", {
       path,
       managers,
@@ -168,21 +168,25 @@ function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Disput
     code === invalidField.code || code === editedByHand.code ? findChangedKey(snapshot, path) : undefined;
   if (changedKey !== undefined) {
     const { live, owner } = changedKey.liveItem;
-    return toDispute("changed-key", { ...readField(snapshot, changedKey.path), live, managers: [owner] });
+    return toDispute("changed-key", { ...toRowField(snapshot, changedKey.path), live, managers: [owner] });
   }
   if (code === nullValue.code) {
     const field = findFieldDeletedByNull(snapshot, path);
     return field && toDispute("overwrite", field);
   }
   if (!disputeCodes.includes(code)) return undefined;
-  if (code === lostItem.code) return toDispute("lost-item", readField(snapshot, path));
+  if (code === lostItem.code) return toDispute("lost-item", toRowField(snapshot, path));
   if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
   const contested = findContestedField(snapshot, path);
   if (contested !== undefined) return toDispute(contested.taken ? "overwrite" : "conflict", contested.conflict);
-  const unowned = listUndoneUnownedChanges(snapshot).find((change) => equalPaths(change.path, path));
-  if (unowned !== undefined) return toDispute("overwrite", unowned);
-  const field = findFlippingField(snapshot, path) ?? readField(snapshot, path);
-  return field.managers.length === 0 || field.sent === undefined ? undefined : toDispute("overwrite", field);
+  const field = findFlippingField(snapshot, path) ?? toRowField(snapshot, path);
+  if (field.sent === undefined) return undefined;
+  // Without another manager, only the ledger shows that there are two sides.
+  const isUndone = (row: LedgerRow): boolean =>
+    judgeRow(snapshot, row) === "undone" || rateRow(snapshot, row) === "warning";
+  return field.managers.length > 0 || findRowsOf(snapshot, [field]).some(isUndone)
+    ? toDispute("overwrite", field)
+    : undefined;
 }
 
 function findPairAt(snapshot: Snapshot, path: FieldPath): ExclusiveFieldPair | undefined {
@@ -196,22 +200,6 @@ function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPat
   if (code !== leftBehind.code && code !== editedByHand.code) return [];
   const groups = code === leftBehind.code ? groupLeftBehindFields(snapshot) : groupAddedFields(snapshot);
   return groups.find(([first]) => equalPaths(first.path, path)) ?? [];
-}
-
-/**
- * Builds the `FieldConflict` for a field that the merge reports no conflict on, such as a Secret's key that the file
- * sets through `stringData`.
- */
-function readField(snapshot: Snapshot, path: FieldPath): FieldConflict {
-  const { object, live, kind } = snapshot;
-  const entries = live.state === "live" ? live.live.managedFields : [];
-  return {
-    path,
-    managers: entries.filter((entry) => has(entry.fields, path) && !isEntryOfApplier(snapshot, entry)),
-    live: valueAtPath(getUpToDateLiveObject(live), path, kind.type),
-    sent: valueAtPath(mergeStringDataIntoData(object.value), path, kind.type),
-    certainty: { kind: "certain" },
-  };
 }
 
 function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: Authorship): WriterHabit {

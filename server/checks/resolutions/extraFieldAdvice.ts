@@ -8,23 +8,21 @@ import type { Intent } from "../../../shared/intents.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { capitalize, pluralize } from "../../../shared/util/text.ts";
-import { adviseKeepingOutOfGit } from "../rules/advice/adoptedFields.ts";
-import { adviseAddingField } from "../rules/advice/charts.ts";
-import { isSecretData } from "../rules/advice/secrets.ts";
+import { pointToGuide } from "../rules/advice/guides.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
-import { certificateHarm } from "../rules/retirement/protectedFields.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
-import { describeAddingFields, getIntentWords, getPronoun } from "./intentWords.ts";
+import { describeAddingFields, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
+import { listProposals } from "./proposals.ts";
 import { planCommands } from "./steps.ts";
 
 /** Words the advice for an `extra` dispute. `proposals` holds the recommended proposal alone, or else all choices. */
 export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
   const { snapshot, leftovers, habit } = dispute;
   const { purpose, instruction } = describeAddingFields(dispute);
-  const keepAdvice = `To ${purpose}, ${instruction}`;
+  const guide = pointToGuide(`rules/${dispute.code}`);
+  const keepAdvice = listProposals(dispute, "take-theirs").length > 0 ? `To ${purpose}, ${instruction}` : guide;
   const findProposal = (intent: Intent): Proposal | undefined =>
     proposals.find((proposal) => proposal.intent === intent);
   const adviseOn = (proposal: Proposal | undefined): Advice => ({
@@ -32,33 +30,29 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     command: proposal?.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0],
   });
   if (findProposal("leave")?.liveChange !== undefined) return adviseOn(findProposal("leave"));
-  if (leftovers.some(({ fate }) => fate !== "stays"))
-    return composeAdvice(keepAdvice, adviseKeepingOutOfGit(snapshot, dispute.field.managers, getPronoun(dispute)));
+  if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {
-    // The advice to remove a copied field stands even if no command was found for it.
-    const { advice, command } = adviseOn(findProposal("keep-mine") ?? { intent: "keep-mine" });
+    const { advice, command } = adviseOn(findProposal("keep-mine"));
     return { advice: composeAdvice(advice, keepAdvice).advice, command };
   }
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);
   const warnings = describeWithheldFields(dispute, retirement);
   if (cure !== undefined)
-    return { ...composeAdvice(...adviseRollback(dispute), cure, ...warnings), command: cure.command };
-  if (warnings.length > 0) return composeAdvice(...warnings);
-  return { advice: `${capitalize(instruction)}, or remove ${getPronoun(dispute)} with kubectl edit` };
+    return {
+      ...composeAdvice(...adviseRollback(dispute), cure, ...warnings, findProposal("take-theirs") && keepAdvice),
+      command: cure.command,
+    };
+  return composeAdvice(...warnings, ...new Set([keepAdvice, guide]));
 }
 
-function describeWithheldFields({ snapshot, leftovers }: Dispute, retirement: Retirement): readonly AdviceText[] {
+function describeWithheldFields({ leftovers }: Dispute, retirement: Retirement): readonly AdviceText[] {
   const withheld = retirement.withheld.filter(({ path }) =>
     leftovers.some((leftover) => pathsOverlap(leftover.path, path)),
   );
-  return [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) => {
-    const instruction = adviseAddingField(snapshot, pluralize(fields.length, "it", "them"), fields[0].path);
-    let remedy = instruction;
-    if (harm === certificateHarm) remedy = "if nothing uses it any more, remove it with kubectl edit";
-    else if (isSecretData(snapshot, fields[0].path)) remedy = `${instruction}, or remove it with kubectl edit`;
-    return warn(`Removing ${formatFieldPaths(fields)} would ${harm}, so no command does: ${remedy}`);
-  });
+  return [...groupBy(withheld, ({ harm }) => harm)].map(([harm, fields]) =>
+    warn(`Removing ${formatFieldPaths(fields)} would ${harm}, so no command does`),
+  );
 }
 
 /**

@@ -109,7 +109,11 @@ const wordsByAction = {
   }),
   "keep-mine: restore key": (_, dispute) => ({
     short: { action: (name) => `restore ${name}` },
-    long: { effect: "Changes it back in the cluster, by a command", purpose: describePurposeOfForce(dispute) },
+    long: {
+      effect: "Changes it back in the cluster, by a command",
+      purpose: describePurposeOfForce(dispute),
+      advice: () => "To undo that edit, change it back in the cluster before you apply",
+    },
   }),
 
   "take-theirs: copy": ({ values, lines, lostItems, forNow, untilNextWrite }, dispute) => {
@@ -320,10 +324,9 @@ function describeRemovalFromCluster(
   return () => `To undo it, ${instruction}`;
 }
 
-/** These words need no proposal, since they also say how to keep a Secret's key, which no edit can do. */
 export function describeAddingFields(dispute: Dispute): { readonly purpose: string; readonly instruction: string } {
   const pronoun = getPronoun(dispute);
-  return { purpose: `keep ${pronoun}`, instruction: adviseAddingField(dispute.snapshot, pronoun, dispute.field.path) };
+  return { purpose: `keep ${pronoun}`, instruction: adviseAddingField(dispute.snapshot, pronoun) };
 }
 
 function describeLeavingByRemoval(

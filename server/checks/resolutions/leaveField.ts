@@ -13,9 +13,12 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/
 import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { listContestedFields } from "../../../shared/ownership/prediction/contestedFields.ts";
-import { predictObjectAfterApply } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
-import { type FieldConflict, withoutFields } from "../../../shared/ownership/prediction/predict.ts";
+import {
+  type FieldConflict,
+  predictObjectAfterApply,
+  withoutFields,
+} from "../../../shared/ownership/prediction/predict.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";

@@ -16,16 +16,16 @@ import { getTypicalKind, includesKnownInjector } from "../../../shared/ownership
 import { isApplyEntryOf } from "../../../shared/ownership/owners/owners.ts";
 import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
+import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import {
   findDroppedFields,
-  isPartialManifest,
   keepsLiveValueIfOmitted,
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
-import { isScaleToZero } from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";

@@ -30,6 +30,7 @@ import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findAdoption } from "./adoption.ts";
 import { excludesOwnEdit } from "./coupledFields.ts";
 import { mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
+import { failsLedgerUntried } from "./ledgerGate.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 
@@ -41,6 +42,7 @@ const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
   blocksRequests,
   givesUpObject,
   mayWidenAccess,
+  failsLedgerUntried,
 ];
 
 /**
@@ -206,8 +208,10 @@ export function mayDropOwnEdit({ snapshot, field, authorship }: Dispute): boolea
 }
 
 function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
-  const { field, habit } = dispute;
+  const { kind, field, habit } = dispute;
   if (habit === "hand" || habit === "former" || habit === "deployer") return [];
+  // An unknown writer may change its items again, and this apply would then put the copied ones back without a word.
+  if (habit === "unknown" && kind === "overwrite") return [];
   if (!holdsOwnItems(dispute) || isSpecificToLiveObject(dispute)) return habit === "unknown" ? [] : ["leave"];
   if (onlyAddsTo(field.sent, field.live)) return ["take-theirs"];
   return habit === "unknown" ? [] : ["leave", "take-theirs"];

@@ -38,8 +38,10 @@ import { findExclusiveFieldPairs, findReplacement } from "../../../shared/owners
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
+import { isSecondDeployer } from "../rules/ledger/rowRemarks.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { onlyAddsTo } from "./dispute.ts";
+import { passesLedger } from "./ledgerGate.ts";
 import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
 import { breaksObjectCreation, causesNewFailure } from "./simulateEdits.ts";
@@ -49,6 +51,8 @@ import { toWrittenPath, withLiveValue } from "./writeLiveValue.ts";
 export interface Outcome {
   readonly nextApply: NextApply;
   readonly laterEdit: LaterEdit;
+  /** Set if the ledger rules out a recommendation. */
+  readonly failsLedger?: boolean | undefined;
 }
 
 /** Why a proposal failed the simulation, phrased to end a sentence. */
@@ -77,6 +81,9 @@ export function simulateResolution(
   if (!reachesIntent(dispute, proposal, applied, state.object))
     return { failure: "the apply would not end with that value" };
   return {
+    get failsLedger() {
+      return !passesLedger(dispute, proposal, prepared);
+    },
     get nextApply() {
       return proposal.leaving === "lookup" ? "holds" : playNextApply(dispute, applied, state);
     },
@@ -187,17 +194,25 @@ function toNextSnapshot({ snapshot }: Dispute, applied: Snapshot, state: ObjectS
 
 function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState): NextApply {
   const { kind, field, habit } = dispute;
-  const isRetired = habit === "former" && dispute.authorship.changedBy !== "them";
+  const isRetired =
+    habit === "former" &&
+    dispute.authorship.changedBy !== "them" &&
+    !field.managers.some((owner) => isSecondDeployer(dispute.snapshot, owner));
   const isSingleEdit = habit === "hand" && !isImageSetAtRelease(field);
   if (kind === "lost-item" || isSingleEdit || isRetired) return "holds";
   if (kind === "excluded" && field.managers.length === 0) return "holds";
   const hasOptedOut =
     findOptOutAnnotation(dispute.snapshot, field.managers) && !findOptOutAnnotation(applied, field.managers);
   if (hasOptedOut) return "holds";
-  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, applied, state)) return "holds";
+  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, applied, state)) {
+    // That the file has today's items of a program says nothing of those that it writes next.
+    const isStillSent =
+      readSentValue(applied, field.path) !== undefined && findIgnoredField(applied, field.path)?.isApplied !== false;
+    return isStillSent && hasChildren(field.sent) ? "contestedIfRewritten" : "holds";
+  }
   const storedValue = valueAtPath(state.object, field.path, applied.kind.type);
   const isLeftAlone = isLeftAloneByNormalizer(dispute.snapshot, field, storedValue);
-  if (isLeftAlone !== undefined) return isLeftAlone === "yes" ? "holds" : "contestedIfRewritten";
+  if (isLeftAlone !== undefined) return "contestedIfRewritten";
   const rewrites =
     habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
   return rewrites ? "contested" : "contestedIfRewritten";

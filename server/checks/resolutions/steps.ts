@@ -4,8 +4,7 @@ import { toServerSideApplier } from "../../../shared/ownership/consequences/migr
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getServerSideOptionName, serverSideFlag } from "../../../shared/ownership/prediction/clientSideApply.ts";
-import { assumeCompleteManifest } from "../../../shared/ownership/prediction/completeness.ts";
-import { isPartialManifest } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { assumeCompleteManifest, isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";

@@ -4,7 +4,7 @@
  *
  * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding:
  * the first error, or else the finding of the rule listed first. A later rule may append its `consequence` to that
- * finding.
+ * finding. Each row of the ledger that matters has a finding, unless the user has silenced it.
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -35,8 +35,11 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
+import { addRowRemarks } from "./ledger/rowRemarks.ts";
+import { raiseToRows } from "./ledger/severity.ts";
+import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
-import type { Rule, RuleFinding, UnitRule } from "./rule.ts";
+import type { PlainFinding, RowFinding, Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 
@@ -44,7 +47,7 @@ import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 type Draft = Omit<Finding, "message" | "object">;
 
 /** A draft whose costly advice is not computed yet. */
-export interface UnadvisedDraft extends Draft, Pick<RuleFinding, "advise"> {
+export interface UnadvisedDraft extends Draft, Pick<PlainFinding, "advise"> {
   /** The finding as its rule reported it. If the field manager is undecided, the snapshot is that of a candidate. */
   readonly origin: { readonly snapshot: Snapshot; readonly finding: RuleFinding };
 }
@@ -58,15 +61,24 @@ export function listProblems(snapshot: Snapshot): readonly Pick<Finding, "code" 
  * Lists the object's findings without messages and lazy advice, in text order. Memoized, because each simulated fix
  * compares its findings with those of the original snapshot.
  */
-export const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((snapshot) => {
+export const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = memoize((snapshot) =>
+  getDecisiveSnapshot(snapshot) === snapshot
+    ? listDraftsOfRules(snapshot, specificRules)
+    : listDrafts(getDecisiveSnapshot(snapshot)),
+);
+
+/** The findings of these rules, and those for the rows and the failure that they leave unreported. */
+export function listDraftsOfRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): readonly UnadvisedDraft[] {
   if (snapshot.document.kind !== "objects") return [];
-  if (getDecisiveSnapshot(snapshot) !== snapshot) return listDrafts(getDecisiveSnapshot(snapshot));
-  const findingsByField = new Map([...findFindingsForEveryManager(snapshot), ...runRules(snapshot)]);
+  const findingsByField = new Map([
+    ...findFindingsForEveryManager(snapshot, rulesToRun),
+    ...accountForRows(snapshot, rulesToRun),
+  ]);
   const findings = [...findingsByField.values()];
   return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
     .map((draft) => deferIfPaused(snapshot, draft))
     .sort((a, b) => a.range.start - b.range.start);
-});
+}
 
 const specificRules = rules.filter((rule) => rule !== applyFails);
 
@@ -76,7 +88,7 @@ const specificRules = rules.filter((rule) => rule !== applyFails);
  */
 function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly UnadvisedDraft[] {
   if (findings.some(reportsFailure)) return [];
-  const failures = [...runRules(snapshot, [applyFails]).values()];
+  const failures = [...runRules(snapshot, [applyFails]).findingsByField.values()];
   if (failures.length === 0) return [];
   const snapshotsPerApplier = listSnapshotsPerApplier(snapshot);
   const isSuppressed =
@@ -105,9 +117,12 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
 }
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
-function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [string, UnadvisedDraft])[] {
+function findFindingsForEveryManager(
+  snapshot: Snapshot,
+  rulesToRun: readonly Rule[],
+): readonly (readonly [string, UnadvisedDraft])[] {
   const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map(
-    (applierSnapshot) => runRules(applierSnapshot),
+    (applierSnapshot) => accountForRows(applierSnapshot, rulesToRun),
   );
   return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
     otherApplierFindings.every(
@@ -116,38 +131,44 @@ function findFindingsForEveryManager(snapshot: Snapshot): readonly (readonly [st
   );
 }
 
-/** Runs the enabled rules. The findings are keyed by field, so that each field keeps only one. */
-function runRules(
-  snapshot: Snapshot,
-  rulesToRun: readonly Rule[] = specificRules,
-): ReadonlyMap<string, UnadvisedDraft> {
+/** Runs the rules, and adds a finding for each row that matters and that they neither report nor were told to ignore. */
+function accountForRows(snapshot: Snapshot, rulesToRun: readonly Rule[]): ReadonlyMap<string, UnadvisedDraft> {
+  const { findingsByField, silenced } = runRules(snapshot, rulesToRun);
+  const reported = [...findingsByField.values()].map(({ origin }) => origin.finding);
+  const rows = listUncoveredRows(snapshot, [...reported, ...silenced]);
+  for (const { rule, finding } of describeUncoveredRows(snapshot, rows)) {
+    const draft = toDraft(snapshot, rule, finding);
+    if (draft !== undefined) findingsByField.set(`${rule.code} ${printPath(finding.path)}`, draft);
+  }
+  return findingsByField;
+}
+
+interface RuleResults {
+  /** Keyed by field, so that each field keeps only one finding. */
+  readonly findingsByField: Map<string, UnadvisedDraft>;
+  /** The findings that the user has suppressed or switched off. */
+  readonly silenced: readonly RuleFinding[];
+}
+
+function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): RuleResults {
   const prediction = predict(snapshot);
   const findingsByField = new Map<string, UnadvisedDraft>();
-  const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
+  const silenced: RuleFinding[] = [];
   for (const rule of rulesToRun) {
     const { code } = rule;
-    if ((snapshot.levels[code] ?? rule.severity) === "off") continue;
+    // A rule that the user has switched off still runs, or its rows would come back under another code.
+    if (rule.severity === "off" && (snapshot.levels[code] ?? "off") === "off") continue;
     rule.check(snapshot, prediction, (ruleFinding) => {
-      const position = findDiagnosticRange(snapshot, ruleFinding);
+      const finding = toDraft(snapshot, rule, ruleFinding);
+      if (finding === undefined) {
+        silenced.push(ruleFinding);
+        return;
+      }
       const pathText = printPath(ruleFinding.path);
       // Findings about the whole object are keyed by rule, so they do not displace each other.
-      const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${position.ordinal} ${pathText}`;
+      const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${finding.ordinal} ${pathText}`;
       const existingFinding = findingsByField.get(key);
       if (existingFinding?.severity === "error") return;
-      const { yieldsToResolutions: _, ...statement } = ruleFinding;
-      const qualifiedFinding = softenFindingForUnknownInputs(
-        snapshot,
-        { ...statement, ...position, ...downgradeIfVersionDependent(snapshot, rule, ruleFinding) },
-        rule.severity,
-      );
-      const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
-      if (draft === undefined) return;
-      const causeTexts = draft.causeTexts ?? listHarmfulChanges(snapshot, draft);
-      const finding = {
-        ...draft,
-        ...(causeTexts && { causeTexts }),
-        origin: { snapshot, finding: ruleFinding },
-      };
       const { consequence } = ruleFinding;
       if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
         findingsByField.set(key, {
@@ -159,7 +180,38 @@ function runRules(
         findingsByField.set(key, finding);
     });
   }
-  return findingsByField;
+  return { findingsByField, silenced };
+}
+
+/** Locates a finding, and gives it its severity. Undefined if it is suppressed. */
+function toDraft(snapshot: Snapshot, rule: Rule, ruleFinding: RuleFinding): UnadvisedDraft | undefined {
+  const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
+  const statement = ruleFinding.rows === undefined ? ruleFinding : stateRowFinding(snapshot, rule, ruleFinding);
+  const qualifiedFinding = softenFindingForUnknownInputs(
+    snapshot,
+    {
+      ...statement,
+      ...findDiagnosticRange(snapshot, ruleFinding),
+      ...downgradeIfVersionDependent(snapshot, rule, statement),
+    },
+    rule.severity,
+  );
+  const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
+  if (draft === undefined) return undefined;
+  const causeTexts = draft.causeTexts ?? listHarmfulChanges(snapshot, draft);
+  return { ...draft, ...(causeTexts && { causeTexts }), origin: { snapshot, finding: ruleFinding } };
+}
+
+/** A finding outlives its snapshot, so it keeps what follows from the rows, and not the rows. */
+function stateRowFinding(snapshot: Snapshot, rule: Rule, finding: RowFinding): PlainFinding {
+  const { rows, cure: _cure, missingInput: _missingInput, ...statement } = finding;
+  const severity = finding.severity ?? rule.severity;
+  return {
+    ...statement,
+    ...addRowRemarks(snapshot, finding),
+    ...(severity !== "error" && raiseToRows(snapshot, "hint", rows) !== "hint" && { accountsForRow: true }),
+    ...(severity !== "off" && { severity: raiseToRows(snapshot, severity, rows) }),
+  };
 }
 
 const maxCauseTexts = 100;
@@ -199,8 +251,8 @@ function deferIfPaused(snapshot: Snapshot, finding: UnadvisedDraft): UnadvisedDr
 function downgradeIfVersionDependent(
   snapshot: Snapshot,
   rule: Rule,
-  { severity, detail, advise }: RuleFinding,
-): Partial<Draft & Pick<RuleFinding, "advise">> {
+  { severity, detail, advise }: PlainFinding,
+): Partial<Draft & Pick<PlainFinding, "advise">> {
   if ((severity ?? rule.severity) !== "error") return {};
   const addCaveat = (caveat: string): DetailText => ({ detail: `${detail} (${caveat})`, briefDetail: undefined });
   const crdCaveat = findPendingCrdCaveat(snapshot);

@@ -1,8 +1,10 @@
 /** Turns live fields that the manifest lacks, anywhere in the object, into one finding. */
 
-import { type FieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { restartAnnotationPath } from "../../../shared/ownership/owners/deployers.ts";
+import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { listFieldsHelm3MayRemove } from "../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
@@ -11,7 +13,7 @@ import {
 } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
-import type { RuleFinding } from "./rule.ts";
+import type { RowFinding, RuleFinding } from "./rule.ts";
 import { isFindingSuppressed } from "./suppression.ts";
 
 interface MissingField {
@@ -27,16 +29,26 @@ const maxRelatedPlaces = 10;
 export function locateMissingFields(
   snapshot: Snapshot,
   fields: NonEmptyArray<MissingField>,
-): Pick<RuleFinding, "path" | "fields" | "related"> {
+): Pick<RowFinding, "path" | "fields" | "related" | "rows"> {
   const [, ...otherPlaces] = groupByExistingAncestor(snapshot, fields);
   return {
     path: fields[0].path,
+    rows: findRowsOf(snapshot, fields),
     fields: fields.map(({ path }) => path),
     related: otherPlaces.slice(0, maxRelatedPlaces).map((group) => ({
       path: findExistingPathPrefix(snapshot.object.value, group[0].path, snapshot.kind.type),
       message: `the file lacks ${formatFieldPaths(group)}`,
     })),
   };
+}
+
+/** Places the finding for fields that are missing at one place of the file. */
+export function locateFieldGroup(
+  snapshot: Snapshot,
+  group: NonEmptyArray<MissingField>,
+): Pick<RowFinding, "path" | "fields" | "rows"> {
+  const fields = group.map(({ path }) => path);
+  return { path: group[0].path, ...(fields.length > 1 && { fields }), rows: findRowsOf(snapshot, group) };
 }
 
 /**
@@ -70,7 +82,14 @@ export function selectUnsuppressed<T extends MissingField>(
   fields: readonly T[],
 ): readonly T[] {
   const config = { ignores: snapshot.ignores, text: snapshot.document.text };
-  return groupByExistingAncestor(snapshot, fields).flatMap((group) => {
+  // Version 0.5.0 reported an undone restart at `kind`, so the user's exception may be there.
+  const isIgnoredAtKind = ({ path }: T): boolean =>
+    equalPaths(path, restartAnnotationPath) &&
+    isFindingSuppressed(config, code, ".kind", findDiagnosticRange(snapshot, { path: fieldPath("kind") }).range);
+  return groupByExistingAncestor(
+    snapshot,
+    fields.filter((field) => !isIgnoredAtKind(field)),
+  ).flatMap((group) => {
     const { range } = findDiagnosticRange(snapshot, group[0]);
     const existingLength = findExistingPathPrefix(snapshot.object.value, group[0].path, snapshot.kind.type).length;
     // An ignore entry in the project config may name the missing field itself, or a missing map or list that contains

@@ -24,7 +24,7 @@ export {
 export { adviseOnIgnoreRule, hasPendingEdit } from "./advice/ignoreRule.ts";
 export { isTightenedAfterInstall, isWebhookFailurePolicy } from "./advice/installOnly.ts";
 export { hasPlatformOptOut } from "./advice/platforms.ts";
-export { isSecretData, separateSecretInstruction } from "./advice/secrets.ts";
+export { isSecretData } from "./advice/secrets.ts";
 export { createFindingUnlessSuppressed, doesAnyRuleReportFailure } from "./check.ts";
 export { findCommandHarm, findMigrationHarm } from "./commands/harm.ts";
 export type { Consequence } from "./consequences/consequences.ts";
@@ -53,6 +53,7 @@ export { findUndeployedReason, undeployedFile } from "./deployment/undeployedFil
 export { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 export { unusedFile } from "./deployment/unusedFile.ts";
 export { unusedValue } from "./deployment/unusedValue.ts";
+export { isLeftToItsWriter } from "./ledger/severity.ts";
 export { duplicateItem } from "./lists/duplicateItem.ts";
 export { missingMergeKey } from "./lists/missingMergeKey.ts";
 export { applyConflict, describeConflict } from "./ownership/applyConflict.ts";
@@ -60,6 +61,7 @@ export { controlledObject } from "./ownership/controlledObject.ts";
 export { editedByHand } from "./ownership/editedByHand.ts";
 export { takesOver } from "./ownership/takesOver.ts";
 export { unreadableOwners } from "./ownership/unreadableOwners.ts";
+export { mayHaveOnlyCopied } from "./removals/leftBehind.ts";
 export { losesClaims } from "./removals/losesClaims.ts";
 export { recreatesObject } from "./removals/recreatesObject.ts";
 export { reinstallsRelease } from "./removals/reinstallsRelease.ts";

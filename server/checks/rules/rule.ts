@@ -2,7 +2,9 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { Advice, Finding, FindingStatement, Severity } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { Prediction } from "../../../shared/ownership/prediction/predict.ts";
+import type { SimulatedCure } from "./ledger/simulatedCure.ts";
 
 /**
  * A check that reports findings under one diagnostic code. Each rule's page in docs/rules is generated from its doc
@@ -25,22 +27,42 @@ export type UnitRule = Omit<Rule, "check">;
  * object. A field that the manifest lacks is marked at its nearest ancestor in the manifest, so a rule reports all
  * missing fields of one ancestor in a single finding. `certainty` defaults to certain.
  */
-export interface RuleFinding
-  extends FindingStatement,
-    Pick<Finding, "path">,
-    Partial<Pick<Finding, "managers" | "certainty" | "causePath" | "fields">> {
-  /** Overrides the rule's default severity. */
-  readonly severity?: Severity;
+export type RuleFinding = PlainFinding | RowFinding;
+
+/** A finding that is about no difference between the file and the cluster, such as one about syntax. */
+export interface PlainFinding extends FindingBase {
+  readonly rows?: never;
+  /** The fields that the finding names as invalid, or as the cause of a failure. Their rows need no other finding. */
+  readonly involvedPaths?: readonly FieldPath[];
   /**
    * Computes advice lazily, because it needs simulations. It is not called while a fix or a command is itself being
    * simulated.
    */
-  readonly advise?: () => Advice & Pick<FindingStatement, "forceDamage">;
-  /**
-   * Use this finding's `advice` only if the field has no dispute with another manager. Otherwise the dispute's
-   * resolutions replace it.
-   */
-  readonly yieldsToResolutions?: true;
+  readonly advise?: () => Advice;
+}
+
+/**
+ * A finding about rows of the ledger, which count as reported only through one. It cannot have free advice: that is
+ * printed from its simulated resolutions or its `cure`, or else points to the rule's page.
+ */
+export interface RowFinding extends Omit<FindingBase, FreeAdviceKey>, Readonly<Partial<Record<FreeAdviceKey, never>>> {
+  readonly rows: readonly LedgerRow[];
+  /** Lazy, like `advise`. */
+  readonly cure?: (() => SimulatedCure | undefined) | undefined;
+  /** What the user can tell us to make the finding certain. */
+  readonly missingInput?: "applier" | "completeness" | "release";
+}
+
+type FreeAdviceKey = keyof Advice | "advise" | "adviceWithoutCommand" | "applyWarning";
+
+export type RowStatement = Pick<RowFinding, "verdict" | "detail" | "briefDetail">;
+
+interface FindingBase
+  extends FindingStatement,
+    Pick<Finding, "path">,
+    Partial<Pick<Finding, "managers" | "certainty" | "causePath" | "fields">> {
+  /** Overrides the rule's default severity. The finding's rows may raise it. */
+  readonly severity?: Severity;
   /**
    * Set if the finding is about an unknown input itself, such as a random value or one that the chart rejects. A
    * finding that depends on an unknown input is normally softened, but this finding is not.

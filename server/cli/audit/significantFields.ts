@@ -6,7 +6,7 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalPaths, type FieldPath, field, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { emptySet, has, isEmpty, iteratePaths, leaves, subsetAt } from "../../../shared/fieldpath/set.ts";
 import { isMap } from "../../../shared/fieldpath/value.ts";
-import { type DefaultOrigin, findDefaultOrigin } from "../../../shared/ownership/model/defaults.ts";
+import { type DefaultOrigin, findDefaultOrigin, replicasPath } from "../../../shared/ownership/model/defaults.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import {
   isBookkeepingField,
@@ -39,8 +39,6 @@ export function listEditedPaths(subject: AuditSubject, edit: ManagedFieldsEntry)
       !isDefaultOfKeptEdit(subject, edit, path),
   );
 }
-
-const replicasPath = fieldPath("spec", "replicas");
 
 /**
  * Whether a deployer's entry holds more than what the server set. The request that creates an object also gets all its

@@ -30,6 +30,7 @@ import { printChangedFiles } from "./changedFiles.ts";
 import { listChangeLines } from "./changeLines.ts";
 import { groupFindingsByCause } from "./findingGroups.ts";
 import { createFindingPrinter, formatLocation, type TextOptions } from "./findingText.ts";
+import { listHeldLines } from "./heldLines.ts";
 import { createTextStyles, type TextStyles } from "./textStyles.ts";
 import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
@@ -81,9 +82,13 @@ export function printTextReport(run: PlanRun, options: TextOptions): string {
     blocks.push("More findings have the same cause, a release with two deployers: --verbose shows them");
   const isVerbose = options.isVerbose === true;
   const changeLines = needsShortReport(run.plans) && !isVerbose ? [] : listChangeLines(run.plans, isVerbose);
-  const summary = [...changeLines, ...listVerdictLines(run.plans).map(sanitizeLine), formatSummary(run, styles)].join(
-    "\n",
-  );
+  const heldLines = isVerbose ? listHeldLines(run.plans) : [];
+  const summary = [
+    ...heldLines,
+    ...changeLines,
+    ...listVerdictLines(run.plans).map(sanitizeLine),
+    formatSummary(run, styles),
+  ].join("\n");
   if (needsShortReport(run.plans) && blocks.join("\n\n").split("\n").length > maxLinesOnWrongCluster) {
     const lines = listShortFindings(run.plans, groups, ({ plan, finding }) => formatLocation(run, plan, finding));
     blocks.splice(0, blocks.length, lines.map(sanitizeLine).join("\n"));

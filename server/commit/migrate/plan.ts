@@ -17,13 +17,7 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/text.ts";
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
-import {
-  buildFails,
-  certificateHarm,
-  findMigrationHarm,
-  isSecretData,
-  separateSecretInstruction,
-} from "../../checks/rules/public.ts";
+import { buildFails, certificateHarm, findMigrationHarm, isSecretData } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import { listSentObjects, type SentObject } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
@@ -218,7 +212,8 @@ function toMigratedObject(
   const harm = findMigrationHarm(snapshot, applier, migration.after.object);
   const removesSecretData = removedFields.some(({ path }) => isSecretData(snapshot, path));
   let harmCure = "write the live value into the file";
-  if (removesSecretData) harmCure = `${separateSecretInstruction}, or delete the key yourself`;
+  if (removesSecretData)
+    harmCure = "move the value to a Secret that is not deployed from Git, or delete the key yourself";
   else if (harm === certificateHarm)
     harmCure = "leave it out of the file, and have it injected under a field manager of its own";
   return {

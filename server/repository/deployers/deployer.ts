@@ -266,8 +266,6 @@ export interface MigrationAdvice {
   readonly automaticMigrationNote?: string;
   /** The step that returns the tool to client-side apply, in addition to the undo script. */
   readonly rollbackStep: string;
-  /** How to make a unit let go of an object without deleting it, as a clause. */
-  readonly retirementStep: string;
 }
 
 /** Describes the list of ignore rules in a controller object, such as an Application's `ignoreDifferences`. */

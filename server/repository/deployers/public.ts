@@ -50,6 +50,7 @@ export {
   toObjectSelector,
 } from "./fieldHandover.ts";
 export { parsePathGlob, parseSlashMatchingGlob } from "./globs.ts";
+export { mayPatchSelect } from "./helm/affectedObjects.ts";
 export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";

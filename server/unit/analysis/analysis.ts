@@ -36,7 +36,7 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
-import { combineRequests, mayHaveHiddenDispute, needsBase, requestHistory } from "./historyRequests.ts";
+import { combineRequests, hasRowNeedingHistory, needsBase, requestHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -240,7 +240,7 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     );
     const historyRequest = requestHistory(
       objectSnapshots.flatMap((snapshot, objectIndex) =>
-        snapshot && (indexesNeedingBase.has(objectIndex) || mayHaveHiddenDispute(snapshot)) ? snapshot : [],
+        snapshot && (indexesNeedingBase.has(objectIndex) || hasRowNeedingHistory(snapshot)) ? snapshot : [],
       ),
     );
     const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };

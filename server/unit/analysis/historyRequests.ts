@@ -3,18 +3,24 @@
  * which it decides whether there is one.
  */
 
+import { compareLiveValueWithDefault } from "../../../shared/ownership/model/defaults.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { HistoryRequest } from "../../../shared/ownership/model/history.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { listCopyingEntries } from "../../../shared/ownership/prediction/fields/copiedFields.ts";
-import { listListsHeldByPrograms } from "../../../shared/ownership/prediction/fields/rewrittenLists.ts";
-import { listSharedLeftovers } from "../../../shared/ownership/prediction/fields/sharedLeftovers.ts";
-import {
-  listAdditionsWithoutBase,
-  listUnownedDifferences,
-} from "../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
+import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
+import { listCommitsSinceLastWrite } from "../../../shared/ownership/prediction/history/appliedCommits.ts";
 import { listUnreadRecentCommits } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
-import { findHistoryRequest, readRecordedManifest } from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import {
+  findHistoryRequest,
+  readRecordedManifest,
+  wasInFiles,
+} from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { isLeftToItsWriter, mayHaveOnlyCopied } from "../../checks/rules/public.ts";
 
 /** The findings whose words or fixes depend on what the user changed. */
 const codesNeedingBase: ReadonlySet<string> = new Set([
@@ -24,6 +30,7 @@ const codesNeedingBase: ReadonlySet<string> = new Set([
   "ignored-edit",
   "ignored-field",
   "image-rollback",
+  "left-behind",
   "lost-item",
   "replaces-list",
   "takes-over",
@@ -34,11 +41,37 @@ export function needsBase({ code }: Finding): boolean {
   return codesNeedingBase.has(code);
 }
 
-/** Whether only the file's earlier versions can tell who added or removed a field of this object. */
-export function mayHaveHiddenDispute(snapshot: Snapshot): boolean {
-  if (listCopyingEntries(snapshot).length > 0 || listSharedLeftovers(snapshot).length > 0) return true;
-  if (listListsHeldByPrograms(snapshot).length > 0) return true;
-  return listUnownedDifferences(snapshot).length > 0 && readRecordedManifest(snapshot) === undefined;
+/** Whether the outcome of one of the object's rows depends on the file's earlier versions. */
+export function hasRowNeedingHistory(snapshot: Snapshot): boolean {
+  if (isSimulated(snapshot.live)) return false;
+  return listLedgerRows(snapshot).some(
+    (row) => (row.isChanged || mayBeLostEdit(snapshot, row)) && !isRowInDoubt(snapshot, row),
+  );
+}
+
+/**
+ * Most objects have fields that the file lacks, and a repository that nobody has touched should not wait for Git. So it
+ * is not asked about a field that would get at most a hint, or whose removal managedFields would show.
+ */
+function mayBeLostEdit(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { live } = snapshot;
+  const { path, written, holders } = row;
+  const hasRecord = readRecordedManifest(snapshot) !== undefined;
+  if (written !== undefined) return !hasRecord;
+  if (holders.length === 0)
+    return (
+      !hasRecord &&
+      live.state === "live" &&
+      (live.live.managedFields.length === 0 || compareLiveValueWithDefault(snapshot, path) === "other")
+    );
+  if (
+    isLeftToItsWriter(snapshot, row) ||
+    holders.every((holder) => holder === findAppliersManagedFieldsEntry(snapshot))
+  )
+    return false;
+  if (holders.length > 1 || holders.some((holder) => mayHaveOnlyCopied(snapshot, holder, row))) return true;
+  // A manager takes a field by changing its value, and an item of a set, such as a finalizer, has none to change.
+  return !hasRecord && path.at(-1)?.kind !== "value";
 }
 
 /** Returns the Git history that the snapshots need. Undefined if none needs any, so that Git is not run at all. */
@@ -53,8 +86,27 @@ function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
   // The recent commits are read after the search for the base. They stand in for a base that was not found, and show
   // a list that was removed before the last apply.
   if (request.versions.length > 0) return request;
-  if (listAdditionsWithoutBase(snapshot).length === 0 && listListsHeldByPrograms(snapshot).length === 0) return request;
-  return { ...request, versions: listUnreadRecentCommits(snapshot.committed?.()) };
+  const history = snapshot.committed?.();
+  const rows = listLedgerRows(snapshot).filter((row) => !isRowInDoubt(snapshot, row));
+  if (rows.some((row) => needsRecentCommits(snapshot, row)) && listUnreadRecentCommits(history).length > 0)
+    return { ...request, versions: listUnreadRecentCommits(history) };
+  // Each commit of a chart costs a rendering, so they are read one by one, until one explains the recorded values.
+  const hasUnexplainedRecord =
+    readRecordedManifest(snapshot) !== undefined &&
+    rows.some(({ path, isChanged, theirs = null }) => isChanged && !wasInFiles(snapshot, path, theirs));
+  const unreadIds = hasUnexplainedRecord
+    ? listCommitsSinceLastWrite(snapshot, history).filter((id) => history?.findVersion(id) === undefined)
+    : [];
+  return { ...request, versions: unreadIds.slice(-1) };
+}
+
+function needsRecentCommits(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (row.theirs === undefined)
+    return judgeRow(snapshot, row) === "unattributed" && !wasInFiles(snapshot, row.path, null);
+  if (row.written !== undefined || judgeRow(snapshot, row) !== "differs") return false;
+  return row.holders.some(
+    (holder) => mayHaveOnlyCopied(snapshot, holder, row) || hasDeployedManifest(snapshot, holder),
+  );
 }
 
 export function combineRequests(requests: readonly (HistoryRequest | undefined)[]): HistoryRequest | undefined {

@@ -12,19 +12,19 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
 import { unknownMembershipCaveat } from "../../../shared/ownership/owners/releaseOwnership.ts";
+import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { measureChangeExtent } from "../../../shared/ownership/prediction/fields/changedFields.ts";
 import {
   describeRemovals,
   findPossibleHelm3ReplicaResets,
-  isPartialManifest,
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { unknownLastReleaseCaveat } from "../../../shared/ownership/prediction/fields/unpatchedFields.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findMissingRequiredSecretKey } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import {
   findUnservedVersionOfRelease,
   listFieldsHelm3MayRemove,
+  unknownLastReleaseCaveat,
 } from "../../../shared/ownership/prediction/unreadRelease.ts";
 import { unknownRemovalCaveat } from "../../../shared/ownership/refusals/excludedFields.ts";
 import {
@@ -52,6 +52,7 @@ import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
 import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
+import { listHeldFields } from "./heldFields.ts";
 
 /**
  * Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of
@@ -94,6 +95,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     ...measureExtent(snapshot, action),
+    heldFields: listHeldFields(snapshot),
     comparison: collectComparisonFacts(snapshot, action),
     ...collectControllerSpecs(snapshot),
     ...(snapshot.releaseHistory === "none" && { isReleaseMissing: true }),

@@ -40,7 +40,6 @@ export function findOtherUnits(
     name: nameUnit(unit.deployer, unit.owner.name),
     managers: unit.managers,
     presence: findPresence(sources, object, unit),
-    retirementStep: unit.deployer.migrationAdvice.retirementStep,
   }));
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
+import { isCollection, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
@@ -20,7 +20,6 @@ import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { mayBeDisputed, onlyAddsTo } from "../../checks/resolutions/public.ts";
 import {
   adviseApplyingChartCrds,
-  adviseOnIgnoreRule,
   applyConflict,
   describeConflict,
   editedByHand,
@@ -32,8 +31,14 @@ import {
   unknownField,
 } from "../../checks/rules/public.ts";
 import { getPostRendererFiles } from "../../io/files/public.ts";
-import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
+import {
+  findDeployer,
+  getToolProfile,
+  mayPatchSelect,
+  parseLocatedObjects,
+} from "../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
+import { parseIfValid } from "../../repository/render/public.ts";
 import type { UnitBuild } from "./builds.ts";
 import { canPatchAfterRendering, namePatchesFile } from "./fixes/postRendererEdits.ts";
 import { toTargetObject } from "./fixes/targets.ts";
@@ -75,6 +80,7 @@ const correctionRuleCodes: ReadonlySet<string> = new Set([
 export function isChartNoise(traced: TracedFinding): boolean {
   const { object, snapshot, finding } = traced;
   const { code, severity, managers } = finding;
+  if (finding.accountsForRow) return false;
   if (code === nullValue.code && finding.verdict === "keeps" && isEmptiedByPostRenderer(traced)) return true;
   // Keep the finding if the object's fields are not traced yet (it has a single source). Until then, every field points
   // to the line that names the chart, even a field that the user's own values set.
@@ -97,7 +103,12 @@ function isEmptiedByPostRenderer({ build: { rendering }, object, snapshot, findi
   const keys = toKeyPath(object.value, finding.path, snapshot.kind.type);
   if (keys === undefined || rendering.postRenderer?.state !== "used") return false;
   const patches = rendering.files.get(getPostRendererFiles(rendering.postRenderer.folder).patches);
-  return patches?.includes(`path: ${toJsonPointer(keys)}/`) === true;
+  const [document] = parseIfValid(() => parseLocatedObjects("", patches ?? "")) ?? [];
+  return listAt(document?.value, "patches").some(
+    (entry) =>
+      mayPatchSelect(valueAt(entry, "target"), object.value) &&
+      stringAt(entry, "patch")?.includes(`path: ${toJsonPointer(keys)}/`),
+  );
 }
 
 function keepsChartVersion({ object, live }: Snapshot): boolean {
@@ -122,9 +133,7 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
   if (settlingAdvice !== undefined) return { advice: settlingAdvice };
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
   const detail = conflict && describeChartConflict(snapshot, finding, conflict);
-  const advice = finding.isFromResolutions
-    ? undefined
-    : (adviseOnNulledField(traced) ?? adviseOnHardCodedField(traced));
+  const advice = finding.isFromResolutions ? undefined : adviseOnHardCodedField(traced);
   return { ...(detail !== undefined && { detail, briefDetail: finding.briefDetail }), ...advice };
 }
 
@@ -176,20 +185,6 @@ function adviseOnSettling({ build, object, snapshot, finding }: TracedFinding): 
   const patchMethod = describeHowToPatchChart(build, object);
   const ignoreAdvice = deployer === undefined ? "Ignore the field" : `Ignore the field in ${target}`;
   return `The chart sets this. ${patchMethod === undefined ? ignoreAdvice : `Correct it ${patchMethod}`}`;
-}
-
-/** Returns the advice for a field that the chart sets to null, which deletes a value that other managers have set. */
-function adviseOnNulledField(traced: TracedFinding): Advice | undefined {
-  const { snapshot, finding } = traced;
-  const { code, path, managers, removalResult, verdict } = finding;
-  if (removalResult !== undefined || code !== nullValue.code || verdict !== "changes" || managers.length === 0)
-    return undefined;
-  const method = describeHowToResolveByPatch(traced);
-  const ignoreAdvice = method === undefined ? adviseOnIgnoreRule(snapshot, path) : undefined;
-  if (ignoreAdvice !== undefined) return { advice: ignoreAdvice };
-  return {
-    advice: `To keep that, set it in your values if the chart allows it, or else ${method ?? "in a local copy of the chart"}`,
-  };
 }
 
 /** Whether the template of a remote or packed chart sets a field, and no chart value is known to set any part of it. */

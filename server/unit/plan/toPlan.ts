@@ -101,7 +101,7 @@ export function wordFinding<F extends Finding>(
 }
 
 function wordByFate<F extends Finding>(
-  { fate, hook, action, comparison, findings }: PlannedObject,
+  { fate, hook, action, comparison }: PlannedObject,
   finding: F,
   levels: RuleSettings["levels"],
 ): F | undefined {
@@ -116,9 +116,6 @@ function wordByFate<F extends Finding>(
     case "in-sync":
       if (!verdictsOfChanges.includes(finding.verdict))
         return finding.severity === "error" ? deferAsWarning(finding) : finding;
-      // Drop the finding if an `ignoredEdit` finding gives the same advice. The `ignoredEdit` finding already says what
-      // a later sync overwrites.
-      if (findings.some(({ code, advice }) => code === ignoredEdit.code && advice === finding.advice)) return undefined;
       return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
     case "sync-stopped":
       return fate.when === "later" ? deferAsWarning(finding) : finding;

@@ -6,7 +6,6 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findManualEdits } from "../../../shared/ownership/prediction/fields/manualEdits.ts";
 import {
   formatObjectKey,
   formatOwnerNames,
@@ -15,7 +14,12 @@ import {
 } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { type ChosenField, type OmittedField, selectLiveFields } from "../../checks/fixes/public.ts";
+import {
+  type ChosenField,
+  listValuesSetByHand,
+  type OmittedField,
+  selectLiveFields,
+} from "../../checks/fixes/public.ts";
 import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
@@ -46,7 +50,7 @@ export async function planKeepLiveRewrites(
   // Use `findManualEdits` and not the findings: suppressing a finding does not make a manual edit safe to overwrite.
   const editedObjects = listObjectsOfFile(analysis, scope.file).filter((object) => {
     const snapshot = analysis.getSnapshot(object);
-    return snapshot !== undefined && (pathTexts.length > 0 || findManualEdits(snapshot).length > 0);
+    return snapshot !== undefined && (pathTexts.length > 0 || listValuesSetByHand(snapshot).length > 0);
   });
   await analysis.waitForHistory(scope.file, editedObjects);
   const objects = listScopeObjects(scope);

@@ -107,6 +107,7 @@ export interface ObjectOutcome {
   readonly conflictPaths?: readonly FieldPath[];
   /** Where an update changes the object, if that is known. It means nothing once `action` is another one. */
   readonly changedPaths?: readonly FieldPath[];
+  readonly heldFields?: readonly HeldFields[];
   /** Whether the update changes the pod template. */
   readonly restartsPods?: true;
   /** The reasons why the real result may differ from the predicted `action`. Each becomes a gap of the plan. */
@@ -157,6 +158,13 @@ export interface ObjectOutcome {
   readonly missingKey?: string;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
+}
+
+/** The fields that the same other managers hold, and that the apply leaves although the file differs. */
+export interface HeldFields {
+  readonly holderNames: string;
+  readonly paths: readonly FieldPath[];
+  readonly isInPodTemplate: boolean;
 }
 
 /** How much of an object, or of several, an apply changes or fails on. */

@@ -39,7 +39,7 @@ import type { SchemaType } from "../../schema/model.ts";
 import { getFieldType, getListItemType } from "../../schema/resolve.ts";
 import { typeAtPath } from "../../typed/atPath.ts";
 import { printValidationProblems, validate } from "../../typed/validate.ts";
-import { withDefaults } from "../model/defaults.ts";
+import { replicasPath, withDefaults } from "../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { findImmutableChangeInUpdate } from "../refusals/validation/immutable.ts";
@@ -392,8 +392,6 @@ function predictScaleWrite(target: WriteTarget, live: LiveObject, write: WriteRe
     managedFields,
   };
 }
-
-const replicasPath = fieldPath("spec", "replicas");
 
 /**
  * The server's error for an apply to a custom resource's scale subresource, which passes the conflict check and then

@@ -117,8 +117,6 @@ export interface ManagerAdoptionPolicy {
   readonly followsDryRun?: true;
   /** The explanation shown to the user, such as "Flux removes what kubectl set". */
   readonly because: string;
-  /** The annotation, as `key: value`, with which the deployer leaves an object's entries alone. */
-  readonly optOutAnnotation?: string;
 }
 
 /** The deployer deletes the object and creates it again when an immutable field changes. */
@@ -169,14 +167,10 @@ export interface DeployerAdviceTexts {
   readonly stopReplacing?: string | undefined;
   /** How to leave a field to another manager while the manifest keeps it. */
   readonly ignoreField?: string | undefined;
-  /** What to do instead, if the installed version of the deployer has no such rules. */
-  readonly withoutIgnoreRules?: string | undefined;
   /**
    * How to stop drift correction for a field, which an upgrade still applies. Completes "To leave it to its owner, …".
    */
   readonly ignoreDrift?: string | undefined;
-  /** The field manager under which kubectl's additions stay, if the deployer removes them otherwise. */
-  readonly keptManager?: string | undefined;
   /** How to keep a value that the chart generates at random. Completes "set it in your values, or …". */
   readonly keepGeneratedValue?: string;
   readonly createNamespace?: string;
@@ -194,12 +188,10 @@ export interface DeployerAdviceTexts {
   readonly dryRunCommand?: string;
   /**
    * The annotation that makes the deployer create the object but never update it, such as Flux's `ssa: IfNotPresent`.
-   * It is suggested in place of the configured option `insteadOf`, such as `ssa: Merge`, which cannot keep an atomic
+   * It is offered in place of a configured option such as `ssa: Merge`, which cannot keep an atomic
    * list from being replaced.
    */
-  readonly createOnlyAnnotation?:
-    | { readonly insteadOf: string; readonly label: string; readonly key: string; readonly value: string }
-    | undefined;
+  readonly createOnlyAnnotation?: { readonly label: string; readonly key: string; readonly value: string } | undefined;
 }
 
 /** Whether a deployer prunes a live object that is no longer in its manifests, and how to prevent that. */

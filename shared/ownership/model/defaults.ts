@@ -7,6 +7,7 @@
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printJson } from "../../fieldpath/json.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { fieldPath } from "../../fieldpath/pathElement.ts";
 import {
   fromPlainJson,
   isList,
@@ -434,3 +435,5 @@ function listCausingSiblings(rule: DefaultRule): readonly string[] {
   if ("as" in rule) return [rule.as];
   return "by" in rule ? [rule.by, ...Object.values(rule.cases).flatMap(listCausingSiblings)] : [];
 }
+
+export const replicasPath: FieldPath = fieldPath("spec", "replicas");

@@ -131,6 +131,11 @@ export interface FindingStatement {
   readonly contested?: FieldResolutions | undefined;
   /** The managers whose role is unknown or only guessed, if that may be why no resolution is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
+  /**
+   * Set if the finding accounts for a change that the apply undoes, or an edit that does not arrive, and that is more
+   * than a hint. No later stage may drop it as noise.
+   */
+  readonly accountsForRow?: true;
   /** Set if the apply fails only while a Job still exists that may be gone by now. */
   readonly needsJobToExist?: true;
   /**

@@ -189,8 +189,6 @@ export interface RetirableUnit extends OtherUnit {
    * `lists`: the unit's inventory has the object. `exists`: the unit is in the cluster, but its inventory was not read.
    */
   readonly presence: "lists" | "exists" | "unknown";
-  /** How to make the unit stop managing the object without deleting it, as a clause. */
-  readonly retirementStep: string;
 }
 
 export interface FailedRevision {

@@ -159,9 +159,11 @@ export const restartAnnotationPath: FieldPath = fieldPath(
   restartAnnotation,
 );
 
+export const revisionAnnotation = "deployment.kubernetes.io/revision";
+
 const toolWrittenAnnotationKeys: readonly string[] = [
   restartAnnotation,
-  "deployment.kubernetes.io/revision",
+  revisionAnnotation,
   "deprecated.daemonset.template.generation",
   "kubernetes.io/change-cause",
   lastAppliedAnnotation,

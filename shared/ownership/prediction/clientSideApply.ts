@@ -19,6 +19,7 @@ import { applyStrategicPatch } from "../../clientside/strategicApply.ts";
 import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { printPath } from "../../fieldpath/printPath.ts";
 import {
   difference,
   emptySet,
@@ -43,12 +44,13 @@ import {
 import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
-import { valueAtPath } from "../../typed/atPath.ts";
+import type { SchemaType } from "../../schema/model.ts";
+import { getChildValue, listValueChildren, valueAtPath } from "../../typed/atPath.ts";
 import { extractItems, removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
 import { compareLiveValueWithDefault, wasSentEmpty } from "../model/defaults.ts";
-import { copyFieldsFromLive, listIgnoredPaths } from "../model/ignoredFields.ts";
+import { copyFieldsFromLive, listIgnoredPaths, removeFieldsAt } from "../model/ignoredFields.ts";
 import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../model/stringData.ts";
 import { getTrackingLabelManager, isMetadataAddedByManager } from "../owners/deployers.ts";
@@ -75,10 +77,18 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
   const unknownFieldErrors = dropsUnknownFields(snapshot)
     ? findValidationErrors(snapshot).filter(({ kind }) => kind === "undeclared")
     : [];
+  const directivePaths = isBuiltIn ? listLeftDirectives(patchResult.value, liveObject, kind.type, []) : [];
+  if (directivePaths[0] !== undefined && !dropsUnknownFields(snapshot))
+    return {
+      verdict: "refused",
+      code: 400,
+      message: `strict decoding error: unknown field "${printPath(directivePaths[0])}"`,
+    };
+  const patchedObject = removeFieldsAt(patchResult.value, directivePaths, kind.type);
   const withoutUnknownFields =
     unknownFieldErrors.length === 0
-      ? patchResult.value
-      : removeItems(patchResult.value, fieldSetFromPaths(unknownFieldErrors.map(getValidationErrorPath)), kind.type);
+      ? patchedObject
+      : removeItems(patchedObject, fieldSetFromPaths(unknownFieldErrors.map(getValidationErrorPath)), kind.type);
   const normalizedObject = (isBuiltIn ? normalizeAsServerStores : normalizeCustomResourceMetadata)(
     withoutUnknownFields,
     liveObject,
@@ -111,6 +121,19 @@ export function applyClientSide(snapshot: Snapshot, live: LiveObject): ApplyOutc
       return managedFields;
     },
   };
+}
+
+/**
+ * Lists the patch directives that are left in a patched object. The server appends an item that the live list lacks as
+ * it is, with the directives for the edits that the user has made inside it.
+ */
+function listLeftDirectives(value: Value, live: Value | undefined, type: SchemaType, path: FieldPath): FieldPath[] {
+  if (value === live) return [];
+  return listValueChildren(value, type).flatMap(({ element, value: child, type: childType }) => {
+    if (childType !== undefined)
+      return listLeftDirectives(child, live && getChildValue(live, element, type), childType, [...path, element]);
+    return element.kind === "field" && element.name.startsWith("$") ? [[...path, element]] : [];
+  });
 }
 
 /** The field manager that the server records for the applier's patch or replace. */

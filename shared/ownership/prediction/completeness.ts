@@ -25,8 +25,8 @@ import { readLastSentManifest } from "./clientSideApply.ts";
 /**
  * Finds the fields that the applier sent last time. For a server-side apply they come from the applier's managedFields
  * entry. For a client-side apply they come from the last-applied configuration, because the entry also includes server
- * defaults. For a replace, the fields of all managers count, except those of controllers, which write their fields
- * again afterwards.
+ * defaults. For a replace, the fields of all managers count, except those of controllers, which were never in a
+ * manifest.
  */
 export function findPreviouslySentFields(
   snapshot: Snapshot,
@@ -56,17 +56,23 @@ export function findPreviouslySentFields(
  * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write
  * some that appear in no file.
  */
-export function listOwnedPathsNotInManifest(
+function listOwnedPathsNotInManifest(
   snapshot: Snapshot,
   ownerEntry: Pick<ManagedFieldsEntry, "manager" | "fields">,
 ): readonly FieldPath[] {
   const manifestFields = getManifestFields(snapshot);
   return [...iteratePaths(leaves(difference(ownerEntry.fields, manifestFields)))].filter(
     (path) =>
-      !isMetadataAddedByManager(ownerEntry.manager, path, snapshot.policy) &&
-      !hasAtOrBelow(manifestFields, path) &&
-      !isAtOrBelowPlaceholder(snapshot, path) &&
-      !wasSentEmpty(snapshot, path),
+      !isMetadataAddedByManager(ownerEntry.manager, path, snapshot.policy) && isOmittedFromManifest(snapshot, path),
+  );
+}
+
+/** Whether the manifest says nothing of a live field, not even by a null or a placeholder. An empty map is no field. */
+export function isOmittedFromManifest(snapshot: Snapshot, path: FieldPath): boolean {
+  return (
+    !hasAtOrBelow(getManifestFields(snapshot), path) &&
+    !isAtOrBelowPlaceholder(snapshot, path) &&
+    !wasSentEmpty(snapshot, path)
   );
 }
 
@@ -116,6 +122,11 @@ export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "part
       : "complete";
   },
 );
+
+/** Whether the field manager sends, or may send, more than the manifest. */
+export function isPartialManifest(snapshot: Snapshot): boolean {
+  return getManifestCompleteness(snapshot) !== "complete";
+}
 
 /** The snapshot on the assumption that the manifest is all that its field manager applies. Memoized. */
 export const assumeCompleteManifest: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {

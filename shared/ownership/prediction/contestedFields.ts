@@ -1,23 +1,22 @@
 /** Lists the fields of other managers that an apply conflicts on, or takes from them silently. */
 
-import { withoutManagedFields } from "../../apply/liveObject.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { isListMergedByPatch } from "../../clientside/patching.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
-import { has, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
-import { compare } from "../../typed/compare.ts";
 import { memoize } from "../../util/collections.ts";
 import { findNotationDifferences } from "../model/compareValues.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { getManagerDisplayName } from "../owners/managers.ts";
 import { argoDefaultManager, argoManager } from "../owners/managerTable.ts";
-import { isEntryOfApplier, isSelfConflict, readLastAppliedObject } from "../owners/owners.ts";
+import { isEntryOfApplier, readLastAppliedObject } from "../owners/owners.ts";
 import { getClientSideToolName } from "./clientSideApply.ts";
 import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
+import type { LedgerRow } from "./ledger/rows.ts";
+import { listLedgerRows } from "./ledger/rows.ts";
 import { maySendLiveValue } from "./placeholderValues.ts";
 import { type FieldConflict, predict } from "./predict.ts";
 
@@ -34,37 +33,42 @@ function findOverwrittenFields(snapshot: Snapshot): readonly FieldConflict[] {
   const { applier } = snapshot;
   if (!applier.decided || predict(snapshot).verdict === "refused") return [];
   if (applier.with !== "server-side") return findOverwrittenByPatch(snapshot);
-  if (applier.force !== true || snapshot.live.state === "absent") return [];
-  const { conflicts } = predict({ ...snapshot, applier: { ...applier, force: false } });
-  const isOwn = (entry: ManagedFieldsEntry): boolean =>
-    isSelfConflict(snapshot, [entry]) || (applier.manager === argoManager && entry.manager === argoDefaultManager);
-  return conflicts.filter(({ managers }) => !managers.every(isOwn));
+  if (applier.force !== true) return [];
+  return listLedgerRows(snapshot).flatMap(({ conflict }) =>
+    conflict !== undefined && listOtherHolders(snapshot, { holders: conflict.managers }).length > 0 ? conflict : [],
+  );
 }
 
-/** Finds the fields that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */
+/** A row's holders apart from this deployer, under any of its names. */
+export function listOtherHolders(
+  snapshot: Snapshot,
+  { holders }: Pick<LedgerRow, "holders">,
+): readonly ManagedFieldsEntry[] {
+  const { applier, names } = snapshot;
+  // Compare display names too, because Argo CD writes RBAC roles under a second field manager name.
+  const isSameTool = (entry: ManagedFieldsEntry): boolean =>
+    applier.decided && applier.with === "server-side"
+      ? applier.manager === argoManager && entry.manager === argoDefaultManager
+      : entry.subresource === "" && getManagerDisplayName(entry, names) === getClientSideToolName(applier, names);
+  return holders.filter((entry) => !isEntryOfApplier(snapshot, entry) && !isSameTool(entry));
+}
+
+/** Selects the rows that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */
 function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
-  const { applier, live, names, object, kind } = snapshot;
+  const { live, object, kind } = snapshot;
   const { result } = predict(snapshot);
   if (live.state !== "live" || result === undefined) return [];
-  // Compare display names too, because Argo CD writes RBAC roles under a second field manager name.
-  const otherManagerEntries = live.live.managedFields.filter(
-    (entry) =>
-      !isEntryOfApplier(snapshot, entry) &&
-      getManagerDisplayName(entry, names) !== getClientSideToolName(applier, names),
-  );
-  if (otherManagerEntries.length === 0) return [];
-  const { modified, removed } = compare(withoutManagedFields(live.live.object), result.object, kind.type);
   const overwrittenByPath = new Map<string, FieldConflict>();
-  for (const leaf of [...iteratePaths(leaves(modified)), ...iteratePaths(leaves(removed))]) {
-    const managers = otherManagerEntries.filter((entry) => has(entry.fields, leaf));
-    const path = findOverwritingPath(snapshot, leaf);
+  for (const row of listLedgerRows(snapshot).filter(({ isChanged }) => isChanged)) {
+    const managers = listOtherHolders(snapshot, row);
+    const path = managers.length === 0 ? undefined : findOverwritingPath(snapshot, row.path);
     if (path === undefined) continue;
     const liveValue = valueAtPath(live.live.object, path, kind.type);
     const storedValue = valueAtPath(result.object, path, kind.type);
     // An empty string is not stored, but still overwrites the live value.
     const sentValue =
       storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
-    if (managers.length === 0 || maySendLiveValue(snapshot, path, liveValue, managers)) continue;
+    if (maySendLiveValue(snapshot, path, liveValue, managers)) continue;
     if (liveValue === undefined || sentValue === undefined) continue;
     const lastApplied = valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type);
     if (onlyAddsNewKeys(liveValue, sentValue, lastApplied)) continue;

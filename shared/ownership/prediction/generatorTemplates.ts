@@ -5,6 +5,7 @@
 import { equalValues } from "../../fieldpath/compare.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { fromPlainJson, isList, isMap, mapValues, type Value, valueAt } from "../../fieldpath/value.ts";
+import { withValueAtKeyPath } from "../../manifest/setValue.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import type { FieldValueChange } from "../wording/changeText.ts";
 import { readLastSentManifest } from "./clientSideApply.ts";
@@ -29,6 +30,14 @@ export function overwritesOnlyEmptyTemplates(
   return appliedGenerators.some(
     (generators) => generators !== undefined && equalValues(withoutEmptyTemplates(generators), liveGenerators),
   );
+}
+
+/** An ApplicationSet without the empty templates, which are only Argo CD's notation for none. */
+export function withoutEmptyGeneratorTemplates(object: Value): Value {
+  const generators = valueAt(object, "kind") === "ApplicationSet" ? valueAt(object, "spec", "generators") : undefined;
+  return generators === undefined
+    ? object
+    : withValueAtKeyPath(object, ["spec", "generators"], withoutEmptyTemplates(generators));
 }
 
 function withoutEmptyTemplates(value: Value): Value {

@@ -100,6 +100,22 @@ export const predictWithoutDeployerSteps: (snapshot: Snapshot) => Prediction = m
   computePrediction(snapshot, getSentObject(snapshot), (_, live) => live),
 );
 
+/**
+ * The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing.
+ */
+export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
+  const { verdict, predictWithForce, result } = predict(snapshot);
+  if (verdict === "refused") {
+    const retrySnapshot = dropRefusedFields(snapshot);
+    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused"
+      ? undefined
+      : predictObjectAfterApply(retrySnapshot);
+  }
+  if (verdict !== "conflict" || predictWithForce === undefined) return result?.object;
+  const outcome = predictWithForce();
+  return outcome.verdict === "accepted" ? outcome.object : undefined;
+}
+
 function computePrediction(
   snapshot: Snapshot,
   config: Value,

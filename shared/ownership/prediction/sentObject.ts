@@ -35,7 +35,7 @@ import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } fro
 import { removeFieldsAt, withIgnoredFieldsFromLive } from "../model/ignoredFields.ts";
 import type { LiveObject, LiveSource, Snapshot } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
-import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../owners/deployers.ts";
+import { getTrackingLabelManager, isEntryAdoptedByApplier, isMetadataAddedByManager } from "../owners/deployers.ts";
 import { findAppliersManagedFieldsEntry } from "../owners/owners.ts";
 import { listHelmReleaseMetadata } from "../owners/releaseOwnership.ts";
 import { findValidationErrors, isDroppedByGoType } from "./schemaProblems.ts";
@@ -155,6 +155,11 @@ function withResolvedNamespace(snapshot: Snapshot): Value {
   return namespace === undefined
     ? manifest
     : new Map(manifest).set("metadata", new Map(metadata).set("namespace", namespace));
+}
+
+/** Whether the path is a label or annotation with which this deployer tracks its objects. */
+export function isAddedByDeployer({ applier, policy }: Snapshot, path: FieldPath): boolean {
+  return applier.decided && isMetadataAddedByManager(getTrackingLabelManager(applier), path, policy);
 }
 
 /** Adds the tracking labels and annotations that the deployer set before, with their previous values. */

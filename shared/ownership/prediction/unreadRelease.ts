@@ -1,19 +1,22 @@
 /** Finds signs in a live object that the prediction depends on Helm's last release, when that release was not read. */
 
-import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
-import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
+import { isSatisfiedByLive } from "../../fieldpath/compare.ts";
+import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { valueAt } from "../../fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
+import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { findBundledKind, isBuiltInKind } from "../../schema/bundled.ts";
-import { valueAtPath } from "../../typed/atPath.ts";
 import { compareLiveValueWithDefault } from "../model/defaults.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
-import { getTrackingLabelManager, isMetadataAddedByManager, restartAnnotationPath } from "../owners/deployers.ts";
+import { isMetadataAddedByManager, restartAnnotationPath } from "../owners/deployers.ts";
 import { getManagerTool, isHelmManager } from "../owners/managers.ts";
 import { getManagerRole } from "../owners/roles.ts";
-import { listOwnedPathsNotInManifest } from "./completeness.ts";
-import { findDroppedFields, predictObjectAfterApply } from "./fields/droppedFields.ts";
+import { isOmittedFromManifest } from "./completeness.ts";
+import type { LedgerRow } from "./ledger/rows.ts";
+import { listLedgerRows, listOmittedRows } from "./ledger/rows.ts";
+import { predict } from "./predict.ts";
+import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 
 function isInUnreadRelease({ applier, live, policy, released }: Snapshot): boolean {
   if (!applier.decided || released !== undefined || (applier.with !== "helm3" && policy?.release === undefined))
@@ -50,22 +53,25 @@ export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean)
       (role !== "controller" || (isChanged && getManagerTool(entry.manager) !== "kubernetes"))
     );
   };
-  const knownRemovals = findDroppedFields(snapshot).removed.map(({ path }) => path);
-  // Fields that the apply removes in any case, such as the keys below a null, do not depend on the last release and are
-  // filtered out.
-  const objectAfter = predictObjectAfterApply(snapshot);
-  return live.live.managedFields
-    .filter(mayHaveTakenFields)
-    .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
-    .filter((path) => ![...neverRenderedPaths, ...knownRemovals].some((other) => isAtOrBelow(path, other)))
-    .filter((path) => !isMetadataAddedByManager(getTrackingLabelManager(applier), path))
-    .filter((path) => objectAfter === undefined || valueAtPath(objectAfter, path, kind.type) !== undefined)
-    .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other")
-    .map((path) => (endsInMergeKey(path) ? path.slice(0, -1) : path));
+  return (
+    listOmittedRows(snapshot)
+      // What the apply removes in any case, such as the keys below a null, does not depend on the last release.
+      .filter(
+        ({ path, isChanged, holders }) =>
+          !isChanged &&
+          holders.some((entry) => mayHaveTakenFields(entry) && !isMetadataAddedByManager(entry.manager, path)),
+      )
+      .map(({ path }) => path)
+      .filter(
+        (path) =>
+          isOmittedFromManifest(snapshot, path) && !neverRenderedPaths.some((other) => isAtOrBelow(path, other)),
+      )
+      .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other")
+      .map((path) => (endsInMergeKey(path) ? path.slice(0, -1) : path))
+  );
 }
 
 const neverRenderedPaths: readonly FieldPath[] = [
-  lastAppliedPath,
   fieldPath("status"),
   fieldPath("metadata", "finalizers"),
   fieldPath("metadata", "ownerReferences"),
@@ -87,4 +93,33 @@ export function findUnservedVersionOfRelease(snapshot: Snapshot): string | undef
       ? findBundledKind(apiVersion, object.kind) === undefined
       : kind.served?.includes(apiVersion) === false;
   return versions.includes(object.apiVersion) ? undefined : versions.find(isUnserved);
+}
+
+export const unknownLastReleaseCaveat =
+  "Helm 3 patches a custom resource only where the chart changed, and the last release was not read";
+
+/**
+ * Whether the row still differs from the file because Helm 3 patches a custom resource only with the difference between
+ * two releases.
+ */
+export function isLeftUnpatched(snapshot: Snapshot, { path, written, result, isUnmet }: LedgerRow): boolean {
+  const { applier, object, kind, policy } = snapshot;
+  if (!applier.decided || applier.with !== "helm3" || policy?.correctsDrift || isBuiltInKind(object)) return false;
+  if (!isUnmet || written === undefined || isSatisfiedByLive(written, result) || predict(snapshot).result === undefined)
+    return false;
+  const isInvalid = findValidationErrors(snapshot).some((error) => pathsOverlap(path, getValidationErrorPath(error)));
+  return !isInvalid && !hasPlaceholderAtOrBelow(object, path, kind.type);
+}
+
+/**
+ * Returns the snapshot under the assumption that Helm's unread last release had none of the chart's values, so that
+ * Helm 3's patch sends them all. Undefined if that makes no difference.
+ */
+export function assumeChartValuesAreNew(snapshot: Snapshot): Snapshot | undefined {
+  if (snapshot.released !== undefined || !listLedgerRows(snapshot).some((row) => isLeftUnpatched(snapshot, row)))
+    return undefined;
+  const identity = new Map(
+    ["apiVersion", "kind", "metadata"].map((key) => [key, valueAt(snapshot.object.value, key) ?? null]),
+  );
+  return { ...snapshot, released: identity };
 }

@@ -16,7 +16,6 @@ import {
   unknownMembershipCaveat,
 } from "../owners/releaseOwnership.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../prediction/fields/missingIgnoredFields.ts";
-import { assumeChartValuesAreNew, unknownLastReleaseCaveat } from "../prediction/fields/unpatchedFields.ts";
 import { listRefusedPaths, type Prediction, predict } from "../prediction/predict.ts";
 import {
   findFatalValidationErrors,
@@ -24,6 +23,7 @@ import {
   isServerSideOrUnknownApplier,
 } from "../prediction/schemaProblems.ts";
 import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/unknownInputs.ts";
+import { assumeChartValuesAreNew, unknownLastReleaseCaveat } from "../prediction/unreadRelease.ts";
 import { findQuotaRefusals } from "./admission/objectQuotas.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./excludedFields.ts";

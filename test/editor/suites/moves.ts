@@ -97,7 +97,7 @@ export const run: () => Promise<void> = suite({
     await showsVerdict("will succeed");
     await pictures("retire-review");
     await showsInReview("data.skipLogin");
-    await showsInReview("terraform state rm");
+    await showsInReview("first make it let go");
     assert.match(await acceptReviewAndCopy("Copy the command"), /^kubectl patch configmap\/flags /);
   },
 });

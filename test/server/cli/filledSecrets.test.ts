@@ -148,6 +148,6 @@ test("Flux deletes a key that was added with kubectl", async () => {
     cwd: folderWith({ ".git/HEAD": "", ...files }).root,
   });
   expect(expectSafe(stdout)).toMatchObject([
-    { code: "removes-field", advice: expect.stringContaining("not deployed from Git") },
+    { code: "removes-field", advice: expect.stringContaining("docs/rules/removes-field.md") },
   ]);
 });

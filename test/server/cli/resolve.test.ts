@@ -327,9 +327,9 @@ test("a take-over starts with the step that keeps the former deployer from delet
     .replace('"subresource":"scale",', "");
   const { root } = folderWith({ "web.yaml": shop.manifest, "live.json": liveJson });
   const line = "resolve -f web.yaml --live live.json --field-manager team-cd --server-side --choose replicas=take-over";
-  expect((await cli(line, { cwd: root })).stdout).toMatch(/"terraform state rm".*\n +\d\. To take over from Terraform/);
+  expect((await cli(line, { cwd: root })).stdout).toMatch(/first make it let go.*\n +\d\. To take over from Terraform/);
   const { steps } = JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout);
-  expect(steps).toMatchObject([{ kind: "command", prerequisites: [expect.stringContaining("terraform state rm")] }]);
+  expect(steps).toMatchObject([{ kind: "command", prerequisites: [expect.stringContaining("first make it let go")] }]);
   const questions: string[] = [];
   await cli(line, { cwd: root, ask: async (question) => void questions.push(question) });
   expect(questions).toEqual([expect.stringContaining("Write the patches of the commands to ownership-patches/?")]);

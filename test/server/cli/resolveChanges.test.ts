@@ -267,7 +267,7 @@ describe("a take-over that deletes the field of another finding", () => {
     );
 
   test("answers that question too", async () => {
-    const { code, stdout } = await setUpLeftover().run("resolve --write", answering("1"));
+    const { code, stdout } = await setUpLeftover().run("resolve --write", answering("2"));
     expect(stdout).toMatch(/\(1\/2\) .*mode.*\n(?:.*\n)+ +deletes data\.debug/);
     expect(stdout).not.toContain("(2/2)");
     expect(code).toBe(0);

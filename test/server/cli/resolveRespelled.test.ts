@@ -51,14 +51,14 @@ test.each([
   ["a duration", ["2", { timeout: "90m" }], ["2", { timeout: "1h30m0s" }]],
   ["a quantity, and zero values", ["2000m", { paused: false }], ["2", { retry: {} }]],
 ] as const)(
-  "a merge keeps the user's edit, takes the notation of %s, and holds",
+  "a merge keeps the user's edit, takes the notation of %s, and promises no more",
   async (_, [cpu, rest], [liveCpu, liveRest]) => {
     const { run, readTask, recommended, nextApply } = await play({
       base: task("encoder:1", cpu, rest),
       mine: task("encoder:2", cpu, rest),
       theirs: task("encoder:1", liveCpu, liveRest),
     });
-    expect([recommended, nextApply.merge]).toEqual(["merge", "holds"]);
+    expect([recommended, nextApply.merge]).toEqual(["merge", "contestedIfRewritten"]);
     expect(nextApply["keep-mine"]).not.toBe("holds");
     expect((await run("resolve --yes --write")).stdout).toContain("Apply once with --force-conflicts");
     expect(readTask()).toEqual(task("encoder:2", liveCpu, liveRest));
@@ -73,10 +73,10 @@ test("check names the respelled value", async () => {
   expect(stdout).toContain('write cpu as "2", then apply once with --force-conflicts');
 });
 
-test("force holds once the file has their notation", async () => {
+test("force is recommended once the file has their notation", async () => {
   const history = { ...edited, base: task("encoder:1", "2000m"), mine: task("encoder:2", "2") };
   const { recommended, nextApply } = await play(history);
-  expect([recommended, nextApply["keep-mine"]]).toEqual(["keep-mine", "holds"]);
+  expect([recommended, nextApply["keep-mine"]]).toEqual(["keep-mine", "contestedIfRewritten"]);
 });
 
 test("without a base nothing is recommended, and the merge keeps the user's values in their notation", async () => {
@@ -113,7 +113,7 @@ test.each([
 });
 
 test.each([
-  ["holds if they only dropped a zero value", { paused: false }, {}, /^holds$/],
+  ["holds until they write again if they only dropped a zero value", { paused: false }, {}, /^contestedIfRewritten$/],
   ["does not hold if they changed a value too", { paused: false, shards: 1 }, { shards: 4 }, /^contested/],
 ])("taking theirs %s", async (_, rest, liveRest, expected) => {
   const base = task("encoder:1", "2", rest);

@@ -30,8 +30,13 @@ test("a list that a commit removed is reported, with the command that removes it
 
 test.each([
   ["that the file never had", { size: 2 }, [step]],
-  ["that the controller has changed", { size: 1, steps: [step] }, [{ ...step, image: "tools:2" }]],
   ["that the controller has filled", { size: 1, steps: [] }, [step]],
 ])("a list %s is the controller's", async (_, committedSpec, liveSteps) => {
   expect(await check(committedSpec, liveSteps)).toContain("no findings");
+});
+
+test("a removed list that the controller has changed is reported without a command", async () => {
+  const stdout = await check({ size: 1, steps: [step] }, [{ ...step, image: "tools:2" }]);
+  expect(stdout).toMatch(/information: Apply won't delete steps.*\[keeps-field\]/);
+  expect(stdout).not.toContain("kubectl patch");
 });

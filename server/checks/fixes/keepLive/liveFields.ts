@@ -10,24 +10,31 @@ import { type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../../.
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isMap, isTruthy, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../../../shared/manifest/placeholders.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
+import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
-import { isDeployerMetadata, restartAnnotation } from "../../../../shared/ownership/owners/deployers.ts";
+import {
+  isBookkeepingField,
+  isDeployerMetadata,
+  restartAnnotation,
+} from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
-import { findManualEdits } from "../../../../shared/ownership/prediction/fields/manualEdits.ts";
+import { findLeftovers, getValueToKeep } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import {
   type DifferingField,
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { readRecordedManifest } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { chooseLiveValue, type LiveChoice, type LiveField } from "./liveChoice.ts";
@@ -165,11 +172,34 @@ function describeOtherOrigin(
     : undefined;
 }
 
+/** The ledger's values that an edit by hand holds and that belong in a file: the changed ones, then the added ones. */
+export function listValuesSetByHand(snapshot: Snapshot): readonly DifferingField[] {
+  const { object, kind } = snapshot;
+  const changedRows = listLedgerRows(snapshot).filter(({ path, written, mine, theirs, holders }) => {
+    if (written === undefined || theirs === undefined || isSameStoredValue(snapshot, path, mine, theirs)) return false;
+    if (isDeployerMetadata(path) || isBookkeepingField(path) || findIgnoredField(snapshot, path)?.isApplied === false)
+      return false;
+    return (
+      holders.some((holder) => getManagerRole(snapshot, holder) === "hand") &&
+      !mayResolveToLiveValue(object, path, kind.type, theirs)
+    );
+  });
+  const additions = findLeftovers(snapshot).filter(({ role }) => role === "hand");
+  return [
+    ...changedRows.map(({ path, written, theirs }) => ({ path, before: written, after: theirs })),
+    ...additions.map((leftover) => ({
+      path: leftover.path,
+      before: undefined,
+      after: getValueToKeep(snapshot, leftover),
+    })),
+  ];
+}
+
 function listHandEdits(snapshot: Snapshot): readonly LiveField[] {
   const { live } = snapshot;
   if (live.state !== "live") return [];
-  return findManualEdits(snapshot)
-    .flatMap((edit) => split(snapshot, { path: edit.path, before: edit.sent, after: edit.live }))
+  return listValuesSetByHand(snapshot)
+    .flatMap((difference) => split(snapshot, difference))
     .filter(({ path, before }) => before !== undefined || !isToolMetadata(path))
     .flatMap((difference) => toLiveField(snapshot, live.live, difference));
 }

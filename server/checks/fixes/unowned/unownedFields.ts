@@ -17,8 +17,8 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts";
 import { classifyManager, getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { listContestedFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { isRequiredField } from "../../../../shared/ownership/prediction/withoutField.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import {

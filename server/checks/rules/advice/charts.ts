@@ -1,8 +1,5 @@
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Advice } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
-import { isSecretData, separateSecretInstruction } from "./secrets.ts";
 
 /**
  * Whether the object is rendered from a Helm release's chart, so that advice must refer to values rather than to "the
@@ -13,10 +10,7 @@ export function isFromChart({ rendered, policy }: Snapshot): boolean {
 }
 
 /** How to keep a field that the apply does not send, such as "add it to the file". */
-export function adviseAddingField(snapshot: Snapshot, pronoun: string, path: FieldPath): string {
-  if (isSecretData(snapshot, path)) return separateSecretInstruction;
-  if (isInjectedCertificate(snapshot, path))
-    return "inject the certificate again after the apply, under a field manager of its own";
+export function adviseAddingField(snapshot: Snapshot, pronoun: string): string {
   return isFromChart(snapshot) ? `set ${pronoun} in your values if the chart allows` : `add ${pronoun} to the file`;
 }
 

@@ -16,7 +16,7 @@ import {
 } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
-import { formatList } from "../../../../shared/util/text.ts";
+import { pointToGuide } from "./guides.ts";
 
 export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
   const conflict = findContestedField(snapshot, path)?.conflict;
@@ -45,25 +45,15 @@ export function adviseOnIgnoreRule(snapshot: Snapshot, path: FieldPath): string 
   return hasItems ? `${advice}. No edit of ${formatShortFieldPath(path)} is applied from then on` : advice;
 }
 
-/**
- * Advises replacing a `managedFieldsManagers` ignore rule with one for single fields. Undefined unless that rule hides
- * an edit of this list.
- */
+/** Points to the guide on narrower rules. Undefined unless a `managedFieldsManagers` rule hides an edit of this list. */
 export function adviseNarrowingIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
   const list = findListIgnoredForManager(snapshot, path);
-  return list === undefined || list.edit === "none" ? undefined : describeNarrowerRule(snapshot, list);
+  return list === undefined || list.edit === "none" ? undefined : pointToGuide("rules/ignored-edit");
 }
 
-export function describeNarrowerRule(snapshot: Snapshot, { managers, narrowerPaths }: ListIgnoredForManager): string {
-  const ownerNames = formatOwnerNames(snapshot, managers);
-  const managerNames = formatList([...new Set(managers.map(({ manager }) => manager))]);
-  const rule =
-    narrowerPaths.length === 0
-      ? `jqPathExpressions for only the fields that ${ownerNames} sets`
-      : `jqPathExpressions: [${narrowerPaths.map((jqPath) => `'${jqPath}'`).join(", ")}]`;
-  const sync =
-    snapshot.policy?.ignore?.liveValuePatchType === "none"
-      ? "The sync of your edit then"
-      : "RespectIgnoreDifferences=true keeps the whole list under any rule, so sync this object once without it, which";
-  return `Replace ${managerNames} in managedFieldsManagers with ${rule}. ${sync} resets what ${withVerbSet(ownerNames)}`;
+/** Names what the managers have changed in the list, as a narrower ignore rule would. Empty if that is not known. */
+export function mentionChangedParts(snapshot: Snapshot, { managers, narrowerPaths }: ListIgnoredForManager): string {
+  if (narrowerPaths.length === 0) return "";
+  const expressions = narrowerPaths.map((jqPath) => `'${jqPath}'`).join(", ");
+  return `. What ${withVerbSet(formatOwnerNames(snapshot, managers))} is only jqPathExpressions: [${expressions}]`;
 }

@@ -115,7 +115,7 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
  * A removed field that still has its last applied value is left out. Others only share it, so its removal may be an
  * edit that the user wants to arrive.
  */
-const listFieldsForOwners = memoize((snapshot: Snapshot): readonly FieldPath[] => {
+export const listFieldsForOwners: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   const overwritten = listOverwrittenFields(snapshot)
     .filter(({ managers }) => areAllAutomaticWriters(snapshot, managers))
     .map(({ path, managers }) => ({ path, others: managers }));

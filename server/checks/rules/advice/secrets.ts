@@ -65,6 +65,3 @@ export function isEmptySecretValue(value: Value | undefined): boolean {
 export function isSecretData({ object }: Pick<Snapshot, "object">, path: FieldPath): boolean {
   return object.kind === "Secret" && ["data", "stringData"].some((name) => isAtOrBelow(path, fieldPath(name)));
 }
-
-/** The advice for a Secret's key, in place of the usual advice to write the live value into the file. */
-export const separateSecretInstruction = "move the value to a Secret that is not deployed from Git";

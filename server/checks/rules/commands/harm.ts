@@ -14,9 +14,8 @@ import {
   type Snapshot,
 } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { listInjectedCertificates } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
-import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { predict, predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";

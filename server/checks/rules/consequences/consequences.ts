@@ -40,6 +40,7 @@ import {
 } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { templateGenerationPath } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../../shared/typed/atPath.ts";
@@ -206,12 +207,6 @@ function findAllocatedNodePorts(
     },
   );
 }
-
-export const templateGenerationPath: FieldPath = fieldPath(
-  "metadata",
-  "annotations",
-  "deprecated.daemonset.template.generation",
-);
 
 /**
  * Predicts the change of a DaemonSet's template generation annotation, which the API server increments whenever the pod

@@ -48,6 +48,7 @@ export const excludedField: Rule = {
         report({
           path,
           fields: [path, stays],
+          involvedPaths: [stays],
           verdict: "failsIf",
           severity: "warning",
           detail,
@@ -75,6 +76,7 @@ export const excludedField: Rule = {
         verdict: "fails",
         detail: `${sentField} can't be combined with ${liveField}, which stays in the cluster (${reason})`,
         managers: keepers,
+        involvedPaths: [stays],
         advise() {
           const retirement = planExclusionRetirement(snapshot, path);
           const cure = retirement && adviseRetirement(snapshot, retirement);

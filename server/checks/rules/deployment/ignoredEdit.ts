@@ -10,10 +10,11 @@ import {
   findListIgnoredForManager,
   type ListIgnoredForManager,
 } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { describeNarrowerRule } from "../advice/ignoreRule.ts";
+import { mentionChangedParts } from "../advice/ignoreRule.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
@@ -25,7 +26,7 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * information if no earlier version of the file shows whose change the difference is.
  *
  * What to do: sync by hand, or take the field out of `ignoreDifferences`. Replace a rule for a manager with
- * `jqPathExpressions` for the fields that it sets.
+ * `jqPathExpressions` for the fields that it sets, which the finding names. The sync of your edit then resets them.
  */
 export const ignoredEdit: Rule = {
   code: "ignored-edit",
@@ -40,11 +41,14 @@ export const ignoredEdit: Rule = {
           path,
           verdict: "note",
           detail: `This edit of ${formatShortFieldPath(path)} starts no sync, since ignoreDifferences covers it. It waits for a change of ${isSkipped ? "this object" : "something else"}`,
-          advice: `To apply it now, ${isSkipped ? "" : "sync by hand, or "}take it out of ignoreDifferences`,
+          rows: noRows,
         });
     }
   },
 };
+
+/** These findings say that no sync starts. What a sync does to the rows needs a finding of its own. */
+const noRows: readonly LedgerRow[] = [];
 
 /**
  * Reports an edit of a list that Argo CD does not notice because of a `managedFieldsManagers` ignore rule. The finding
@@ -58,8 +62,8 @@ function describeHiddenListEdit(snapshot: Snapshot, path: FieldPath, list: ListI
     path: [...path, { kind: "index", index: editedIndex }],
     severity: edit === "proven" ? "warning" : "information",
     verdict: "note",
-    detail: `${subject} starts no sync: ignoreDifferences covers the whole list, because ${formatOwnerNames(snapshot, managers)} changed it`,
-    advice: describeNarrowerRule(snapshot, list),
+    detail: `${subject} starts no sync: ignoreDifferences covers the whole list, because ${formatOwnerNames(snapshot, managers)} changed it${mentionChangedParts(snapshot, list)}`,
+    rows: noRows,
     managers,
   };
 }

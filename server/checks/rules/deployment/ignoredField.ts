@@ -1,24 +1,24 @@
 import { isList } from "../../../../shared/fieldpath/value.ts";
 import { findIgnoredField, findListsWithLostEdits } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import {
-  type DiscardedEdit,
-  listDiscardedEdits,
-} from "../../../../shared/ownership/prediction/fields/discardedEdits.ts";
 import { findListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import {
   failsOnMissingIgnoredFields,
   findMissingIgnoredFields,
 } from "../../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
+import { toRowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { listIgnoredParts, weighIgnoredEdit } from "../../../../shared/ownership/prediction/history/ignoredEdits.ts";
+import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
+import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import {
   formatOwnerNames,
   formatShortFieldPath,
   formatShortValue,
-  withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
-import { describeNarrowerRule } from "../advice/ignoreRule.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import { mentionChangedParts } from "../advice/ignoreRule.ts";
+import type { RowFinding, Rule } from "../rule.ts";
 
 /**
  * An ignore rule stops your edit of this field, or makes the apply fail.
@@ -33,8 +33,10 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * atomic map, such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies
  * nothing: then this is a warning.
  *
- * What to do: make your edit in the cluster too, or remove the rule. Replace a rule for a manager with one for the
- * fields that it sets. Write a missing field into the file, or have Flux ignore the map as a whole.
+ * What to do: make your edit in the cluster too, or sync once without the rule, which also resets the ignored fields.
+ * Replace a rule for a manager with `jqPathExpressions` for the fields that it sets. `RespectIgnoreDifferences=true`
+ * keeps a whole list under any rule, so sync that object once without it. Write a missing field into the file, or have
+ * Flux ignore the map as a whole.
  */
 export const ignoredField: Rule = {
   code: "ignored-field",
@@ -62,31 +64,36 @@ export const ignoredField: Rule = {
         severity: "warning",
         verdict: "keeps",
         detail: `change ${formatShortFieldPath(path)}: ${snapshot.policy?.tool} keeps the whole live list when it ignores a field in it${versionNote}`,
-        advice: "Sync once without the ignore rule, which also resets the ignored field",
+        rows: findRowsOf(snapshot, [{ path }]),
       });
     }
-    for (const edit of listDiscardedEdits(snapshot).slice(0, maxFindings))
-      report(describeDiscardedEdit(snapshot, edit));
+    if (snapshot.policy?.ignore === undefined) return;
+    const reportedRows = new Set(findRowsOf(snapshot, findListsWithLostEdits(snapshot)));
+    const rows = listLedgerRows(snapshot).filter(
+      (row) => row.isUnmet && !reportedRows.has(row) && !dependsOnUnknownValue(snapshot, row),
+    );
+    for (const path of rows.flatMap((row) => listIgnoredParts(snapshot, row.path))) {
+      const evidence = weighIgnoredEdit(snapshot, path);
+      if (evidence !== "none")
+        report(describeDiscardedEdit(snapshot, toRowField(snapshot, path), evidence === "proven"));
+    }
   },
 };
 
-const maxFindings = 20;
-
-function describeDiscardedEdit(snapshot: Snapshot, edit: DiscardedEdit): RuleFinding {
-  const { path, live, managers, isProven } = edit;
+function describeDiscardedEdit(snapshot: Snapshot, edit: FieldConflict, isProven: boolean): RowFinding {
+  const { path, live, managers } = edit;
   const values = snapshot.object.hasMaskedValues ? "" : ` (${describeValueChange(snapshot, edit)})`;
   const ownerNames = managers.length === 0 ? undefined : formatOwnerNames(snapshot, managers);
   const scope =
     ownerNames !== undefined && isList(live) ? `. That rule covers the whole list, which ${ownerNames} changed` : "";
   const list = findListIgnoredForManager(snapshot, path);
-  const removalAdvice = `Make your edit in the cluster too, or remove the rule${ownerNames === undefined ? "" : `, which resets what ${withVerbSet(ownerNames)}`}`;
   return {
     path,
     severity: isProven ? "warning" : "information",
     verdict: "keeps",
-    detail: `change ${formatShortFieldPath(path)}${values}: ${findIgnoredField(snapshot, path)?.because}${scope}`,
+    detail: `change ${formatShortFieldPath(path)}${values}: ${findIgnoredField(snapshot, path)?.because}${scope}${list === undefined ? "" : mentionChangedParts(snapshot, list)}`,
     identity: values + scope,
-    advice: list === undefined ? removalAdvice : describeNarrowerRule(snapshot, list),
+    rows: findRowsOf(snapshot, [edit]),
     managers,
   };
 }

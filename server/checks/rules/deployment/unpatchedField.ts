@@ -1,5 +1,6 @@
-import { findFieldOwners } from "../../../../shared/ownership/owners/owners.ts";
-import { findFieldsHelm3LeavesDrifted } from "../../../../shared/ownership/prediction/fields/unpatchedFields.ts";
+import { includesAutoscaler } from "../../../../shared/ownership/consequences/controllers.ts";
+import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { isLeftUnpatched } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
@@ -11,7 +12,8 @@ import type { Rule } from "../rule.ts";
  *
  * Until the last release is read, only Git can show that the chart's value is new, and this is information.
  *
- * What to do: correct the live object with `kubectl edit`, or move the release to server-side apply.
+ * What to do: nothing, if the live value is wanted, as an autoscaler's is. Otherwise correct the live object with
+ * `kubectl edit`, or move the release to server-side apply.
  */
 export const unpatchedField: Rule = {
   code: "unpatched-field",
@@ -19,17 +21,18 @@ export const unpatchedField: Rule = {
   check(snapshot, _prediction, report) {
     const { live, kind, released } = snapshot;
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
-    for (const field of findFieldsHelm3LeavesDrifted(snapshot)) {
-      const { path } = field;
+    for (const row of listLedgerRows(snapshot).filter((candidate) => isLeftUnpatched(snapshot, candidate))) {
+      const { path, holders } = row;
+      const field = { path, live: row.result, sent: row.written };
       const driftText = field.live === undefined ? "removed in the cluster" : describeValueChange(snapshot, field);
       const unlessValueIsNewClause = released === undefined ? " unless the chart's value is new" : "";
       report({
         path,
         verdict: "keeps",
         detail: `restore ${formatShortFieldPath(path)} (${driftText})${unlessValueIsNewClause}: Helm 3 ignores drift in custom resources`,
-        advice: "Correct it with `kubectl edit`",
-        managers: findFieldOwners(live.live, path, kind.type).owners,
-        ...(released === undefined && { severity: "information" }),
+        rows: [row],
+        managers: holders,
+        ...((released === undefined || includesAutoscaler(snapshot, holders)) && { severity: "information" }),
       });
     }
   },

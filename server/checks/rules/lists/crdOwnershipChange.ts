@@ -15,7 +15,7 @@ import { findRemovedStoredVersions } from "../../../../shared/ownership/refusals
 import { getShellSyntax } from "../../../../shared/util/shellQuoting.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { buildKubectlPipeline } from "../advice/tool.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { PlainFinding, Rule } from "../rule.ts";
 
 /**
  * This change to a CustomResourceDefinition affects the `managedFields` of existing objects: a list or map gets a
@@ -39,7 +39,7 @@ export const crdOwnershipChange: Rule = {
     const { object, live, applier, kind } = snapshot;
     if (!isCrdType(object) || live.state !== "live" || live.stale !== undefined || (!applier.decided && !applier.ask))
       return;
-    const reportAt = (path: FieldPath, statement: Omit<RuleFinding, "path">): void => report({ path, ...statement });
+    const reportAt = (path: FieldPath, statement: Omit<PlainFinding, "path">): void => report({ path, ...statement });
     const group = stringAt(object.value, "spec", "group") ?? "";
     const manifestVersions = listCrdVersions(object.value);
     const liveVersions = listCrdVersions(live.live.object);
@@ -102,7 +102,7 @@ function describeRemovedVersions(
   snapshot: Snapshot,
   group: string,
   removedVersions: readonly CrdVersion[],
-): Omit<RuleFinding, "path"> {
+): Omit<PlainFinding, "path"> {
   const removedStoredVersions = findRemovedStoredVersions(snapshot);
   if (removedStoredVersions.length > 0) {
     const detail = `${formatList(removedStoredVersions)} can't be removed while status.storedVersions lists ${pluralize(removedStoredVersions.length, "it", "them")}`;

@@ -40,6 +40,7 @@ export const duplicateItem: Rule = {
       if (!isApplyRejected && patchDamage === undefined) continue;
       report({
         path,
+        involvedPaths: [path],
         ordinal: validationError.item.earlierDuplicateCount,
         verdict: patchDamage === undefined ? getServerSideFailureVerdict(snapshot) : "changes",
         advice: adviseOnDuplicateItem(path),

@@ -1,10 +1,9 @@
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { difference, iteratePaths } from "../../../../shared/fieldpath/set.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
-import { computeAppliedLeafFields } from "../../../../shared/ownership/owners/owners.ts";
 import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
+import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import {
   findValidationErrors,
   getValidationErrorPath,
@@ -36,8 +35,8 @@ export const lostItem: Rule = {
     const reportedPaths = findValidationErrors(snapshot)
       .filter((validationError) => validationError.kind === "duplicate")
       .map((validationError) => getValidationErrorPath(validationError));
-    for (const path of iteratePaths(
-      difference(computeAppliedLeafFields([object.value], kind), computeAppliedLeafFields([result.object], kind)),
+    for (const { path } of listLedgerRows(snapshot).filter(
+      (row) => row.written !== undefined && row.result === undefined && row.ordinal === 0,
     )) {
       const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;
       // If the whole list is lost, report its items.
@@ -52,6 +51,7 @@ export const lostItem: Rule = {
       reportedPaths.push(itemPath);
       report({
         path: itemPath,
+        rows: findRowsOf(snapshot, [{ path: itemPath }]),
         verdict: "changes",
         detail: `lose ${formatShortFieldPath(itemPath)}: ${describeLiveDuplicate(snapshot, itemPath)}${describeMergeKey(snapshot, itemPath)}`,
       });

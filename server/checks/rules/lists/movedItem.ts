@@ -1,5 +1,6 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
@@ -14,7 +15,8 @@ import { explainInvalidField, isValueInvalidInIsolation } from "../validity/inva
  * the server refuses the result, as with two ports of the same name. If only this file set the old item, the new one
  * takes its place. That is a hint, or a warning if other managers' fields disappear with the old item.
  *
- * What to do: keep the old key, or remove the old item from the other manager's files first.
+ * What to do: keep the old key, or remove the old item from the other manager's files first. Copy the fields
+ * that would disappear into the new item.
  */
 export const movedItem: Rule = {
   code: "moved-item",
@@ -30,8 +32,6 @@ export const movedItem: Rule = {
         keepers.length > 0
           ? `add ${newItem} and leave ${oldItem}, which ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} too`
           : `delete ${oldItem} and add ${newItem}${losers.length > 0 ? `, without what ${withVerbSet(ownerNames)} in it` : ": its key has changed"}`;
-      const copyAdvice = losers.length > 0 ? "Copy those fields into the new item, or keep the old key" : undefined;
-      const advice = keepers.length > 0 ? "Remove the old item there too, or keep the old key" : copyAdvice;
       const errors = findInvalidFields(snapshot).filter(({ path }) => isAtOrBelow(path, to));
       const errorFromKeyChange = errors.find((error) => !isValueInvalidInIsolation(error));
       // If the only errors are values that are invalid by themselves, the invalid-field rule reports them at their own
@@ -43,7 +43,8 @@ export const movedItem: Rule = {
           managers,
           verdict: "changes",
           detail: consequence,
-          advice,
+          rows: findRowsOf(snapshot, [{ path: from }, { path: to }]),
+          fields: [to, from],
           severity: managers.length > 0 ? "warning" : "hint",
         });
       else
@@ -51,6 +52,7 @@ export const movedItem: Rule = {
           path: to,
           managers,
           verdict: "fails",
+          involvedPaths: [from],
           ...explainInvalidField(snapshot, errorFromKeyChange),
           severity: "error",
         });

@@ -1,5 +1,4 @@
 import { isCollection, isList } from "../../../../shared/fieldpath/value.ts";
-import type { Advice } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
@@ -22,7 +21,7 @@ import type { Rule } from "../rule.ts";
  * `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps fields, not parts of one.
  *
  * What to do: leave the list to a controller that fills it, with the deployer's ignore rule or by removing it from the
- * file. Otherwise write the lost items into the file.
+ * file. Otherwise write the lost items into the file. With `ssa: IfNotPresent`, Flux only creates the object.
  */
 export const replacesList: Rule = {
   code: "replaces-list",
@@ -33,7 +32,7 @@ export const replacesList: Rule = {
       if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
       if (!itemDiff.isProven && isManualEdit(snapshot, conflict.managers) && isChangedInPlace(conflict)) continue;
       const detail = describeReplacement(snapshot, conflict, itemDiff);
-      report({ ...locateConflict(conflict), verdict: "changes", detail, ...adviseOnReplacement(snapshot, conflict) });
+      report({ ...locateConflict(snapshot, conflict), verdict: "changes", detail });
     }
   },
 };
@@ -44,18 +43,6 @@ export const replacesList: Rule = {
  */
 function isChangedInPlace({ live, sent }: FieldConflict): boolean {
   return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
-}
-
-/**
- * If the deployer is Flux, advises its create-only annotation, and warns that `ssa: Merge` does not protect an atomic
- * list. Returns no advice for other deployers, where the dispute's resolutions supply it.
- */
-function adviseOnReplacement(snapshot: Snapshot, conflict: FieldConflict): Advice {
-  const createOnlyOption = snapshot.policy?.advice?.createOnlyAnnotation;
-  if (createOnlyOption === undefined) return {};
-  return {
-    advice: `${createOnlyOption.insteadOf} does not help, since ${formatShortFieldPath(conflict.path)} is replaced as a whole: use ${createOnlyOption.label}`,
-  };
 }
 
 function describeReplacement(

@@ -12,6 +12,7 @@ import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/predict
 import { findAuthorship, includesTheirChanges } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   describeDroppedItemFields,
@@ -29,9 +30,8 @@ import {
   withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { describeForceDamage } from "../advice/force.ts";
 import { isRetirable } from "../retirement/planRetirement.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
 
 /**
  * Another field manager owns this field with a different value. Without force, the API server rejects the whole object
@@ -72,11 +72,10 @@ export const applyConflict: Rule = {
     reportUnavoidableConflicts(snapshot, report);
     for (const conflict of conflicts.filter(({ managers }) => !isSelfConflict(snapshot, managers)))
       report({
-        ...locateConflict(conflict),
+        ...locateConflict(snapshot, conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: describeConflict(snapshot, conflict),
         briefDetail: describeConflictBriefly(snapshot, conflict),
-        advise: () => ({ forceDamage: describeForceDamage(snapshot, conflict) }),
       });
   },
 };
@@ -103,11 +102,11 @@ function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFi
     )
       continue;
     report({
-      ...locateConflict(conflict),
+      ...locateConflict(snapshot, conflict),
       severity: "warning",
       verdict: "failsIf",
       detail: `with --server-side, or else overwrite another manager's value: ${describeConflict(failingSnapshot, conflict)}`,
-      advice: "Name the tool that applies this file to get the fixes",
+      missingInput: "applier" as const,
     });
   }
 }
@@ -117,8 +116,12 @@ function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
 }
 
 /** Builds the properties that all findings about a conflict or an overwrite share. */
-export function locateConflict(conflict: FieldConflict): Pick<RuleFinding, "path" | "managers" | "certainty"> {
+export function locateConflict(
+  snapshot: Snapshot,
+  conflict: FieldConflict,
+): Pick<RowFinding, "path" | "managers" | "certainty" | "rows"> {
   return {
+    rows: findRowsOf(snapshot, [conflict]),
     path: conflict.path,
     managers: conflict.managers,
     certainty: conflict.certainty,

@@ -3,7 +3,6 @@ import { listContestedChanges } from "../../../../shared/ownership/owners/owners
 import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { advisePlatformOptOut } from "../advice/platforms.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -32,8 +31,8 @@ export const contestedField: Rule = {
         verdict: "reverted",
         detail: `${ownerNames} overwrite each other's ${formatShortFieldPath(path)} (${count})`,
         ...(findContestedField(snapshot, path)?.taken && { consequence: `the overwriting goes on (${count})` }),
-        ...(advisePlatformOptOut(snapshot, between) ?? { advice: "Set the field in only one of them" }),
-        yieldsToResolutions: true,
+        // A flip says nothing of what this apply does to the field, so the finding covers no row.
+        rows: [],
         managers: between,
       });
     }

@@ -1,25 +1,25 @@
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { composeDetailWithValues } from "../../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { findManualEdits, type ManualEdit } from "../../../../shared/ownership/prediction/fields/manualEdits.ts";
 import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
-import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeRemovalHarm } from "../retirement/protectedFields.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { RowFinding, Rule } from "../rule.ts";
 import { describeChangedKey, findChangedKeys } from "../validity/changedKeys.ts";
-import { describeUndoneRestart } from "./undoneRestart.ts";
+import { locateConflict } from "./applyConflict.ts";
 
 /**
  * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard,
@@ -30,8 +30,9 @@ import { describeUndoneRestart } from "./undoneRestart.ts";
  * of the file. Flux removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge`
  * tells it not to. Scaling is reported only where the file sets `replicas`.
  *
- * `kubectl rollout restart` is a warning if the apply deletes its annotation, and restarts the pods again for no other
- * reason. Under Flux, add `--field-manager=flux-client-side-apply` to that command.
+ * It is a warning if the apply removes a protection from deletion, or if it undoes `kubectl rollout restart` and
+ * restarts the pods again for no other reason. Flux leaves what kubectl adds with
+ * `--field-manager=flux-client-side-apply`.
  *
  * A `caBundle` that the file lacks is not reported, nor is a certificate that `kubectl patch`, `kubectl replace` or curl
  * added to a Secret or ConfigMap: install Jobs inject them that way. No command removes an injected certificate.
@@ -43,37 +44,29 @@ import { describeUndoneRestart } from "./undoneRestart.ts";
 export const editedByHand: Rule = {
   code: "edited-by-hand",
   severity: "information",
-  check(snapshot, { result }, report) {
+  check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const edits = findManualEdits(snapshot);
-    // A server-side apply without force usually conflicts with a manual edit instead of reverting it. Such an apply
-    // reverts edits only if it is predicted to succeed, as when it overwrites a Secret's key through `stringData`.
-    const revertsEdits =
-      snapshot.applier.with !== "server-side" || snapshot.applier.force === true || result !== undefined;
-    // A manual edit can survive the apply: for a custom resource, Helm 3 sends only the fields that changed in the
-    // chart.
-    const survivesApply = ({ path, live }: ManualEdit): boolean =>
-      result !== undefined && equalValues(valueAtPath(result.object, path, snapshot.kind.type) ?? null, live);
-    for (const edit of edits)
-      if (edit.sent !== undefined && revertsEdits && !survivesApply(edit) && !hasOnlyOwnChanges(snapshot, edit))
-        report(describeRevertedManualEdit(snapshot, edit));
+    for (const field of listOverwrittenFields(snapshot))
+      if (isManualEdit(snapshot, field.managers) && !hasOnlyOwnChanges(snapshot, field))
+        report(describeRevertedManualEdit(snapshot, field));
     for (const change of findChangedKeys(snapshot))
       if (!change.failsApply) report(describeChangedKey(snapshot, change));
     for (const group of groupAddedFields(snapshot)) report(describeAddedFields(snapshot, group));
-    const undoneRestart = result && describeUndoneRestart(snapshot, result.object);
-    if (undoneRestart !== undefined) report(undoneRestart);
   },
 };
 
-function describeRevertedManualEdit(snapshot: Snapshot, { path, owner, live, sent }: ManualEdit): RuleFinding {
-  const undoing = `undo a change made in the cluster with ${formatOwnerNames(snapshot, [owner])}: ${formatShortFieldPath(path)}`;
+function describeRevertedManualEdit(snapshot: Snapshot, field: FieldConflict): RowFinding {
+  const { path, managers } = field;
+  const undoing = `undo a change made in the cluster with ${formatOwnerNames(snapshot, managers)}: ${formatShortFieldPath(path)}`;
   const ignoredField = findIgnoredField(snapshot, path);
   return {
-    path,
+    ...locateConflict(snapshot, field),
     verdict: "changes",
-    ...composeDetailWithValues(undoing, describeValueChange(snapshot, { path, live, sent })),
-    managers: [owner],
-    advice: ignoredField?.isApplied ? ignoredField.because : undefined,
+    ...composeDetailWithValues(
+      undoing,
+      describeValueChange(snapshot, field),
+      ignoredField?.isApplied ? `. ${ignoredField.because}` : "",
+    ),
   };
 }
 
@@ -101,7 +94,7 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
   return [...groupBy(fields, ({ owner, fate }) => `${fate} ${owner.manager}`).values()];
 }
 
-function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RuleFinding {
+function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RowFinding {
   const [{ live, fate }] = group;
   const managers = [...new Set(group.map(({ owner }) => owner))];
   const subject = `${describeFieldGroup(group, live)}, added in the cluster with ${formatOwnerNames(snapshot, managers)}`;

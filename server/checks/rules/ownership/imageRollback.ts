@@ -1,13 +1,14 @@
-import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { has } from "../../../../shared/fieldpath/set.ts";
+import { equalPaths, type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../../../shared/fieldpath/value.ts";
 import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { forcesConflicts } from "../../../../shared/ownership/owners/managers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
-import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { isEditedByUser, listEarlierValues } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -28,16 +29,20 @@ import type { Rule } from "../rule.ts";
 export const imageRollback: Rule = {
   code: "image-rollback",
   severity: "warning",
-  check(snapshot, { verdict, result }, report) {
-    const { live, object, kind } = snapshot;
-    if (verdict !== "changes" || live.state !== "live") return;
+  check(snapshot, { verdict }, report) {
+    const { object, kind } = snapshot;
+    if (verdict !== "changes") return;
     for (const path of listImagePaths(snapshot)) {
-      const running = valueAtPath(live.live.object, path, kind.type);
-      const applied = valueAtPath(result?.object, path, kind.type);
+      const rows = findRowsOf(snapshot, [{ path }]).filter(({ isChanged }) => isChanged);
+      if (rows.length === 0) continue;
+      // In a custom resource, the image may be only a part of an atomic row.
+      const running = valueAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
+      const applied = valueAtPath(predictStoredResult(snapshot), path, kind.type);
       if (typeof running !== "string" || typeof applied !== "string" || running === applied) continue;
       const order = compareImageVersions(applied, running);
       if (order > 0 || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
-      const owners = live.live.managedFields.filter(({ fields }) => has(fields, path));
+      const imageRows = rows.filter((row) => equalPaths(row.path, path));
+      const owners = imageRows.flatMap(({ holders }) => holders);
       const isSetByOthers = owners.length > 0 && !owners.some((owner) => isEntryOfApplier(snapshot, owner));
       const isRollback = isSetByOthers
         ? order < 0 || !isEditedByUser(snapshot, path)
@@ -48,8 +53,7 @@ export const imageRollback: Rule = {
         path,
         verdict: "changes",
         detail: `take image back from ${from} to ${to}${isSetByOthers ? `: the live one came from ${formatOwnerNames(snapshot, owners)}` : ""}`,
-        advice: "Use the live value, unless you mean to roll back",
-        yieldsToResolutions: true,
+        rows: imageRows,
         managers: isSetByOthers ? owners : [],
       });
     }

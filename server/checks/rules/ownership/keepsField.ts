@@ -1,18 +1,19 @@
-import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { difference, hasAtOrBelow, iteratePaths, leaves } from "../../../../shared/fieldpath/set.ts";
-import { isList } from "../../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { field, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { has, subsetAt } from "../../../../shared/fieldpath/set.ts";
+import { hasChildren } from "../../../../shared/fieldpath/value.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
-import { findCopiedLeftovers } from "../../../../shared/ownership/prediction/fields/copiedFields.ts";
+import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
 import {
   type FieldKeptByOtherOwners,
   findDroppedExceptRekeyed,
-  isPartialManifest,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { listRemovedSharedLeftovers } from "../../../../shared/ownership/prediction/fields/sharedLeftovers.ts";
-import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
+import { findRowsOf, listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import {
   describeFieldGroup,
   formatFieldPaths,
@@ -24,15 +25,17 @@ import {
   formatShortFieldPath,
   formatShortValue,
 } from "../../../../shared/ownership/wording/words.ts";
-import { getListItemType, resolveSchemaType } from "../../../../shared/schema/resolve.ts";
-import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { computeFieldSet } from "../../../../shared/typed/toFieldSet.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { SimulatedCure } from "../ledger/simulatedCure.ts";
+import { acceptCure } from "../ledger/simulatedCure.ts";
+import { locateFieldGroup } from "../missingFields.ts";
+import { listCopiedRemovals } from "../removals/leftBehind.ts";
+import type { RowFinding, Rule } from "../rule.ts";
 import { conjugateSetForManagers } from "./applyConflict.ts";
 
 /**
- * You removed this field from the file, but it stays in the live object because another field manager also owns it.
+ * Your edit of this field does not arrive. Mostly you removed it, and it stays because another field manager owns it.
  * After the next apply, only that manager owns it. That manager is a controller or unknown: a former deployer's fields
  * are `left-behind`, and those of an edit `edited-by-hand`. If you know what the manager is, [give it a
  * role](../former-deployers.md#roles).
@@ -40,6 +43,9 @@ import { conjugateSetForManagers } from "./applyConflict.ts";
  * Items of a list that was atomic when it was applied stay too: the list is recorded as a whole, so no apply removes
  * single items. A field can also stay because of its old name: the server copies `serviceAccountName` back from
  * `serviceAccount`. That is a warning, since the account and its rights stay. Writing `default` resets both.
+ *
+ * The server also keeps some values by itself. A Service keeps its `clusterIP`, even `None`, until you delete the
+ * Service and create it again. The [severity](../differences.md#severities) depends on what stays.
  *
  * What to do: nothing, if the other manager should set the field. To get rid of it, remove it from that manager's files
  * too. An item without a recorded manager has to be removed in the cluster.
@@ -49,31 +55,46 @@ export const keepsField: Rule = {
   severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    const leftoverPaths = [...findLeftovers(snapshot), ...findCopiedLeftovers(snapshot)].map(({ path }) => path);
+    const leftoverPaths = [...findLeftovers(snapshot), ...listCopiedRemovals(snapshot)].map(({ path }) => path);
     const droppedFields = findDroppedExceptRekeyed(snapshot);
-    const sharedLeftovers = listRemovedSharedLeftovers(snapshot).filter(
-      ({ path }) => !droppedFields.keptByOtherOwners.some((kept) => pathsOverlap(kept.path, path)),
-    );
-    const keptFields = [...droppedFields.keptByOtherOwners, ...sharedLeftovers].filter(
+    const keptFields = droppedFields.keptByOtherOwners.filter(
       ({ path }) => !leftoverPaths.some((leftoverPath) => pathsOverlap(leftoverPath, path)),
     );
     for (const group of groupByExistingAncestor(snapshot, keptFields))
       report(describeFieldsKeptByOthers(snapshot, group));
     for (const { path, live, sourceField } of droppedFields.defaultedFromSibling) {
       const detail = `delete ${formatShortFieldPath(path)} (live ${formatShortValue(live)}): the server copies it back from its old name, ${sourceField}`;
-      report({ path, verdict: "keeps", detail, advice: 'Write "default" to reset it', severity: "warning" });
+      const rows = findRowsOf(snapshot, [{ path }, { path: [...path.slice(0, -1), field(sourceField)] }]);
+      report({
+        path,
+        rows,
+        verdict: "keeps",
+        detail,
+        severity: "warning",
+        cure: () => simulateDefaultAccount(snapshot, path),
+      });
     }
     for (const finding of describeUnownedListItems(snapshot)) report(finding);
   },
 };
 
-function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<FieldKeptByOtherOwners>): RuleFinding {
-  const [{ path, live }] = group;
+function simulateDefaultAccount(snapshot: Snapshot, path: FieldPath): SimulatedCure | undefined {
+  const { object, kind } = snapshot;
+  const parentKeys = toKeyPath(object.value, path.slice(0, -1), kind.type);
+  const value = parentKeys && withValueAtKeyPath(object.value, [...parentKeys, "serviceAccountName"], "default");
+  const after = value === undefined ? undefined : { ...snapshot, object: { ...object, value } };
+  const fields = ["serviceAccountName", "serviceAccount"].map((name) => ({
+    path: [...path.slice(0, -1), field(name)],
+  }));
+  return acceptCure(snapshot, after, fields, { advice: 'Write "default" to reset it' });
+}
+
+function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<FieldKeptByOtherOwners>): RowFinding {
+  const [{ live }] = group;
   const managers = [...new Set(group.flatMap((field) => field.remainingOwners))];
   const ownerNames = formatOwnerNames(snapshot, managers);
   const detail = `delete ${describeFieldGroup(group, live)}: ${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${pluralize(group.length, "it", "them")} too`;
-  const fields = group.map((field) => field.path);
-  return { path, ...(fields.length > 1 && { fields }), verdict: "keeps", detail, managers };
+  return { ...locateFieldGroup(snapshot, group), verdict: "keeps", detail, managers };
 }
 
 /**
@@ -81,36 +102,24 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
  * manifest are checked. The applier's entry owns such a list itself but none of its items, because the list was atomic
  * or empty when it was applied. So no apply removes these items.
  */
-function describeUnownedListItems(snapshot: Snapshot): readonly RuleFinding[] {
-  const { applier, kind, live, object, duplicates } = snapshot;
-  if (duplicates !== undefined || kind.schemaSource === "deduced" || !applier.decided || live.state !== "live")
-    return [];
-  const applierEntry = live.live.managedFields.find(
-    (entry) => isApplyEntryOf(applier.manager, entry) && entry.apiVersion === object.apiVersion,
+function describeUnownedListItems(snapshot: Snapshot): readonly RowFinding[] {
+  const { kind, object } = snapshot;
+  const applierEntry = findAppliersManagedFieldsEntry(snapshot);
+  if (applierEntry?.operation !== "Apply") return [];
+  const rows = listOmittedRows(snapshot).filter(
+    (row) => row.holders.length === 0 && !row.isChanged && !isRowInDoubt(snapshot, row),
   );
-  if (applierEntry === undefined || predict(snapshot).result === undefined || isPartialManifest(snapshot)) return [];
-  const manifestFields = computeFieldSet(object.value, kind.type);
-  return [...iteratePaths(leaves(difference(applierEntry.fields, manifestFields)))].flatMap((listPath) => {
-    const type = typeAtPath(kind.type, listPath);
-    const listSchema = type && resolveSchemaType(type)?.list;
-    const liveList = valueAtPath(live.live.object, listPath, kind.type);
-    const manifestList = valueAtPath(object.value, listPath, kind.type);
-    if (type === undefined || listSchema?.relationship !== "associative" || getListItemType(type) === undefined)
-      return [];
-    if (
-      !isList(liveList) ||
-      !isList(manifestList) ||
-      manifestList.length === 0 ||
-      hasPlaceholderAtOrBelow(object, listPath, kind.type)
-    )
-      return [];
-    const claimedFieldSets = [manifestFields, ...live.live.managedFields.map(({ fields }) => fields)];
-    const items = listValueChildren(liveList, type)
-      .filter(({ element }) => element.kind !== "index")
-      .map(({ element }) => ({ path: [...listPath, element] }))
-      .filter(({ path }) => !claimedFieldSets.some((fieldSet) => hasAtOrBelow(fieldSet, path)));
-    if (items[0] === undefined) return [];
-    const detail = `delete ${formatFieldPaths(items)}: the last apply set ${formatShortFieldPath(listPath)} as a whole, and no apply removes its items now`;
-    return { path: items[0].path, verdict: "keeps", detail, managers: [applierEntry] };
+  const items = joinRows(snapshot, rows).filter(({ path }) => {
+    const listPath = path.slice(0, -1);
+    const isOwnedAsWhole = has(applierEntry.fields, listPath) && subsetAt(applierEntry.fields, listPath) === undefined;
+    return (
+      path.at(-1)?.kind !== "field" && isOwnedAsWhole && hasChildren(valueAtPath(object.value, listPath, kind.type))
+    );
   });
+  return groupByExistingAncestor(snapshot, items).map((group) => ({
+    ...locateFieldGroup(snapshot, group),
+    verdict: "keeps",
+    detail: `delete ${formatFieldPaths(group)}: the last apply set ${formatShortFieldPath(group[0].path.slice(0, -1))} as a whole, and no apply removes its items now`,
+    managers: [applierEntry],
+  }));
 }

@@ -6,7 +6,6 @@ import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fi
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { describeForceDamage } from "../advice/force.ts";
 import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
@@ -39,10 +38,9 @@ export const selfConflict: Rule = {
         ? `a later write under the name ${laterWrite.manager}`
         : `${nameOlderManagedFieldsEntry(snapshot, managers)} still`;
       report({
-        ...locateConflict(conflict),
+        ...locateConflict(snapshot, conflict),
         verdict: getServerSideFailureVerdict(snapshot),
         detail: `${holder} owns ${formatShortFieldPath(path)}${otherFieldsText}`,
-        advise: () => ({ forceDamage: describeForceDamage(snapshot, conflict) }),
       });
     }
   },

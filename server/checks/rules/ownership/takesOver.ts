@@ -1,13 +1,8 @@
 import { mayBeRewritten } from "../../../../shared/ownership/consequences/comparison/settling.ts";
-import { composeDetailWithValues, type FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import { composeDetailWithValues } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
-import { findContestedField, listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import {
-  isScaleToZero,
-  listPossibleRemovals,
-  listUndoneUnownedChanges,
-} from "../../../../shared/ownership/prediction/fields/unownedChanges.ts";
+import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   attributeCollectionChanges,
   hasOnlyOwnChanges,
@@ -18,17 +13,10 @@ import {
   describeValueChange,
   explainEquivalentValues,
 } from "../../../../shared/ownership/wording/changeText.ts";
-import { formatFieldPaths, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
-import {
-  formatOwnerNames,
-  formatShortFieldPath,
-  formatShortValue,
-  withVerbSet,
-} from "../../../../shared/ownership/wording/words.ts";
-import { pluralize } from "../../../../shared/util/text.ts";
-import { describeOverwrittenSecretKeys, listOverwrittenCopies } from "../removals/lostSecretKeys.ts";
+import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
+import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { RowStatement, Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
 
 /**
@@ -43,6 +31,9 @@ import { locateConflict } from "./applyConflict.ts";
  * removal of a field. A removal is certain if your last applied version is known, and had the field. If that version is
  * not known, a field that all recent commits have and the live object lacks is reported as information.
  *
+ * A value that no other manager owns is reported too, if it is not what your files last applied. Then managedFields
+ * were cleared, admission changed it, or somebody wrote it under your deployer's name. The finding blames nobody.
+ *
  * A list that has the other manager's items and differs only by your own edits is not reported.
  *
  * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
@@ -52,7 +43,8 @@ import { locateConflict } from "./applyConflict.ts";
  * `creationPolicy: Merge` keeps them.
  *
  * What to do: leave a controller's field to it, by removing the field or with the deployer's ignore rule. Otherwise
- * write the live value, unless that is a secret.
+ * write the live value. Move a secret to a Secret that is not deployed from Git. Stop a second deployer, as in
+ * [Move between tools](../move-between-tools.md).
  */
 export const takesOver: Rule = {
   code: "takes-over",
@@ -77,51 +69,12 @@ export const takesOver: Rule = {
         !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer")
       )
         continue;
-      report({ ...locateConflict(conflict), ...describeFieldOverwrite(snapshot, conflict) });
+      report({ ...locateConflict(snapshot, conflict), ...describeFieldOverwrite(snapshot, conflict) });
     }
-    const isListed = ({ path }: FieldConflict): boolean => findContestedField(snapshot, path) !== undefined;
-    for (const conflict of listOverwrittenCopies(snapshot).filter((copy) => !isListed(copy)))
-      report({ ...locateConflict(conflict), ...describeFieldOverwrite(snapshot, conflict) });
-    for (const field of listUndoneUnownedChanges(snapshot))
-      report({
-        ...locateConflict(field),
-        ...describeUnownedChange(snapshot, field),
-        // A removal is most likely an edit by hand, which a client-side apply reports as information too.
-        ...(isClientSideApply && !isScaleToZero(field) && { severity: "information" }),
-      });
-    const [first, ...others] = listPossibleRemovals(snapshot);
-    if (first !== undefined) report(describePossibleRemovals([first, ...others]));
   },
 };
 
-function describePossibleRemovals(fields: NonEmptyArray<FieldConflict>): RuleFinding {
-  const subject = pluralize(fields.length, "It is", "They are");
-  return {
-    path: fields[0].path,
-    ...(fields.length > 1 && { fields: fields.map(({ path }) => path) }),
-    severity: "information",
-    verdict: "changes",
-    detail: `add ${formatFieldPaths(fields)}. ${subject} not new in Git, and may have been removed in the cluster`,
-  };
-}
-
-function describeUnownedChange(snapshot: Snapshot, field: FieldConflict): FindingStatement {
-  const { zeroScalerName } = snapshot;
-  if (!isScaleToZero(field))
-    return {
-      verdict: "changes",
-      detail: `put back ${formatShortFieldPath(field.path)}, which was removed in the cluster`,
-    };
-  if (zeroScalerName === undefined)
-    return {
-      verdict: "changes",
-      ...composeDetailWithValues("undo a scale to zero: replicas", describeValueChange(snapshot, field)),
-    };
-  const detail = `raise replicas from 0 to ${formatShortValue(field.sent ?? null)} until ${zeroScalerName} lowers it again`;
-  return { verdict: "changesRepeatedly", detail };
-}
-
-function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): FindingStatement {
+export function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): RowStatement {
   const { path, live, sent, managers } = conflict;
   const fieldName = formatShortFieldPath(path);
   const ownerNames = formatOwnerNames(snapshot, managers);

@@ -1,4 +1,7 @@
-import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { equalPaths, isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
+import { replicasPath } from "../../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import {
   getForceConflictsOption,
@@ -6,17 +9,25 @@ import {
   getManagerTool,
 } from "../../../../shared/ownership/owners/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
-import { findCopiedLeftovers } from "../../../../shared/ownership/prediction/fields/copiedFields.ts";
+import { getManagerRole, hasCopiedManifest } from "../../../../shared/ownership/owners/roles.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import {
   findDeployerLeftovers,
   isCurrentEntry,
   type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { findRewrittenLeftovers } from "../../../../shared/ownership/prediction/fields/rewrittenLists.ts";
+import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { listEarlierValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { isOnlyNormalized } from "../../../../shared/ownership/prediction/history/normalization.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
+import { isLeftToItsWriter } from "../ledger/severity.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
@@ -40,7 +51,7 @@ import type { Rule, RuleFinding } from "../rule.ts";
  *
  * What to do: write a field into the file if it is wanted. Then [retire the former deployer](../former-deployers.md)
  * with the finding's command, or with `kubectl ownership migrate --retire`. The command leaves out replicas, finalizers
- * and whatever else would do harm.
+ * and whatever else would do harm. If nothing needs such a field, remove it with `kubectl edit`.
  */
 export const leftBehind: Rule = {
   code: "left-behind",
@@ -62,11 +73,7 @@ export const leftBehind: Rule = {
  * come first, since the finding is placed at its first field and its command should resolve it.
  */
 export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArray<Leftover>[] {
-  const leftovers = [
-    ...findDeployerLeftovers(snapshot),
-    ...findCopiedLeftovers(snapshot),
-    ...findRewrittenLeftovers(snapshot),
-  ];
+  const leftovers = [...findDeployerLeftovers(snapshot), ...listCopiedRemovals(snapshot)];
   if (leftovers.length === 0) return [];
   const { removed } = findDroppedFields(snapshot);
   // Skip a live field that cannot be combined with a field of the manifest: the `excluded-field` rule reports it.
@@ -83,6 +90,41 @@ export function groupLeftBehindFields(snapshot: Snapshot): readonly NonEmptyArra
     const retirement = planLeftoverRetirement(snapshot, group);
     return group.sort((a, b) => Number(isWithheld(retirement, a)) - Number(isWithheld(retirement, b)));
   });
+}
+
+/**
+ * The user's removals that do not arrive, and whose holders do not want the field either: they only applied a copy of
+ * the whole object, or wrote the file's value in another notation.
+ */
+export function listCopiedRemovals(snapshot: Snapshot): readonly Leftover[] {
+  const rows = listOmittedRows(snapshot).filter((row) => {
+    if (equalPaths(row.path, replicasPath) || judgeRow(snapshot, row) !== "not-arriving") return false;
+    const holders = listOtherHolders(snapshot, row);
+    return (
+      holders.length > 0 &&
+      holders.every((holder) => hasOnlyCopied(snapshot, holder, row)) &&
+      !isLeftToItsWriter(snapshot, row)
+    );
+  });
+  return joinRows(snapshot, rows).flatMap(({ path, live, managers: [owner] }): Leftover | [] =>
+    owner === undefined || live === undefined
+      ? []
+      : { path, live, role: "copy", owner, otherHolders: [], fate: "stays" },
+  );
+}
+
+/** Whether the holder applied a copy of the object, or is a program that may have normalized a custom resource's list. */
+export function mayHaveOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, { theirs }: LedgerRow): boolean {
+  if (holder.operation === "Apply") return hasCopiedManifest(snapshot, holder);
+  const isProgram = holder.subresource === "" && ["controller", "unknown"].includes(getManagerRole(snapshot, holder));
+  return isProgram && isList(theirs) && theirs.some(isMap) && !isBuiltInKind(snapshot.object);
+}
+
+function hasOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, row: LedgerRow): boolean {
+  if (!mayHaveOnlyCopied(snapshot, holder, row)) return false;
+  if (holder.operation === "Apply") return true;
+  const lastWritten = listEarlierValues(snapshot, row.path).find((value) => value !== null);
+  return lastWritten !== undefined && isOnlyNormalized(snapshot, row.path, lastWritten, row.theirs ?? null);
 }
 
 /**

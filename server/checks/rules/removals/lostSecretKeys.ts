@@ -4,36 +4,33 @@
  */
 
 import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { has } from "../../../../shared/fieldpath/set.ts";
-import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { type Advice, composeAdvice } from "../../../../shared/ownership/model/finding.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
-import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import {
-  isPartialManifest,
-  predictObjectAfterApply,
-} from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
-import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import {
+  getWrittenObject,
+  listLedgerRows,
+  predictStoredResult,
+} from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getFinalApplyOutcome, isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
-import { formatList, pluralize } from "../../../../shared/util/text.ts";
-import { adviseKeepingOutOfGit } from "../advice/adoptedFields.ts";
-import { adviseAgainstReplacing } from "../advice/replacing.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import {
   type FilledSecretKey,
   isEmptySecretValue,
   listFilledSecretKeys,
-  separateSecretInstruction,
   wasWrittenByPerson,
 } from "../advice/secrets.ts";
-import type { RuleFinding } from "../rule.ts";
+import type { RowFinding } from "../rule.ts";
+import { simulateKeepingFields } from "./keepingCures.ts";
 
-export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
+export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RowFinding[] {
   return describeLoss(snapshot, listDeletedKeys(snapshot), "delete");
 }
 
@@ -68,7 +65,7 @@ function canForgetKeys({ applier, policy }: Snapshot): boolean {
  * Reports the keys that the apply overwrites or empties. Overwriting a value that a person wrote is no loss of data,
  * since they had it before, and is reported like any other overwrite.
  */
-export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly RuleFinding[] {
+export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly RowFinding[] {
   return listChangedKeys(snapshot).flatMap((changed) => {
     const isEmptied = isEmptySecretValue(changed.sent);
     if (changed.sent === undefined || (!isEmptied && wasWrittenByPerson(snapshot, changed.owners))) return [];
@@ -76,30 +73,8 @@ export function describeOverwrittenSecretKeys(snapshot: Snapshot): readonly Rule
   });
 }
 
-/**
- * Lists the keys that the file overwrites through `stringData` while other managers own them in `data`. The simulated
- * apply treats `stringData.KEY` and `data.KEY` as different fields, and so does not report the overwrite.
- */
-export function listOverwrittenCopies(snapshot: Snapshot): readonly FieldConflict[] {
-  const { object, live } = snapshot;
-  const written = valueAt(object.value, "stringData");
-  if (object.kind !== "Secret" || !isMap(written) || live.state !== "live") return [];
-  const keys = [...written.keys()].flatMap((key) => {
-    const value = stringAt(live.live.object, "data", key);
-    const owners = live.live.managedFields.filter(({ fields }) => has(fields, fieldPath("data", key)));
-    const isOthers = owners.length > 0 && owners.every((owner) => getManagerRole(snapshot, owner) !== "own");
-    return value === undefined || !isOthers ? [] : { key, value, owners };
-  });
-  return listChangedKeys(snapshot, keys).map(({ path, owners, value, sent }) => ({
-    path,
-    managers: owners,
-    live: value,
-    sent,
-    certainty: { kind: "certain" },
-  }));
-}
-
 interface ChangedKey extends FilledSecretKey {
+  readonly row: LedgerRow;
   readonly sent: Value | undefined;
   /**
    * The path at which the data loss is reported: the key's path, or `data` if the apply leaves no key. The ordinary
@@ -108,41 +83,33 @@ interface ChangedKey extends FilledSecretKey {
   readonly path: FieldPath;
 }
 
-/**
- * Lists those of `keys` that the apply deletes or overwrites. `keys` defaults to the live Secret's keys whose value may
- * have no other copy.
- */
-function listChangedKeys(snapshot: Snapshot, keys?: readonly FilledSecretKey[]): readonly ChangedKey[] {
+/** The rows of the keys that the apply deletes or overwrites, and whose live value may have no other copy. */
+function listChangedKeys(snapshot: Snapshot): readonly ChangedKey[] {
   const { applier, object, kind, live } = snapshot;
-  if (
-    object.kind !== "Secret" ||
-    !applier.decided ||
-    kind.schemaSource === "deduced" ||
-    isRecreatedByDeployer(snapshot)
-  )
-    return [];
+  if (object.kind !== "Secret" || !applier.decided || kind.schemaSource === "deduced") return [];
   // A conflict on another field only delays the loss, until the user resolves it or forces the apply.
-  const objectAfter = predictObjectAfterApply(snapshot);
-  if (objectAfter === undefined || getFinalApplyOutcome(snapshot).verdict === "refused") return [];
-  const sent = valueAt(mergeStringDataIntoData(object.value), "data");
-  const stored = valueAt(mergeStringDataIntoData(objectAfter), "data");
-  return (keys ?? listFilledSecretKeys(getUpToDateLiveObject(live))).flatMap((filled) => {
-    const { key, value, owners } = filled;
-    if (findConflict(snapshot, fieldPath("data", key)) !== undefined) return [];
-    const isUnknown =
-      findUnknownInputAffecting(snapshot, fieldPath("data", key)) !== undefined ||
-      ["data", "stringData"].some((name) => hasPlaceholderAtOrBelow(object, fieldPath(name, key), kind.type));
-    if (valueAt(stored, key) === value || isUnknown || owners.some(({ manager }) => manager === applier.manager))
-      return [];
-    return {
-      ...filled,
-      sent: valueAt(sent, key),
-      path: (sent ?? stored) === undefined ? fieldPath("data") : fieldPath("data", key),
-    };
+  const rows = listLedgerRows(snapshot).filter(
+    (row) => row.isChanged && findConflict(snapshot, row.path) === undefined && !dependsOnUnknownValue(snapshot, row),
+  );
+  if (rows.length === 0 || isRecreatedByDeployer(snapshot) || getFinalApplyOutcome(snapshot).verdict === "refused")
+    return [];
+  const filledKeys = new Map(
+    listFilledSecretKeys(getUpToDateLiveObject(live)).map((filled) => [
+      printPath(fieldPath("data", filled.key)),
+      filled,
+    ]),
+  );
+  const leavesNoKey =
+    (valueAt(getWrittenObject(object), "data") ?? valueAt(predictStoredResult(snapshot), "data")) === undefined;
+  return rows.flatMap((row) => {
+    const filled = filledKeys.get(printPath(row.path));
+    if (filled === undefined || filled.owners.some(({ manager }) => manager === applier.manager)) return [];
+    const sent = valueAtPath(getWrittenObject(object), row.path, kind.type);
+    return { ...filled, row, sent, path: leavesNoKey ? fieldPath("data") : row.path };
   });
 }
 
-function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: string): readonly RuleFinding[] {
+function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: string): readonly RowFinding[] {
   const [first] = keys;
   if (first === undefined) return [];
   const managers = [...new Set(keys.flatMap(({ owners }) => owners))];
@@ -154,29 +121,13 @@ function describeLoss(snapshot: Snapshot, keys: readonly ChangedKey[], verb: str
       verdict: "losesData",
       detail,
       managers,
-      ...adviseOnKeeping(snapshot, first, keys.length),
+      rows: keys.map(({ row }) => row),
+      ...(keys.length > 1 && { fields: keys.map(({ row }) => row.path) }),
+      cure: () =>
+        simulateKeepingFields(
+          snapshot,
+          keys.map(({ row, value, owners }) => ({ path: row.path, live: value, becomes: "none", others: owners })),
+        ),
     },
   ];
-}
-
-/**
- * Advises how to keep a Secret's key, either with a deployer option or by moving the key to another Secret. Unless the
- * deployer replaces the object, returns no advice if the file overwrites the key, or if removing the key from the
- * last-applied annotation keeps it. The dispute's resolutions supply the advice in those cases.
- */
-function adviseOnKeeping(snapshot: Snapshot, { sent, owners }: ChangedKey, count: number): Advice {
-  const isInFile = sent !== undefined;
-  const { applier, policy } = snapshot;
-  const method = applier.decided && applier.with;
-  const toKeep = `To keep ${pluralize(count, "it", "them")}`;
-  if (method === "replace")
-    return {
-      advice: `${toKeep}, ${isInFile ? "remove the line and " : ""}${adviseAgainstReplacing(snapshot)}`,
-    };
-  if (isInFile || canForgetKeys(snapshot)) return {};
-  const ignoreRuleAdvice = method === "client-side" ? policy?.advice?.ignoreField : undefined;
-  return composeAdvice(
-    ignoreRuleAdvice ?? `${toKeep}, first ${separateSecretInstruction}`,
-    adviseKeepingOutOfGit(snapshot, owners, pluralize(count, "it", "them")),
-  );
 }

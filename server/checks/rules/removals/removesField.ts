@@ -1,37 +1,33 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
-import { type Advice, composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
-import { findRemovalsIfManifestComplete } from "../../../../shared/ownership/prediction/fields/conditionalRemovals.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   describeRemovals,
   findDroppedExceptRekeyed,
+  listRemovalsInDoubt,
   type RemovedField,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
+import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
   groupByExistingAncestor,
   type NonEmptyArray,
 } from "../../../../shared/ownership/wording/groupByAncestor.ts";
-import { formatOwnerNames, formatShortValue, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
-import { adviseKeepingOutOfGit } from "../advice/adoptedFields.ts";
-import { adviseAddingField, isFromChart } from "../advice/charts.ts";
-import {
-  buildLastAppliedRemoval,
-  buildOverdueRemoval,
-  isLeftToOwner,
-  lastAppliedRemovalInstruction,
-} from "../advice/lastApplied.ts";
-import { adviseAgainstReplacing } from "../advice/replacing.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
-import { adviseOnHandOver } from "./handOver.ts";
+import { isFromChart } from "../advice/charts.ts";
+import { locateFieldGroup } from "../missingFields.ts";
+import type { RowFinding, Rule } from "../rule.ts";
+import { simulateKeepingFields } from "./keepingCures.ts";
 import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
 
 /**
@@ -62,7 +58,10 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * The message starts with "Data loss" for a key that a program or a person wrote into a Secret, unless it is known to
  * be written again, as by cert-manager. The same holds if such a Secret is pruned or recreated.
  *
- * What to do: write the field into the file again to keep it, unless it is a secret.
+ * What to do: write the field into the file again to keep it, or set it in a chart's values. Move a secret to a Secret
+ * that is not deployed from Git, and inject a certificate again under a field manager of its own. Flux leaves kubectl's
+ * fields alone with `kustomize.toolkit.fluxcd.io/ssa: Merge`, or if you write them with
+ * `--field-manager=flux-client-side-apply`.
  */
 export const removesField: Rule = {
   code: "removes-field",
@@ -76,20 +75,21 @@ export const removesField: Rule = {
     );
     for (const removals of removalsByCause.values())
       for (const group of groupByExistingAncestor(snapshot, removals)) report(describeRemovedFields(snapshot, group));
-    const conditionalRemovals = findRemovalsIfManifestComplete(snapshot);
+    const conditionalRemovals = listRemovalsInDoubt(snapshot);
     const [firstRemoval] = conditionalRemovals;
     if (firstRemoval === undefined) return;
     report({
       path: firstRemoval.path,
       verdict: "note",
       detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditionalRemovals, "s"))}`,
-      advice: "If not, set partial: true in .field-ownership.yaml",
+      rows: findRowsOf(snapshot, conditionalRemovals),
+      missingInput: "completeness",
       managers: conditionalRemovals.flatMap(({ others }) => others),
     });
   },
 };
 
-function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RuleFinding {
+function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RowFinding {
   const { live } = snapshot;
   const fieldsWithUnknownDefault = group.filter(({ becomes }) => becomes === "unknown");
   const isBeingDeleted =
@@ -97,11 +97,16 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
   const removesFinalizer = isBeingDeleted && group.some(({ path }) => isAtOrBelow(path, finalizersPath));
   const adoptedOwners = [...new Set(group.flatMap((field) => listAdoptedOwners(snapshot, field)))];
   const reason = explainRemoval(snapshot, group, adoptedOwners);
-  const finding: RuleFinding = {
-    path: group[0].path,
+  const place = locateFieldGroup(snapshot, group);
+  const unownedChanges = place.rows.filter(
+    (row) => listOtherHolders(snapshot, row).length === 0 && judgeRow(snapshot, row) === "undone",
+  );
+  const mayBeUnwanted = group.some(isRiskyFieldRemoval) || adoptedOwners.length > 0;
+  const finding: RowFinding = {
+    ...place,
     verdict: "changes",
-    detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
-    ...adviseOnFieldRemoval(snapshot, group),
+    detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${mentionUnownedChanges(snapshot, unownedChanges)}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
+    cure: mayBeUnwanted ? () => simulateKeepingFields(snapshot, group) : undefined,
     managers: [...adoptedOwners, ...group.flatMap(({ others }) => others)],
     ...(fieldsWithUnknownDefault.length > 0 && {
       certainty: {
@@ -143,73 +148,23 @@ function explainRemoval(
   return `${pluralize(group.length, "it is", "they are")} no longer in the file`;
 }
 
-function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RuleFinding, fieldCount: number): RuleFinding {
+function qualifyEstimatedRemoval({ failedRevision }: Snapshot, finding: RowFinding, fieldCount: number): RowFinding {
   const subject = fieldCount === 1 ? "It stays" : "They stay";
   const pronoun = fieldCount === 1 ? "it" : "them";
   const revision = failedRevision === undefined ? "a failed upgrade" : `the failed revision ${failedRevision.number}`;
   return {
     ...finding,
     verdict: "possiblyChanges",
-    detail: `${finding.detail}. ${subject} if only ${revision} set ${pronoun}`,
-    ...(failedRevision && {
-      severity: "warning",
-      ...composeAdvice(
-        "Pass --read-release to find out",
-        warn(
-          `To undo revision ${failedRevision.number}, run helm rollback before this upgrade: that also deletes the objects that it added`,
-        ),
-      ),
-    }),
+    detail: `${finding.detail}. ${subject} if only ${revision} set ${pronoun}${failedRevision ? ", and helm rollback undoes that revision only before this upgrade" : ""}`,
+    ...(failedRevision && { severity: "warning", missingInput: "release" }),
   };
 }
 
-/**
- * Advises how to stop a client-side apply from resetting a field that the file leaves to others. Helm's stored release
- * cannot be edited, so Helm resets the field until an upgrade succeeds.
- */
-function adviseOnFieldRemoval(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): Advice {
-  const { applier } = snapshot;
-  const [{ path, live, becomes, others }] = group;
-  if (!group.some(isRiskyFieldRemoval) && listAdoptedOwners(snapshot, group[0]).length === 0) return {};
-  const pronoun = pluralize(group.length, "it", "them");
-  const leftFields = group.filter((removedField) => isLeftToOwner(snapshot, removedField));
-  if (leftFields.length > 0) {
-    let kept = "it";
-    if (group.length > 1) kept = formatFieldPaths(leftFields);
-    else if (typeof becomes !== "string") kept = formatShortValue(live, 40);
-    return {
-      advice: `To keep ${kept}, first ${lastAppliedRemovalInstruction}`,
-      command: buildOverdueRemoval(snapshot, ...leftFields.map((field) => field.path)),
-    };
-  }
-  const handOverAdvice = adviseOnHandOver(snapshot, group);
-  if (handOverAdvice !== undefined) return handOverAdvice;
-  const restoreAdvice = `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun, path)}`;
-  if (applier.decided && applier.with === "replace") return { advice: adviseOnReplacedFields(snapshot, group) };
-  const adoptedOwners = group.flatMap((field) => listAdoptedOwners(snapshot, field));
-  const outOfGitAdvice = adviseKeepingOutOfGit(snapshot, adoptedOwners, pronoun);
-  if (outOfGitAdvice !== undefined) return composeAdvice(restoreAdvice, outOfGitAdvice);
-  if (!applier.decided || applier.with === "server-side" || typeof becomes === "string" || group.length > 1)
-    return { advice: restoreAdvice };
-  if (applier.with === "client-side")
-    return {
-      advice: `To keep ${formatShortValue(live, 40)}, first ${lastAppliedRemovalInstruction}`,
-      command: buildLastAppliedRemoval(snapshot, path),
-    };
-  return {
-    advice:
-      others.length === 0 ? restoreAdvice : "Each upgrade repeats this until one succeeds, so upgrade at a quiet time",
-  };
-}
-
-/** Every replace deletes what others have written, under whichever field manager. So writing it again is no cure. */
-function adviseOnReplacedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): string {
-  const pronoun = pluralize(group.length, "it", "them");
-  const cure = adviseAgainstReplacing(snapshot);
-  if (group.some(({ path }) => isInjectedCertificate(snapshot, path))) return `To keep ${pronoun}, ${cure}`;
-  const addition = adviseAddingField(snapshot, pronoun, group[0].path);
-  const isFromOthers = group.some(({ others }) => others.length > 0);
-  return `To keep ${pronoun}, ${(isFromOthers ? [cure, addition] : [addition, cure]).join(", or ")}`;
+/** Names the parts of a removed field that were changed in the cluster, although no other manager owns them. */
+function mentionUnownedChanges(snapshot: Snapshot, rows: readonly LedgerRow[]): string {
+  const fields = joinRows(snapshot, rows);
+  if (fields.length === 0) return "";
+  return `. That includes ${formatFieldPaths(fields)}, whose live ${pluralize(fields.length, "value is", "values are")} not from your files`;
 }
 
 function isRiskyFieldRemoval({ path, becomes, others }: RemovedField): boolean {

@@ -15,6 +15,7 @@ import { buildPatchCommand, composeCommandLine } from "../../../../shared/owners
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/util/text.ts";
 import { isChartCrdInstaller } from "../advice/chartCrds.ts";
+import { pointToGuide } from "../advice/guides.ts";
 import type { Consequence } from "../consequences/consequences.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 
@@ -226,25 +227,21 @@ function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly R
   );
   const statefulTools = [...new Set(managers.map((entry) => getManagerDisplayName(entry, { aliases: {} })))].flatMap(
     (tool) => {
-      const retirementStep = retirementStepsByTool.get(tool);
-      return retirementStep === undefined
-        ? []
-        : { name: `${tool}'s state`, managers: [], presence: "unknown" as const, retirementStep };
+      return toolsWithState.includes(tool)
+        ? { name: `${tool}'s state`, managers: [], presence: "unknown" as const }
+        : [];
     },
   );
   return [...knownUnits, ...statefulTools];
 }
 
-const retirementStepsByTool: ReadonlyMap<string, string> = new Map([
-  ["Terraform", 'run "terraform state rm" for it before you remove it from the configuration'],
-  ["Pulumi", 'run "pulumi state delete" for it before you remove it from the program'],
-]);
+const toolsWithState: readonly string[] = ["Terraform", "Pulumi"];
 
-function describeFirstStep({ name, presence, retirementStep }: RetirableUnit): string {
+function describeFirstStep({ name, presence }: RetirableUnit): string {
   const condition = {
     lists: `${capitalize(name)} still lists this object. First`,
     exists: `${capitalize(name)} is still installed. If it lists this object, first`,
     unknown: `If ${name} still lists this object, first`,
   }[presence];
-  return `${condition} make it let go without deleting the object: ${retirementStep}`;
+  return `${condition} make it let go without deleting the object: do not uninstall or prune it. ${pointToGuide("move-between-tools")}`;
 }

@@ -17,6 +17,7 @@ import {
   listItemsOnlyInManifest,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import {
@@ -34,7 +35,7 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
-import type { RuleFinding } from "../rule.ts";
+import type { RowFinding } from "../rule.ts";
 
 export interface ChangedKey {
   /** The list item in the live object. The `path` property below is the path of the matching item in the file. */
@@ -151,10 +152,7 @@ export function getItemToKeep(snapshot: Snapshot, { liveItem, path, fields }: Ch
 }
 
 /** Builds the finding for a list item whose merge key was changed in the cluster. */
-export function describeChangedKey(
-  snapshot: Snapshot,
-  { liveItem, path, fields, failsApply }: ChangedKey,
-): RuleFinding {
+export function describeChangedKey(snapshot: Snapshot, { liveItem, path, fields, failsApply }: ChangedKey): RowFinding {
   const keyNames = formatList(fields.map(({ name }) => (/^(?:containerP|p)ort$/.test(name) ? "number" : name)));
   const name = stringAt(liveItem.live, "name");
   const itemName =
@@ -163,13 +161,10 @@ export function describeChangedKey(
   const edit = `the ${keyNames} of ${itemName} was changed in the cluster with ${formatOwnerNames(snapshot, [liveItem.owner])} (live ${formatSide("live")}, file ${formatSide("sent")})`;
   return {
     path,
+    rows: findRowsOf(snapshot, [{ path }, liveItem]),
     managers: [liveItem.owner],
     ...(failsApply
       ? { verdict: "fails", detail: `${edit}, and the file's item cannot be added beside it` }
       : { verdict: "changes", detail: `add a second item: ${edit}` }),
-    advise: () => ({
-      advice: `To undo that edit, change it back in the cluster before you apply. To keep it, use ${formatSide("live")} in the file`,
-      command: planKeyRestoration(snapshot, path),
-    }),
   };
 }

@@ -18,7 +18,7 @@ import { formatShortFieldPath, formatShortValue } from "../../../../shared/owner
 import { formatCount } from "../../../../shared/util/text.ts";
 import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
 import { adviseOnImmutableChange, findNewSelectorLabel } from "../advice/immutable.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { PlainFinding, Rule } from "../rule.ts";
 
 /**
  * The manifest changes or removes a field that cannot change once the object exists. The API server refuses the whole
@@ -55,6 +55,7 @@ export const immutableField: Rule = {
       const newSelectorLabel = findNewSelectorLabel(snapshot, change);
       report({
         path: change.path,
+        involvedPaths: [change.path],
         ...(newSelectorLabel !== undefined && {
           causePath: fieldPath("spec", "selector", "matchLabels", newSelectorLabel),
         }),
@@ -65,7 +66,7 @@ export const immutableField: Rule = {
   },
 };
 
-function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFieldChange): Omit<RuleFinding, "path"> {
+function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFieldChange): Omit<PlainFinding, "path"> {
   const { recreation } = snapshot.policy ?? {};
   const reason = describeImmutableChange(snapshot, change);
   if (recreation === undefined) {

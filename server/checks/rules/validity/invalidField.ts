@@ -25,7 +25,7 @@ import { planLeftoverRetirement } from "../removals/leftBehind.ts";
 import { findHalfRemovedItem } from "../retirement/conflictAdvice.ts";
 import { planLiveRemoval } from "../retirement/liveRemoval.ts";
 import { adviseRetirement } from "../retirement/retirementText.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { PlainFinding, Rule } from "../rule.ts";
 import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKeys.ts";
 
 /**
@@ -81,7 +81,7 @@ export const invalidField: Rule = {
  * A manifest that may be partial is not blamed for a missing field, since its deployer may add that. But an item that
  * the deployer applied before and that the file now lacks was more likely removed.
  */
-function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
+function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (finding: PlainFinding) => void): void {
   const { applier } = snapshot;
   if (!applier.decided || getManifestCompleteness(snapshot) !== "unknown") return;
   const whole = assumeCompleteManifest(snapshot);
@@ -101,7 +101,7 @@ function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (findi
 function explainHalfRemovedItem(
   snapshot: Snapshot,
   { path, problem }: InvalidField,
-): (Pick<RuleFinding, "detail" | "managers"> & Advice) | undefined {
+): (Pick<PlainFinding, "detail" | "managers" | "involvedPaths"> & Advice) | undefined {
   const item = problem.kind === "missing" ? findHalfRemovedItem(snapshot, path) : undefined;
   if (item === undefined) return undefined;
   const itemName = formatShortFieldPath(item.path);
@@ -113,6 +113,7 @@ function explainHalfRemovedItem(
   return {
     detail: `the entry of ${ownerName} keeps ${itemName}, and the apply removes its required ${formatShortFieldPath(path.slice(item.path.length))}`,
     managers: [item.owner],
+    involvedPaths: [item.path],
     ...(cure ?? { advice: `First remove ${itemName} with kubectl edit` }),
   };
 }

@@ -12,6 +12,7 @@ import {
   findFieldOwners,
   isApplyEntryOf,
 } from "../../../../shared/ownership/owners/owners.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { isNormalizedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import {
@@ -32,7 +33,8 @@ import type { Rule } from "../rule.ts";
  * In the `valuesObject` of an Argo CD Application, null is meant to remove a default of the chart. A client-side apply
  * drops that null.
  *
- * What to do: remove the field, or write what you want.
+ * What to do: remove the field, or write what you want. Remove other managers' entries where they are set, or with
+ * `kubectl edit`.
  */
 export const nullValue: Rule = {
   code: "null-value",
@@ -55,11 +57,10 @@ export const nullValue: Rule = {
       const fieldName = formatShortFieldPath(path);
       const reportField = (verdict: FindingVerdict, detail: string, managers: readonly ManagedFieldsEntry[]): void => {
         if (hasPlaceholderAtOrBelow(object, path, kind.type)) return;
-        const advice =
-          managers.length === 0
-            ? "Write the value that you want, or leave the field out"
-            : "Remove those entries where they are set, or with kubectl edit";
-        report({ path, verdict, detail, advice, managers });
+        // The finding names no entry, so one that the user has removed gets a finding of its own.
+        if (managers.length > 0) report({ path, verdict, detail, managers, rows: [] });
+        else
+          report({ path, verdict, detail, managers, advice: "Write the value that you want, or leave the field out" });
       };
       const defaultValue = written === null ? findFieldDefault(snapshot, predictedObject, path) : undefined;
       if (defaultValue !== undefined) {
@@ -79,7 +80,7 @@ export const nullValue: Rule = {
           path,
           verdict: "changes",
           detail,
-          advice: "Leave the key out where it has no value",
+          rows: findRowsOf(snapshot, [{ path }]),
           managers: otherOwners,
         });
       }

@@ -5,7 +5,7 @@ import { fieldPathAtOffset } from "../../../../shared/manifest/locate.ts";
 import type { ManifestDocument, ManifestProblem } from "../../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
-import type { Rule, RuleFinding } from "../rule.ts";
+import type { PlainFinding, Rule } from "../rule.ts";
 
 /**
  * The object's `metadata` is malformed, so kubectl cannot decode it and refuses the object, whatever its kind.
@@ -54,7 +54,7 @@ export const textAfterDocumentEnd: Rule = {
 };
 
 /** Lists the YAML problems with this code that lie in the snapshot's object, in text order. */
-function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code"]): readonly RuleFinding[] {
+function listYamlProblemFindings(snapshot: Snapshot, code: ManifestProblem["code"]): readonly PlainFinding[] {
   const { document, object, kind } = snapshot;
   const problems = (groupProblemsByObject(document).get(String(object.range.start)) ?? []).filter(
     (problem) => problem.code === code,

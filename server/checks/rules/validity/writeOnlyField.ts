@@ -1,43 +1,52 @@
-import { field, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { has } from "../../../../shared/fieldpath/set.ts";
-import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
-import { isPartialManifest } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { formatList, pluralize } from "../../../../shared/util/text.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { field } from "../../../../shared/fieldpath/pathElement.ts";
+import { emptySet, has } from "../../../../shared/fieldpath/set.ts";
+import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { readRecordedManifest } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { formatList } from "../../../../shared/util/text.ts";
+import { isSecretData } from "../advice/secrets.ts";
 import type { Rule } from "../rule.ts";
 
 /**
  * An earlier apply set keys of this Secret in `stringData`, and the manifest lacks them now, but they stay in the live
  * object forever. The server moved them to `data`, where no apply removes them.
  *
- * What to do: delete them in the cluster, or write keys in `data`, from which an apply removes what the manifest drops.
+ * What to do: nothing, if a program now writes the key. If nothing needs it, delete it in the cluster. Write keys in
+ * `data`, from which an apply removes what the manifest drops.
  */
 export const writeOnlyField: Rule = {
   code: "write-only-field",
   severity: "warning",
   check(snapshot, _prediction, report) {
-    const { object, live, applier, kind } = snapshot;
-    if (object.kind !== "Secret" || object.apiVersion !== "v1" || live.state !== "live" || live.stale !== undefined)
-      return;
-    if (!applier.decided || applier.with !== "server-side" || isPartialManifest(snapshot)) return;
-    const applierEntry = live.live.managedFields.find((entry) => isApplyEntryOf(applier.manager, entry));
-    const liveData = valueAt(live.live.object, "data");
-    if (applierEntry === undefined || !isMap(liveData) || hasPlaceholderAtOrBelow(object, [], kind.type)) return;
-    const leftoverKeys = [...liveData.keys()].filter((key) => {
-      const manifestValues = [valueAt(object.value, "stringData", key), valueAt(object.value, "data", key)];
-      return (
-        has(applierEntry.fields, fieldPath("stringData", key)) && manifestValues.every((value) => value === undefined)
-      );
-    });
-    const [firstLeftoverKey] = leftoverKeys;
-    if (firstLeftoverKey === undefined) return;
-    report({
-      path: [...fieldPath("stringData"), field(firstLeftoverKey)],
-      verdict: "keeps",
-      detail: `delete ${formatList(leftoverKeys, 5)}, which stringData wrote before`,
-      advice: `Remove ${pluralize(leftoverKeys.length, "it", "them")} in the cluster`,
-      managers: [applierEntry],
-    });
+    if (snapshot.object.kind !== "Secret") return;
+    const applierEntry = findAppliersManagedFieldsEntry(snapshot);
+    const toStringDataPath = ({ path }: LedgerRow): FieldPath => [field("stringData"), ...path.slice(1)];
+    const wasInStringData = (row: LedgerRow): boolean =>
+      has(applierEntry?.fields ?? emptySet, toStringDataPath(row)) ||
+      valueAtPath(readRecordedManifest(snapshot), toStringDataPath(row), snapshot.kind.type) !== undefined;
+    const stayingRows = listOmittedRows(snapshot).filter(
+      (row) => isSecretData(snapshot, row.path) && judgeRow(snapshot, row) === "not-arriving" && wasInStringData(row),
+    );
+    for (const [writerNames, rows] of groupBy(stayingRows, (row) =>
+      formatOwnerNames(snapshot, listOtherHolders(snapshot, row)),
+    )) {
+      const keys = rows.map(({ path }) => formatShortFieldPath(path.slice(1)));
+      const writers = listOtherHolders(snapshot, rows[0]);
+      report({
+        path: toStringDataPath(rows[0]),
+        ...(rows.length > 1 && { fields: rows.map(toStringDataPath) }),
+        rows,
+        verdict: "keeps",
+        detail: `delete ${formatList(keys, 5)}, which ${writers.length > 0 ? `${writerNames} wrote since` : "stringData wrote before"}`,
+        managers: writers.length > 0 || applierEntry === undefined ? writers : [applierEntry],
+      });
+    }
   },
 };

@@ -89,8 +89,6 @@ export const argoApplicationDeployer: Deployer = {
     name,
   }),
   migrationAdvice: {
-    retirementStep:
-      'sync the object with "argocd.argoproj.io/sync-options: Prune=false,Delete=false" and then remove it from its files. Only to retire the whole Application, delete that with --cascade=false',
     automaticMigrationNote:
       "Argo CD migrates its objects when it next syncs them, with the sync option ServerSideApply=true",
     rollbackStep: "Remove ServerSideApply=true first, and sync once.",

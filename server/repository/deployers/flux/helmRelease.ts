@@ -84,8 +84,6 @@ export const fluxHelmRelease: Deployer = {
   handOverField: handOverFromHelmRelease,
   getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v2`, kind: "HelmRelease", namespace, name }),
   migrationAdvice: {
-    retirementStep:
-      'annotate it with "helm.sh/resource-policy: keep", then switch it off in the chart. Only to retire the whole release, set suspend: true in the HelmRelease, let Flux apply that, then remove the HelmRelease',
     automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",
     rollbackStep: "Set serverSideApply: disabled in the HelmRelease first.",
   },

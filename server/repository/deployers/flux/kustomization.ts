@@ -10,7 +10,7 @@ import type {
   Protection,
 } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { AppliedRevisions } from "../../../../shared/ownership/model/history.ts";
-import { fluxKeptManager, fluxManager } from "../../../../shared/ownership/owners/managerTable.ts";
+import { fluxManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { typeAtPath } from "../../../../shared/typed/atPath.ts";
 import {
   type ApplyRequest,
@@ -100,7 +100,6 @@ export const fluxKustomization: Deployer = {
   handOverField: handOverFromKustomization,
   getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v1`, kind: "Kustomization", namespace, name }),
   migrationAdvice: {
-    retirementStep: "set prune: false in the Kustomization, let Flux apply that, then remove the object from its files",
     automaticMigrationNote: "Flux migrates its objects by itself when it next applies them",
     rollbackStep: "Suspend Flux for these objects first: it migrates them again at its next run.",
   },
@@ -139,10 +138,7 @@ function lacksIgnoreRules({ controllerType }: ApplyRequest): boolean {
 }
 
 function adviseOnIgnoring(request: ApplyRequest): DeployerAdviceTexts {
-  if (lacksIgnoreRules(request))
-    return {
-      withoutIgnoreRules: `This cluster's Flux has no spec.ignore. Upgrade it, or annotate the object with ${apiGroup}/ssa: IfNotPresent, after which no edit of it is applied`,
-    };
+  if (lacksIgnoreRules(request)) return {};
   return {
     ignoreField: `To keep the live value, add it to spec.ignore of the Kustomization (${describeIgnoreTarget(request)})`,
   };
@@ -172,10 +168,9 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
     lacksIgnoreRules: lacksIgnoreRules(request),
     advice: {
       ...adviseOnIgnoring(request),
-      keptManager: fluxKeptManager,
       recreate: `To have Flux delete and recreate it, annotate it with ${apiGroup}/force: enabled, or set force: true in the Kustomization`,
       createOnlyAnnotation: usesMergePolicy
-        ? { insteadOf: "ssa: Merge", label: "ssa: IfNotPresent", key: `${apiGroup}/ssa`, value: "IfNotPresent" }
+        ? { label: "ssa: IfNotPresent", key: `${apiGroup}/ssa`, value: "IfNotPresent" }
         : undefined,
     },
     unmodelled: [
@@ -195,7 +190,6 @@ const kubectlFieldAdoption: ManagerAdoptionPolicy = {
   ],
   followsDryRun: true,
   because: "Flux removes what kubectl set",
-  optOutAnnotation: `${apiGroup}/ssa: Merge`,
 };
 
 /**

@@ -28,7 +28,7 @@ export async function patchAffectedObjects(
 ): Promise<Objects> {
   const namesakes = groupBy(objects, ({ value }) => printKindAndName(value));
   const isTarget = (object: Value): boolean =>
-    listAt(options, "patches").some((entry) => maySelect(valueAt(entry, "target"), object));
+    listAt(options, "patches").some((entry) => mayPatchSelect(valueAt(entry, "target"), object));
   // Kustomize may write the namespace of a patched object of these kinds into the references to it.
   const referencedNames = objects
     .filter(
@@ -54,7 +54,7 @@ export async function patchAffectedObjects(
 }
 
 /** Kustomize reads the fields of a target as regular expressions, so only a plain kind or name rules an object out. */
-function maySelect(target: Value | undefined, object: Value): boolean {
+export function mayPatchSelect(target: Value | undefined, object: Value): boolean {
   const mayMatch = (pattern: string | undefined, text: string | undefined): boolean =>
     !/^[\w-]+$/.test(pattern ?? "") || pattern === text;
   return (

@@ -35,8 +35,6 @@ export const helmCliDeployer: Deployer = {
     ...describeLossForAdopter(release, live),
   }),
   migrationAdvice: {
-    retirementStep:
-      'annotate it with "helm.sh/resource-policy: keep" and upgrade without it, or delete only the Secrets of the whole release. helm uninstall would delete it',
     rollbackStep: "Then upgrade with --server-side=false, or Helm 4 goes on server-side.",
   },
   findTrackingOwner(liveObject) {

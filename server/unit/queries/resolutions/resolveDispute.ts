@@ -172,6 +172,7 @@ async function tryIntent(
 }
 
 function isSafeToRecommend(result: PassedProposal): boolean {
+  if (result.choice.failsLedger) return false;
   if (result.trial.destroysOthersData || result.choice.hasSideEffects || result.choice.mayLoseValue) return false;
   // Do not recommend a take-over that removes fields for data, permissions or traffic. The evidence shows that the old
   // deployer is gone, but not that the fields that it left behind are unwanted.

@@ -66,7 +66,7 @@ export interface Steps {
 
 export const noSteps: Steps = { files: [], commands: new Map(), options: [] };
 
-export interface TriedChoice extends WrittenChoice, Pick<Outcome, "nextApply" | "laterEdit"> {}
+export interface TriedChoice extends WrittenChoice, Outcome {}
 
 /**
  * Simulates the apply with the chosen resolutions, on top of the `earlier` steps.
@@ -226,7 +226,7 @@ function tryObject(
   for (const choice of choices) {
     const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
     if ("failure" in outcome) return outcome;
-    triedChoices.push({ ...choice, nextApply: outcome.nextApply, laterEdit: outcome.laterEdit });
+    triedChoices.push({ ...choice, ...outcome });
   }
   const applied = setConflictsAside(prepared);
   if (choices.length === 0 && causesNewFailure(snapshot, applied))

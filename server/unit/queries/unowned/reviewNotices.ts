@@ -36,7 +36,9 @@ export function listNotices(
         field.state === "ticked" && field.objectId === object.located.summary.id && isAtOrBelow(path, field.path),
     );
   return object.planned.findings
-    .filter(({ code, severity }) => severity !== "hint" && differenceCodes.includes(code))
+    .filter(
+      ({ code, severity, accountsForRow }) => severity !== "hint" && (accountsForRow || differenceCodes.includes(code)),
+    )
     .filter((finding) => !own.some(({ target }) => target.finding === finding))
     .filter(({ path }) => !deletedPaths.some((deleted) => isAtOrBelow(path, deleted)))
     .filter((finding) => !(finding.fields ?? [finding.path]).every(isRemoved))
@@ -51,6 +53,7 @@ function toNotice(object: UnitObject, finding: ObjectFinding<PlanFinding>): Revi
     id: `${code} ${getFieldId(object.located, path)}`,
     finding,
     reversion: snapshot && describeReversion(snapshot, path),
-    isHarmless: hasOffers && severity === "information" && !verdictsOfChanges.includes(verdict),
+    isHarmless:
+      hasOffers && !finding.accountsForRow && severity === "information" && !verdictsOfChanges.includes(verdict),
   };
 }

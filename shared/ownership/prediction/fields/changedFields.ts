@@ -16,8 +16,7 @@ import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences, pairSentAndLiveItems } from "../../model/compareValues.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { predict } from "../predict.ts";
-import { predictObjectAfterApply } from "./droppedFields.ts";
+import { predict, predictObjectAfterApply } from "../predict.ts";
 
 /** A field that exists both before and after the apply, with different values. */
 export interface ChangedField {

@@ -9,7 +9,7 @@ import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
-import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
+import { emptySet, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
 import { hasSecretValues } from "../../../masking/writtenText.ts";
@@ -21,21 +21,28 @@ import { compareLiveValueWithDefault, type FieldDefault, findServerDefault } fro
 import { isSameData } from "../../model/sameData.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
-import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
+import { isEntryAdoptedByApplier, isMetadataAddedByManager } from "../../owners/deployers.ts";
 import { writesWholeObjects } from "../../owners/managers.ts";
 import {
   findAppliersManagedFieldsEntry,
   isAppliersSecondaryEntry,
-  isEntryOfApplier,
   ownsLastAppliedAnnotation,
 } from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
 import { describeFieldGroup, formatFieldPaths } from "../../wording/groupByAncestor.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue, withVerbSet } from "../../wording/words.ts";
-import { findPreviouslySentFields, getManifestCompleteness, listOwnedPathsNotInManifest } from "../completeness.ts";
+import {
+  findPreviouslySentFields,
+  getManifestCompleteness,
+  isOmittedFromManifest,
+  isPartialManifest,
+} from "../completeness.ts";
 import { listContestedFields } from "../contestedFields.ts";
-import { dropRefusedFields, type FieldConflict, predict, withoutFields } from "../predict.ts";
+import type { LedgerRow } from "../ledger/rows.ts";
+import { listOmittedRows } from "../ledger/rows.ts";
+import { type FieldConflict, predictObjectAfterApply, withoutFields } from "../predict.ts";
 import { findValidationErrors, getValidationErrorPath, listIntendedPathsOfTypos } from "../schemaProblems.ts";
+import { isAddedByDeployer } from "../sentObject.ts";
 import { isRequiredField } from "../withoutField.ts";
 
 /**
@@ -43,17 +50,36 @@ import { isRequiredField } from "../withoutField.ts";
  * Memoized.
  */
 export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize((snapshot) => {
-  const { applier, kind, live, object } = snapshot;
-  if (snapshot.duplicates !== undefined) return noDroppedFields;
-  if (!applier.decided || live.state !== "live" || kind.schemaSource === "deduced") return noDroppedFields;
-  const previouslySent = findPreviouslySentFields(snapshot);
-  const ownPaths = previouslySent === undefined ? [] : listOwnedPathsNotInManifest(snapshot, previouslySent);
-  const droppedPaths = [...ownPaths, ...findAdoptedPathsNotInManifest(snapshot), ...findPathsClearedByPatch(snapshot)];
+  const rows = listOmittedRows(snapshot);
+  if (rows.length === 0 || isPartialManifest(snapshot)) return noDroppedFields;
+  const sentFields = findPreviouslySentFields(snapshot)?.fields ?? emptySet;
+  const wasSent = ({ path }: LedgerRow): boolean => hasAtOrBelow(sentFields, path);
+  return groupDroppedRows(snapshot, [
+    ...rows.filter(wasSent),
+    ...rows.filter((row) => !wasSent(row) && isDeletedByAdoption(snapshot, row)),
+  ]);
+});
+
+/** What the apply removes if the manifest is all that its field manager applies. Empty unless that is in doubt. */
+export function listRemovalsInDoubt(snapshot: Snapshot): readonly RemovedField[] {
+  const rows = listOmittedRows(snapshot).filter(({ isChanged }) => isChanged);
+  return rows.length > 0 && getManifestCompleteness(snapshot) === "unknown"
+    ? groupDroppedRows(snapshot, rows).removed
+    : [];
+}
+
+/** Joins rows that the file lacks into the largest fields that go or stay as a whole. */
+function groupDroppedRows(snapshot: Snapshot, rows: readonly LedgerRow[]): DroppedFields {
+  const { kind, live, object, duplicates } = snapshot;
+  if (rows.length === 0 || duplicates !== undefined || live.state !== "live" || kind.schemaSource === "deduced")
+    return noDroppedFields;
   // A misspelled or duplicated field does not count as removed.
   const duplicateErrors = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
   const invalidPaths = [...listIntendedPathsOfTypos(snapshot), ...duplicateErrors.map(getValidationErrorPath)];
-  const paths = droppedPaths.filter((path) => !invalidPaths.some((field) => isAtOrBelow(path, field)));
-  if (paths.length === 0 || isPartialManifest(snapshot)) return noDroppedFields;
+  const paths = rows
+    .map(({ path }) => path)
+    .filter((path) => isOmittedFromManifest(snapshot, path) && !isAddedByDeployer(snapshot, path))
+    .filter((path) => !invalidPaths.some((field) => isAtOrBelow(path, field)));
   const predictedObject = predictObjectAfterApply(snapshot);
   if (predictedObject === undefined) return noDroppedFields;
   const objectAfterApply = mergeStringDataIntoData(predictedObject);
@@ -117,7 +143,7 @@ export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize(
     keptByOtherOwners: [...keptByPath.values()],
     defaultedFromSibling: copiedFields,
   };
-});
+}
 
 /** Fields that the manifest no longer has, grouped by outcome. */
 export interface DroppedFields {
@@ -155,51 +181,21 @@ export interface FieldDefaultedFromSibling {
 
 const noDroppedFields: DroppedFields = { removed: [], keptByOtherOwners: [], defaultedFromSibling: [] };
 
-/** Whether the field manager sends, or may send, more than the manifest. */
-export function isPartialManifest(snapshot: Snapshot): boolean {
-  return getManifestCompleteness(snapshot) !== "complete";
-}
-
 /**
- * The fields that the deployer adopts from other managedFields entries and the manifest lacks. Manual edits and earlier
- * client-side applies are excluded, because the rules `edited-by-hand` and `left-behind` report their deletion.
+ * Whether the field goes because the deployer adopts its holder's entry. The fields of manual edits and of earlier
+ * client-side applies are leftovers instead, which have other words and resolutions.
  */
-function findAdoptedPathsNotInManifest(snapshot: Snapshot): readonly FieldPath[] {
-  const { live, object } = snapshot;
-  const isReportedByOtherRule = (entry: ManagedFieldsEntry): boolean =>
+function isDeletedByAdoption(snapshot: Snapshot, { path, holders }: LedgerRow): boolean {
+  const holdsLeftovers = (entry: ManagedFieldsEntry): boolean =>
     (getManagerRole(snapshot, entry) === "hand" && !writesWholeObjects(entry.manager)) ||
     ownsLastAppliedAnnotation(entry) ||
     isAppliersSecondaryEntry(snapshot, entry);
-  return (live.state === "live" ? live.live.managedFields : [])
-    .filter(
-      (entry) =>
-        entry.apiVersion === object.apiVersion &&
-        isEntryAdoptedByApplier(snapshot, entry) &&
-        !isReportedByOtherRule(entry),
-    )
-    .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
-    .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other");
-}
-
-/**
- * The fields of other managers that go with a struct which Helm 3 had created. The estimate of an unread release lacks
- * such a struct, but the patch may clear it anyway: a volume keeps only the source that the patch lists.
- */
-function findPathsClearedByPatch(snapshot: Snapshot): readonly FieldPath[] {
-  const { applier, live, object, kind } = snapshot;
-  const ownEntry = findAppliersManagedFieldsEntry(snapshot);
-  if (!applier.decided || applier.with !== "helm3" || live.state !== "live" || ownEntry === undefined) return [];
-  const { verdict, result } = predict(snapshot);
-  if (verdict === "unchanged" || result === undefined) return [];
-  const isCleared = (path: FieldPath): boolean => {
-    const struct = findShortestAbsentPath(object.value, path, snapshot) ?? path;
-    const wasOurs = struct.length < path.length && struct.at(-1)?.kind === "field" && has(ownEntry.fields, struct);
-    return wasOurs && valueAtPath(result.object, struct, kind.type) === undefined;
-  };
-  return live.live.managedFields
-    .filter((entry) => entry.subresource === "" && !isEntryOfApplier(snapshot, entry))
-    .flatMap((entry) => listOwnedPathsNotInManifest(snapshot, entry))
-    .filter((path) => isCleared(path) && compareLiveValueWithDefault(snapshot, path) === "other");
+  const isAdopted = (entry: ManagedFieldsEntry): boolean =>
+    entry.apiVersion === snapshot.object.apiVersion &&
+    isEntryAdoptedByApplier(snapshot, entry) &&
+    !holdsLeftovers(entry) &&
+    !isMetadataAddedByManager(entry.manager, path);
+  return holders.some(isAdopted) && compareLiveValueWithDefault(snapshot, path) === "other";
 }
 
 /**
@@ -225,33 +221,14 @@ export const findPossibleHelm3ReplicaResets: (snapshot: Snapshot) => readonly Re
   const { applier, kind, live, released } = snapshot;
   if (!applier.decided || applier.with !== "helm3" || released !== undefined || live.state !== "live") return [];
   if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
-  return live.live.managedFields.flatMap((entry) => {
-    if (entry.subresource !== "scale") return [];
-    return listOwnedPathsNotInManifest(snapshot, entry).flatMap((path) => {
-      const value = valueAtPath(live.live.object, path, kind.type);
-      const replacingDefault = findReplacingDefault(snapshot, live.live.object, path);
-      if (value === undefined || typeof replacingDefault === "string" || equalValues(replacingDefault.value, value))
-        return [];
-      return [{ path, live: value, becomes: replacingDefault, others: [entry] }];
-    });
+  return listOmittedRows(snapshot).flatMap(({ path, theirs = null, holders }) => {
+    const others = holders.filter(({ subresource }) => subresource === "scale");
+    const becomes = others.length === 0 ? "none" : findReplacingDefault(snapshot, live.live.object, path);
+    return typeof becomes === "string" || equalValues(becomes.value, theirs)
+      ? []
+      : { path, live: theirs, becomes, others };
   });
 });
-
-/**
- * The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing.
- */
-export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
-  const { verdict, predictWithForce, result } = predict(snapshot);
-  if (verdict === "refused") {
-    const retrySnapshot = dropRefusedFields(snapshot);
-    return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused"
-      ? undefined
-      : predictObjectAfterApply(retrySnapshot);
-  }
-  if (verdict !== "conflict" || predictWithForce === undefined) return result?.object;
-  const outcome = predictWithForce();
-  return outcome.verdict === "accepted" ? outcome.object : undefined;
-}
 
 /**
  * Whether the field keeps its live value if it is removed from the file. To find out, this simulates an apply of the

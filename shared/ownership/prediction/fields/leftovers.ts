@@ -1,5 +1,5 @@
 /**
- * Finds leftovers: fields that the live object has, but that applying the same file to an empty cluster would not
+ * Sorts the ledger's rows into leftovers: live fields that applying the same file to an empty cluster would not
  * create. Each leftover is classified by the role of its managers. Fields of a controller or of an unknown manager are
  * not leftovers. Neither are server defaults, nor values that no manager owns, such as those that admission adds.
  *
@@ -10,7 +10,7 @@
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { endsInMergeKey, type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
-import { has, hasAtOrBelow, iteratePaths, leaves, recursiveDifference } from "../../../fieldpath/set.ts";
+import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isCollection, isList, type Value } from "../../../fieldpath/value.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
@@ -27,8 +27,10 @@ import {
 import { getForceConflictsOption, getManagerTool } from "../../owners/managers.ts";
 import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
-import { withoutFields } from "../predict.ts";
-import { isPartialManifest, predictObjectAfterApply } from "./droppedFields.ts";
+import { isPartialManifest } from "../completeness.ts";
+import type { LedgerRow } from "../ledger/rows.ts";
+import { listOmittedRows } from "../ledger/rows.ts";
+import { predictObjectAfterApply, withoutFields } from "../predict.ts";
 import { isCertificateInjection, listInjectedCertificates } from "./injectedCertificates.ts";
 
 /**
@@ -40,7 +42,7 @@ export interface Leftover {
   /**
    * Who left the field behind. `own` means this file's deployer, in an earlier apply under another manager name or
    * operation, or in a Helm upgrade that failed. `copy` is a program that only wrote back what the file had; see
-   * `findCopiedLeftovers` and `findRewrittenLeftovers`. `co-owner` is any other manager that keeps a part of an item
+   * `listCopiedRemovals`. `co-owner` is any other manager that keeps a part of an item
    * which the user removed.
    */
   readonly role: "own" | "deployer" | "hand" | "copy" | "co-owner";
@@ -58,7 +60,7 @@ export interface Leftover {
 
 /** All leftovers, by entry. Empty if the live object or the applier is not known. */
 export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoize((snapshot) => {
-  const { applier, kind, live } = snapshot;
+  const { applier, live } = snapshot;
   if (!applier.decided || applier.with === "replace" || live.state !== "live" || live.stale !== undefined) return [];
   const holders = new Map<ManagedFieldsEntry, Leftover["role"]>();
   for (const entry of live.live.managedFields) {
@@ -66,7 +68,7 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
     if (role !== undefined) holders.set(entry, role);
   }
   if (holders.size === 0) return [];
-  const search: LeftoverSearch = {
+  const context: LeftoverContext = {
     snapshot,
     live: live.live,
     manifest: mergeStringDataIntoData(withIgnoredFieldsFromLive(snapshot)),
@@ -77,8 +79,8 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
   // Visit deployers before edits by hand, so that a shared field is attributed to the deployer: retiring a deployer
   // removes many leftovers at once.
   for (const [owner, role] of [...holders].sort(([, a], [, b]) => Number(a === "hand") - Number(b === "hand")))
-    for (const leaf of iteratePaths(leaves(recursiveDifference(owner.fields, kind.resetFields)))) {
-      const leftover = findLeftoverAt(search, leaf, owner, role);
+    for (const row of listOmittedRows(snapshot)) {
+      const leftover = row.holders.includes(owner) ? toLeftover(context, row, owner, role) : undefined;
       if (leftover !== undefined && !leftoversByPath.has(printPath(leftover.path)))
         leftoversByPath.set(printPath(leftover.path), leftover);
     }
@@ -107,7 +109,7 @@ export function isWholeObjectKnown(snapshot: Snapshot): boolean {
   return snapshot.kind.schemaSource !== "deduced" && snapshot.duplicates === undefined && !isPartialManifest(snapshot);
 }
 
-interface LeftoverSearch {
+interface LeftoverContext {
   readonly snapshot: Snapshot;
   readonly live: LiveObject;
   readonly manifest: Value;
@@ -161,22 +163,23 @@ export function getEntryFate(snapshot: Snapshot, entry: ManagedFieldsEntry): Lef
   return tool === "pulumi" && isTakenByPulumi ? "migrated" : "stays";
 }
 
-function findLeftoverAt(
-  search: LeftoverSearch,
-  leaf: FieldPath,
+function toLeftover(
+  context: LeftoverContext,
+  row: LedgerRow,
   owner: ManagedFieldsEntry,
   role: Leftover["role"],
 ): Leftover | undefined {
-  const { snapshot, live, holders, coOwners } = search;
+  const { snapshot, live, holders, coOwners } = context;
   const { type } = snapshot.kind;
-  if (!isMissingFromManifest(search, leaf) || valueAtPath(live.object, leaf, type) === undefined) return undefined;
-  if (coOwners.some(({ fields }) => has(fields, leaf)) || !wasChosenByOwner(search, leaf, owner, role))
+  const leaf = row.path;
+  if (!isMissingFromManifest(context, leaf)) return undefined;
+  if (coOwners.some(({ fields }) => has(fields, leaf)) || !wasChosenByOwner(context, row, owner, role))
     return undefined;
-  const path = findOmittedAncestor(search, leaf, owner);
+  const path = findOmittedAncestor(context, leaf, owner);
   const value = valueAtPath(live.object, path, type);
   if (value === undefined || value === null || endsInMergeKey(path)) return undefined;
   const fate = getEntryFate(snapshot, owner);
-  const isInjection = isCertificateInjection(snapshot.object.kind, owner, leaf, valueAtPath(live.object, leaf, type));
+  const isInjection = isCertificateInjection(snapshot.object.kind, owner, leaf, row.theirs);
   if (role === "hand" && fate === "stays" && isInjection) return undefined;
   const objectAfter = predictObjectAfterApply(snapshot);
   const isInResult =
@@ -199,7 +202,7 @@ function findLeftoverAt(
   };
 }
 
-function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: FieldPath): boolean {
+function isMissingFromManifest({ snapshot, manifest }: LeftoverContext, leaf: FieldPath): boolean {
   const existingPath = findExistingPathPrefix(manifest, leaf, snapshot.kind.type);
   if (existingPath.length === leaf.length) return false;
   // If the nearest existing ancestor is a scalar, such as a placeholder, it is unknown what will be sent below it. The
@@ -212,20 +215,21 @@ function isMissingFromManifest({ snapshot, manifest }: LeftoverSearch, leaf: Fie
  * Whether the manager meant to set the field. An Update entry also owns what the server filled in during that write.
  */
 function wasChosenByOwner(
-  search: LeftoverSearch,
-  leaf: FieldPath,
+  context: LeftoverContext,
+  { path: leaf, isChanged }: LedgerRow,
   owner: ManagedFieldsEntry,
   role: Leftover["role"],
 ): boolean {
-  const { snapshot, live } = search;
+  const { snapshot, live } = context;
   const { applier, kind, policy } = snapshot;
-  if (isBookkeepingField(leaf) || wasSentEmpty(snapshot, leaf)) return false;
+  if (wasSentEmpty(snapshot, leaf)) return false;
   const isAddedByTool =
     role === "hand"
       ? isDeployerMetadata(leaf)
       : isMetadataAddedByManager(owner.manager, leaf) ||
         (applier.decided && isMetadataAddedByManager(applier.manager, leaf, policy));
-  if (isAddedByTool) return false;
+  // No file is expected to have bookkeeping, so it matters only where the apply deletes what somebody set by hand.
+  if ((isAddedByTool || isBookkeepingField(leaf)) && !(role === "hand" && isChanged)) return false;
   if (
     role !== "hand" &&
     ownsLastAppliedAnnotation(owner) &&
@@ -237,7 +241,7 @@ function wasChosenByOwner(
   // only if the adopted entry owns both.
   if (alias !== undefined)
     return (
-      isMissingFromManifest(search, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
+      isMissingFromManifest(context, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
     );
   const comparison = compareLiveValueWithDefault(snapshot, leaf);
   return (
@@ -270,7 +274,7 @@ export function findDeprecatedAlias(snapshot: Snapshot, path: FieldPath): FieldP
  * and that belongs to `owner` as a whole. Returns the leaf itself if there is none.
  */
 function findOmittedAncestor(
-  { snapshot, live, manifest, coOwners }: LeftoverSearch,
+  { snapshot, live, manifest, coOwners }: LeftoverContext,
   leaf: FieldPath,
   owner: ManagedFieldsEntry,
 ): FieldPath {

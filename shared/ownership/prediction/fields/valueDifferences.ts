@@ -43,7 +43,7 @@ export function* splitDifference(
   }
 }
 
-function isOwnedAsWhole(value: Value | undefined, type: SchemaType | undefined): boolean {
+export function isOwnedAsWhole(value: Value | undefined, type: SchemaType | undefined): boolean {
   return describeMergeStrategy(type, value) === undefined ? isList(value) : isAtomicCollection(type, value);
 }
 

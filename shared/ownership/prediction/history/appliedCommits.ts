@@ -89,7 +89,15 @@ function selectFittingVersions(
   return fitting;
 }
 
-function nameCommit(id: string): string {
+/** The commits down to the newest one before the deployer's last write. Empty if the history has no such commit. */
+export function listCommitsSinceLastWrite(snapshot: Snapshot, history: CommitHistory | undefined): readonly string[] {
+  const write = history && findLastWrite(snapshot);
+  if (history === undefined || write === undefined || history.isPinned) return [];
+  const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
+  return history.commits.slice(0, anchorIndex + 1).map(({ id }) => id);
+}
+
+export function nameCommit(id: string): string {
   return `commit ${id.slice(0, 7)}`;
 }
 

@@ -4,8 +4,10 @@
  */
 
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
-import type { Value } from "../../../fieldpath/value.ts";
+import type { Value, ValueMap } from "../../../fieldpath/value.ts";
+import { isMap } from "../../../fieldpath/value.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
+import { memoize } from "../../../util/collections.ts";
 import type { CommitHistory, HistoryCommit } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
@@ -18,13 +20,24 @@ export function readStoredValue({ object, kind }: Snapshot, manifest: Value, pat
   if (object.kind !== "Secret") return valueAtPath(manifest, path, kind.type) ?? null;
   const [first, ...rest] = path;
   const storedPath = first?.kind === "field" && first.name === "stringData" ? [field("data"), ...rest] : path;
-  return valueAtPath(mergeStringDataIntoData(manifest), storedPath, kind.type) ?? null;
+  return valueAtPath(isMap(manifest) ? getMergedSecret(manifest) : manifest, storedPath, kind.type) ?? null;
 }
+
+/** Memoized, since each key of a Secret is looked up in each version. */
+const getMergedSecret = memoize((secret: ValueMap) => mergeStringDataIntoData(secret));
 
 /** The field's values in earlier texts of the file, newest first: recent saves, the text as opened, recent commits. */
 export function listEarlierValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {
   const manifests = [...(snapshot.earlier?.() ?? []).toReversed(), ...listRecentManifests(snapshot.committed?.())];
   return manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
+}
+
+/** The field's values in the editor's earlier texts, and in all commits that have been read. */
+export function listKnownValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {
+  const history = snapshot.committed?.();
+  const commitIds = [...(history?.commits.map(({ id }) => id) ?? []), ...(snapshot.appliedRevisions?.commitIds ?? [])];
+  const manifests = [...(snapshot.earlier?.() ?? []), ...commitIds.map((id) => history?.findVersion(id)?.manifest)];
+  return manifests.filter(isMap).map((manifest) => readStoredValue(snapshot, manifest, path));
 }
 
 /** The object in its last commits, newest first, as far as they have been read. */
@@ -50,6 +63,8 @@ export function wasInRecentCommits(snapshot: Snapshot, path: FieldPath): boolean
   return (
     manifests.length > 0 &&
     areRecentCommitsKnown(history) &&
+    // A commit that was rendered with today's flags has every field that they add.
+    history?.findVersion(history.commits[0]?.id ?? "")?.isExact === true &&
     manifests.every((manifest) => readStoredValue(snapshot, manifest, path) !== null)
   );
 }

@@ -1,7 +1,8 @@
 /**
  * Finds a field's base: the value that this deployer last applied. The evidence, best first:
- * 1. The deployer's own record: Helm's release, or the last-applied annotation.
- * 2. managedFields: a value that the deployer still shares with another manager.
+ * 1. The deployer's own record: Helm's release, or the last-applied annotation. A colleague's apply rewrites that
+ *    record, so Git overrules it where it holds a value that no commit had.
+ * 2. managedFields: a value that the deployer still shares with another manager, or still owns as the file had it.
  * 3. The commit that Flux or Argo CD last applied, if the clone has it.
  * 4. The newest commit before the deployer's last write, or a former deployer's. A commit that contradicts the fields
  *    that the deployer still owns is skipped.
@@ -15,25 +16,30 @@ import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
-import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
+import type { FieldSet } from "../../../fieldpath/set.ts";
+import { emptySet, has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isCollection, isList, isMap, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
+import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
 import type { CommitHistory, HistoryRequest } from "../../model/history.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../model/snapshot.ts";
+import { renameStringDataToData } from "../../model/stringData.ts";
 import {
   findAppliersManagedFieldsEntry,
   findAtomicAncestor,
+  isAppliersSecondaryEntry,
   isAtomicCollection,
   ownsLastAppliedAnnotation,
   readLastAppliedObject,
 } from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
-import { type AppliedCommits, findAppliedCommits } from "./appliedCommits.ts";
-import { readStoredValue } from "./earlierVersions.ts";
+import { type AppliedCommits, findAppliedCommits, listCommitsSinceLastWrite, nameCommit } from "./appliedCommits.ts";
+import { listKnownValues, readStoredValue } from "./earlierVersions.ts";
 import { findLastWrite, isFilledInLater } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
@@ -42,6 +48,8 @@ export interface ProvenBase {
   readonly kind: "proven";
   /** Null if the field was not applied. */
   readonly value: Value;
+  /** The version of the object that has the value. */
+  readonly manifest: Value;
   /** Where the value was found, for messages: "Helm's release", "commit 1a2b3c4". */
   readonly evidence: string;
   /** Set if no version in Git fits the last write. The value has never changed there, but may never have been sent. */
@@ -61,7 +69,45 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
   const isRecordValid =
     recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
   const proven = isRecordValid ? recorded : shared;
-  return proven ?? findCommittedBase(snapshot, path);
+  if (proven === undefined) return findOwnedBase(snapshot, path) ?? findCommittedBase(snapshot, path);
+  if (snapshot.failedRevision !== undefined && isOnlyAppliers(snapshot, path))
+    return findOwnedBase(snapshot, path) ?? { kind: "unproven", candidates: [proven.value] };
+  return findBaseBehindRecord(snapshot, path, proven) ?? proven;
+});
+
+/**
+ * Whether the user has removed a field that the file lacks. `pending`: the last apply had it. `applied`: an earlier
+ * version had it, and the last apply did not. `unknown`: it is one of the two. Git alone cannot tell which, since an
+ * apply that changes nothing leaves no trace.
+ */
+export function findRemoval(snapshot: Snapshot, path: FieldPath): "pending" | "unknown" | "applied" | undefined {
+  if (hasAtOrBelow(getLastAppliedFields(snapshot), path) && !wasSentEmpty(snapshot, path)) return "pending";
+  const recorded = findRecordedBase(snapshot, path);
+  if (recorded !== undefined && isSet(snapshot, path, recorded.value)) return "pending";
+  if (wasSentUnderOldEntry(snapshot, path)) return "unknown";
+  if (!listKnownValues(snapshot, path).some((value) => isSet(snapshot, path, value))) return undefined;
+  const base = findFieldBase(snapshot, path);
+  const values = base.kind === "proven" ? [base.value] : base.candidates;
+  return values.length > 0 && values.every((value) => value === null) ? "applied" : "unknown";
+}
+
+/** Whether a server-side applier still shares the field through the entry of its earlier method or name. */
+function wasSentUnderOldEntry(snapshot: Snapshot, path: FieldPath): boolean {
+  const { applier } = snapshot;
+  const owners = applier.decided && applier.with === "server-side" ? listValueOwners(snapshot, path) : [];
+  const isShared = owners.length > 1 && owners.some((owner) => isAppliersSecondaryEntry(snapshot, owner));
+  return isShared && compareLiveValueWithDefault(snapshot, path) === "other";
+}
+
+/** The server fills in a field that is sent empty, as it does one that is absent. */
+function isSet(snapshot: Snapshot, path: FieldPath, value: Value): boolean {
+  return !isEmpty(value) && !(value === "" && findDefaultOfLiveField(snapshot, path) !== "none");
+}
+
+/** An Update entry also owns the server's defaults, so only an Apply entry proves that the file had a field. */
+const getLastAppliedFields = memoize((snapshot: Snapshot): FieldSet => {
+  const entry = findAppliersManagedFieldsEntry(snapshot);
+  return entry?.operation === "Apply" ? renameStringDataToData(entry.fields) : emptySet;
 });
 
 /** Whether two versions of a field differ at most in defaults and notation. The server drops an empty list. */
@@ -98,7 +144,61 @@ function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | und
   const manifest = readRecordedManifest(snapshot);
   if (manifest === undefined) return undefined;
   const evidence = snapshot.isInLastRelease ? "Helm's release" : "the last-applied annotation";
-  return { kind: "proven", value: readStoredValue(snapshot, manifest, path), evidence };
+  return { kind: "proven", value: readStoredValue(snapshot, manifest, path), manifest, evidence };
+}
+
+/**
+ * Takes the file for the base if the record and the live object have a value that is in no version of the file, and the
+ * user has not touched the field since before the last write. That write then came from other files.
+ */
+function findBaseBehindRecord(snapshot: Snapshot, path: FieldPath, recorded: ProvenBase): ProvenBase | undefined {
+  const manifest = snapshot.object.value;
+  const value = readStoredValue(snapshot, manifest, path);
+  const isRecorded = (other: Value): boolean => isSameValue(snapshot, path, recorded.value, other);
+  if (isRecorded(value) || !isRecorded(readLiveValue(snapshot, path))) return undefined;
+  if (isFilledInLater(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
+  if (listKnownValues(snapshot, path).some(isRecorded)) return undefined;
+  const history = snapshot.committed?.();
+  const commitIds = listCommitsSinceLastWrite(snapshot, history);
+  const isAsInFile = (id: string): boolean => {
+    const { manifest: committed = null, isExact = false } = history?.findVersion(id) ?? {};
+    return (
+      isExact && committed !== null && isSameValue(snapshot, path, readStoredValue(snapshot, committed, path), value)
+    );
+  };
+  const [lastId] = commitIds;
+  if (lastId === undefined || !commitIds.every(isAsInFile)) return undefined;
+  return { kind: "proven", value, manifest, evidence: nameCommit(lastId), mayBeUnapplied: true };
+}
+
+/** Uses the live value if only the applier owns it, and a version of the file had it. */
+function findOwnedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
+  if (!isOnlyAppliers(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
+  const value = readLiveValue(snapshot, path);
+  if (value === null || !wasInFiles(snapshot, path, value)) return undefined;
+  return { kind: "proven", value, manifest: getUpToDateLiveObject(snapshot.live) ?? null, evidence: "managedFields" };
+}
+
+/** Whether Git has all commits since before the last write, and no known version of the files had this value. */
+export function wasNeverCommitted(snapshot: Snapshot, path: FieldPath, value: Value): boolean {
+  const history = snapshot.committed?.();
+  if (history === undefined || wasInFiles(snapshot, path, value)) return false;
+  const versions = listCommitsSinceLastWrite(snapshot, history).map((id) => history.findVersion(id));
+  return versions.length > 0 && versions.every((version) => version?.isExact && isMap(version.manifest));
+}
+
+/** Whether any known earlier version of the user's files had this value. */
+export function wasInFiles(snapshot: Snapshot, path: FieldPath, value: Value): boolean {
+  return listKnownValues(snapshot, path).some((known) => isSameValue(snapshot, path, known, value));
+}
+
+function isOnlyAppliers(snapshot: Snapshot, path: FieldPath): boolean {
+  const owners = listValueOwners(snapshot, path);
+  return owners.length === 1 && owners[0] === findAppliersManagedFieldsEntry(snapshot);
+}
+
+function readLiveValue(snapshot: Snapshot, path: FieldPath): Value {
+  return readStoredValue(snapshot, getUpToDateLiveObject(snapshot.live) ?? null, path);
 }
 
 /**
@@ -113,7 +213,12 @@ function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undef
   const owners = listValueOwners(snapshot, path);
   if (owners.length < 2 || !owners.includes(entry)) return undefined;
   if (isFilledInLater(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
-  return { kind: "proven", value: readStoredValue(snapshot, live.live.object, path), evidence: "managedFields" };
+  return {
+    kind: "proven",
+    value: readStoredValue(snapshot, live.live.object, path),
+    manifest: live.live.object,
+    evidence: "managedFields",
+  };
 }
 
 /** The entries that own the whole live value. The owner of a granular map or list owns only its existence. */
@@ -138,7 +243,7 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     evidence !== undefined && candidates.every((candidate) => isSameValue(snapshot, path, candidate, value));
   // Commits prove nothing about an ignored field, since its edits may never have reached the cluster.
   if (isAgreed && !isLostThoughUnchanged(snapshot, path, value) && findIgnoredField(snapshot, path) === undefined)
-    return { kind: "proven", value, evidence };
+    return { kind: "proven", value, manifest: manifests[0] ?? null, evidence };
   const fileValue = readStoredValue(snapshot, snapshot.object.value, path);
   const isAsInFile = (manifest: Value): boolean =>
     isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), fileValue);
@@ -147,6 +252,7 @@ function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
     ? {
         kind: "proven",
         value: fileValue,
+        manifest: snapshot.object.value,
         evidence: "every commit",
         ...(evidence === undefined && { mayBeUnapplied: true }),
       }

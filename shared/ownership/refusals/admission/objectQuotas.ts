@@ -15,7 +15,7 @@ import {
   selectPodFields,
 } from "../../model/admission.ts";
 import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../model/snapshot.ts";
-import { predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
+import { predictObjectAfterApply } from "../../prediction/predict.ts";
 import { formatAmount, readAmount } from "./podResources.ts";
 
 /** What an object takes of one resource of a quota, in thousandths. */

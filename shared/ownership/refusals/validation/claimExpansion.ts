@@ -3,7 +3,7 @@ import { compareQuantities } from "../../../apply/quantity.ts";
 import { type FieldPath, fieldPath } from "../../../fieldpath/pathElement.ts";
 import { stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
-import { predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
+import { predictObjectAfterApply } from "../../prediction/predict.ts";
 import { findImmutableFieldChanges } from "./immutable.ts";
 
 const sizeKeys = ["spec", "resources", "requests", "storage"];

@@ -32,13 +32,10 @@ import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { convertMaskedStringData } from "../../model/stringData.ts";
 import { findAtomicAncestor } from "../../owners/owners.ts";
-import {
-  findDroppedFields,
-  isPartialManifest,
-  predictObjectAfterApply,
-} from "../../prediction/fields/droppedFields.ts";
+import { isPartialManifest } from "../../prediction/completeness.ts";
+import { findDroppedFields } from "../../prediction/fields/droppedFields.ts";
 import { type ErasedLiveValue, findErasedLiveValues } from "../../prediction/fields/lostValues.ts";
-import { predict } from "../../prediction/predict.ts";
+import { predict, predictObjectAfterApply } from "../../prediction/predict.ts";
 
 /** All changes to immutable fields. Memoized. */
 export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly ImmutableFieldChange[] = memoize(

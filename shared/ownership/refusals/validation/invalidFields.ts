@@ -14,8 +14,14 @@ import { groupBy, memoize } from "../../../util/collections.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import { listRequiredFields } from "../../model/recordedValidation.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { isPartialManifest, predictObjectAfterApply } from "../../prediction/fields/droppedFields.ts";
-import { dropRefusedFields, listRefusedPaths, predict, widenMergeKeyToListItem } from "../../prediction/predict.ts";
+import { isPartialManifest } from "../../prediction/completeness.ts";
+import {
+  dropRefusedFields,
+  listRefusedPaths,
+  predict,
+  predictObjectAfterApply,
+  widenMergeKeyToListItem,
+} from "../../prediction/predict.ts";
 import { selectTypedPart } from "../../prediction/schemaProblems.ts";
 import { getSentObject } from "../../prediction/sentObject.ts";
 import { validateBuiltInStruct, validateMetadata } from "./builtIn.ts";

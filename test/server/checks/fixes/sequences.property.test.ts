@@ -317,6 +317,6 @@ test("a merged list is still reported if the file overrides a change within an i
   objects[0].subjects[0].namespace = "mine";
   const findings = await cluster.open(printDocuments(objects)).findings();
   expect(findings.map(({ code, advice }) => [code, advice])).toEqual([
-    ["takes-over", "Check that each of these changes is yours"],
+    ["takes-over", "See the guide docs/rules/takes-over.md"],
   ]);
 });

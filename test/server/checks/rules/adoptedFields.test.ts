@@ -21,11 +21,11 @@ test.each([
   ["ConfigMap", "kubectl-edit=Update"],
   ["Secret", "kubectl"],
   ["Secret", "kubectl-patch=Update"],
-])("a key of a %s that Flux takes from %s can be kept outside Git", (kind, writer) =>
+])("a key of a %s that Flux takes from %s gets only advice that was simulated", (kind, writer) =>
   expect(listMessages(kind, writer)).toEqual([
-    expect.stringMatching(/ssa: Merge, or .* --field-manager=flux-client-side-apply/),
+    expect.stringContaining(kind === "Secret" ? "See the guide docs/rules/removes-field.md" : "add it to the file"),
   ]),
 );
 
-test("neither way keeps a key that Flux itself applied", () =>
-  expect(listMessages("ConfigMap", "kustomize-controller")).toEqual([expect.not.stringContaining("outside Git")]));
+test("a key that Flux itself applied needs no advice", () =>
+  expect(listMessages("ConfigMap", "kustomize-controller")).toEqual([expect.stringMatching(/no longer in the file$/)]));

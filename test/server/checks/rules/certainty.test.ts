@@ -153,6 +153,7 @@ const situations: readonly Situation[] = [
       "apply-fails",
       "deployer-option",
       "ignored-edit",
+      "keeps-field",
       "random-value",
       "reinstalls-release",
       // For these kinds the text alone decides, or a table that lists them.

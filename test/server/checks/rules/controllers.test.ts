@@ -57,7 +57,7 @@ test.each([
   [
     "db-operator",
     "manager=ci force=on",
-    /remove the line \(drops your edit\)\. If "db-operator" writes it again, configure it/,
+    /remove the line \(drops your edit\)\. It changes back if "db-operator" writes it again/,
   ],
   [
     "keda",
@@ -135,7 +135,7 @@ test.each([
     "helm-controller",
     helmRelease,
     "{app: web, hash: a1}",
-    "To leave it to Flagger between upgrades, add it to driftDetection.ignore",
+    "The file can't leave it to Flagger. See the guide docs/field-keeps-changing.md",
   ],
   ["argocd-controller", application, "{app: web, hash: a1}", "add it to ignoreDifferences"],
 ])("under %s, the deployer's own way is advised (%#)", (manager, deployer, selector, advice) => {
@@ -159,7 +159,7 @@ spec:
       image: web:2 # @image-controller=Update
 `);
   expect(findFirstAdviceAndFix(snapshot)[0]).toMatch(
-    /^To keep the live value, copy it into the file\. If "image-controller" writes it again, configure it/,
+    /^To keep the live value, copy it into the file\. It changes back if "image-controller" writes it again/,
   );
 });
 
@@ -201,7 +201,7 @@ spec:
 
 const deployed = createRoutes(100, "5s");
 const edited = createRoutes(100, "9s");
-const narrowerRule = "in managedFieldsManagers with jqPathExpressions: ['.spec.http[].route[].weight']";
+const narrowerRule = "set is only jqPathExpressions: ['.spec.http[].route[].weight']";
 
 test.each<[string, object, readonly object[], string, readonly RegExp[]]>([
   [
@@ -216,7 +216,7 @@ test.each<[string, object, readonly object[], string, readonly RegExp[]]>([
     createRoutes(100, "5s", { name: "docs" }),
     [],
     "",
-    [/^warning .*jqPathExpressions for only the fields that "tuner" sets/],
+    [/^warning .*because "tuner" changed it. See the guide/],
   ],
   ["a difference without a history", edited, [], "", [/^information An edit of http/]],
   ["only the controller's change", deployed, [deployed, deployed], "", []],
@@ -225,7 +225,7 @@ test.each<[string, object, readonly object[], string, readonly RegExp[]]>([
     edited,
     [deployed],
     "RespectIgnoreDifferences=true",
-    [/^warning .*Replace tuner.*once without it/],
+    [/^warning .*What "tuner" set is only jqPathExpressions.*ignored-field.md/],
   ],
 ])("an ignore rule for a manager is reported if it may hide an edit: %s", (_, file, committed, option, patterns) => {
   expect(listIgnoreFindings(file, committed, option, "tuner")).toEqual(
@@ -240,7 +240,7 @@ test("the narrower rule selects what the manager changed, and not the user's edi
 test("the weights of Argo Rollouts are told from an edit without a history", () => {
   expect(listIgnoreFindings(deployed, [])).toEqual([]);
   expect(listIgnoreFindings(edited, [])).toEqual([
-    expect.stringMatching(/^warning .*Replace rollouts-controller .*route\[\]\.weight/),
+    expect.stringMatching(/^warning .*What Argo Rollouts set .*route\[\]\.weight/),
   ]);
 });
 

@@ -26,11 +26,12 @@ spec:
 `),
   );
 
-  test("a field dropped with the Service's type is not reported as staying", () =>
+  test("a field dropped with the Service's type is reported as deleted", () =>
     checkDiagnostics(`
 //- manifest with=client-side
 kind: Service
 spec:
+^^^^ warning removes-field Apply will delete externalTrafficPolicy (live "Local"), which kubectl patch set
   type: ClusterIP
   ports: [{ port: 80 }]
 //- live

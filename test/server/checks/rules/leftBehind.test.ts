@@ -66,7 +66,7 @@ ${printLastApplied('{"a":"x","legacy":"on"}')}data:
 //- manifest manager=kustomize-controller force=on
 kind: ConfigMap
 data:
-^^^^ information removes-field 💡 Apply will delete data.extra (live "manual"): kubectl apply set it, and Flux removes what kubectl set. To keep it, add it to the file. To keep it outside Git, annotate the manifest with kustomize.toolkit.fluxcd.io/ssa: Merge, or from now on write it with --field-manager=flux-client-side-apply
+^^^^ information removes-field 💡 Apply will delete data.extra (live "manual"): kubectl apply set it, and Flux removes what kubectl set. To keep it, add it to the file
   a: x
 //- live
 data:
@@ -110,7 +110,7 @@ test("a co-owned field is no leftover, since it stays with its other manager", (
 //- manifest manager=helm
 kind: ConfigMap
 data:
-^^^^ hint keeps-field "other" sets it too
+^^^^ information keeps-field "other" sets it too
   a: x
 //- live
 data:

@@ -360,7 +360,7 @@ spec:
     spec:
       volumes:
         - name: settings
-          ^^^^^^^^^^^^^^ warning removes-field delete volumes[settings].configMap, including fields owned by kubectl edit
+          ^^^^^^^^^^^^^^ warning removes-field delete volumes[settings].configMap.name (live "hotfix"), which kubectl edit set. See the guide
           secret: { secretName: settings }
 //- live
 spec:

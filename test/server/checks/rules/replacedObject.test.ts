@@ -7,6 +7,7 @@ test("replace deletes other managers' fields, and leaves nothing behind", () =>
 //- manifest manager=argocd-controller with=replace
 kind: Deployment
 metadata: { name: web, namespace: shop, annotations: { argocd.argoproj.io/sync-options: Replace=true } }
+                                        ^^^^^^^^^^^ hint removes-field deployment.kubernetes.io/revision
 spec:
 ^^^^ warning removes-field 💡 cut replicas from 5 to 1, the default … Replace=true leaves only what the file has
   minReadySeconds: 3

@@ -153,7 +153,7 @@ spec:
     checkDiagnostics(
       fixture(
         "with=helm3",
-        `💡 ${cut}. Remove the line to leave it to the autoscaler, after one reset to the default`,
+        `💡 ${cut}. To leave it to the autoscaler, remove the line, after one reset to the default`,
         "",
       ),
     ));

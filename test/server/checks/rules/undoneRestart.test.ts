@@ -3,9 +3,9 @@ import { checkDiagnostics } from "../../../support/check.ts";
 
 const printFixture = ({ restarter = "kubectl-rollout", image = "web:1", marker = "" }): string => `
 //- manifest manager=kustomize-controller force=on
-kind: Deployment${marker}
+kind: Deployment
 spec:
-  template:
+  template:${marker}
     spec:
       containers:
         - name: web
@@ -30,12 +30,17 @@ spec:
 test("Flux undoes a restart by kubectl, which restarts the pods again", () =>
   checkDiagnostics(
     printFixture({
-      marker: "\n^^^^ warning edited-by-hand restart the pods again … --field-manager=flux-client-side-apply",
+      marker: "\n  ^^^^^^^^ warning edited-by-hand 💡 restartedAt … That restarts the pods again",
     }),
   ));
 
-test("a restart under the advised field manager stays", () =>
+test("a restart under the field manager that Flux spares stays", () =>
   checkDiagnostics(printFixture({ restarter: "flux-client-side-apply" })));
 
-test("an apply that restarts the pods anyway gets no finding", () =>
-  checkDiagnostics(printFixture({ image: "web:2" })));
+test("an apply that restarts the pods anyway only notes the deletion", () =>
+  checkDiagnostics(printFixture({ image: "web:2", marker: "\n  ^^^^^^^^ information edited-by-hand 💡 restartedAt" })));
+
+test("an ignore comment at kind, where version 0.5.0 had the finding, still holds", () =>
+  checkDiagnostics(
+    printFixture({}).replace("kind: Deployment", "$& # field-ownership-ignore: edited-by-hand routine"),
+  ));

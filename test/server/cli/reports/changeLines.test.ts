@@ -97,3 +97,18 @@ test("a name stays text", async () => {
     expect.stringContaining("env[#\ufffd[error]A]"),
   ]);
 });
+
+test("only --verbose lists what others hold and the apply leaves", async () => {
+  const live = `spec:
+  minReadySeconds: 3 # @ci
+  template:
+    metadata:
+      annotations:
+        kubectl.kubernetes.io/restartedAt: now # @kubectl-rollout=Update
+`;
+  const { run } = setUp("kind: Deployment\nspec:\n  minReadySeconds: 3\n", live);
+  expect((await run("check")).stdout).not.toContain("restartedAt");
+  expect((await run("check --verbose")).stdout).toMatch(
+    /^= Deployment .*restartedAt stays: kubectl rollout.* set it; removing it restarts the pods$/m,
+  );
+});

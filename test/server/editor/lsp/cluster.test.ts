@@ -35,7 +35,7 @@ const askedOf = (server: ApiServer): readonly string[] =>
 const objectsAskedOf = (server: ApiServer): ReadonlySet<string> =>
   new Set(askedOf(server).filter((path) => path.startsWith(objectPath(""))));
 
-test("findings appear when the live object arrives, and the fix leaves none", async () => {
+test("findings appear when the live object arrives, and the fix leaves only a hint", async () => {
   const { server, editor } = await start();
   server.answer(objectPath(), { body: liveObject(), delayMs: 100 });
   await editor.open(uri, manifest);
@@ -66,7 +66,7 @@ test("findings appear when the live object arrives, and the fix leaves none", as
   const fixed = editor.edited(uri, fixes[0] ?? expect.fail("no fix"));
   expect(fixed).toBe(manifest.replace("  replicas: 3\n", ""));
   await editor.change(uri, fixed);
-  expect(await codesOf(editor)).toEqual([]);
+  expect(await codesOf(editor)).toEqual(["keeps-field"]);
   expect(askedOf(server)).toEqual([objectPath()]);
 });
 

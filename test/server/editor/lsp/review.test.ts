@@ -151,7 +151,9 @@ test("a take-over ends in a short command, whose patch and undo are written only
   expect(shown.verdict).toEqual({ outcome: "succeeds", text: "After these steps, the apply will succeed" });
   expect(shown.rows[0]?.remarks.at(-1)).toBe("Writes its patch to ownership-patches/ in your workspace");
   expect(shown.rows[0]?.remarks.join()).not.toContain("let go");
-  expect(shown.steps[0]?.text).toContain('first make it let go without deleting the object: run "terraform state rm"');
+  expect(shown.steps[0]?.text).toContain(
+    "first make it let go without deleting the object: do not uninstall or prune it",
+  );
   // Other rows' choices change what the apply does, so the changed values stand only below all rows.
   expect(shown.rows[0]?.remarks.join()).not.toContain("next apply");
   expect(shown.consequences.join()).toContain("replicas");

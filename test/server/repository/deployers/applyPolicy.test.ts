@@ -197,9 +197,7 @@ chartTest.each<[string, string, string | RegExp, ...Edit[]]>([
 chartTest("a forced HelmRelease is described in Flux's terms", async () => {
   const { report } = await check("helmrelease-force");
   expect(report.objects[0]?.as.manager).toBe("helm-controller");
-  expect(report.findings[0]?.message).toMatch(
-    /upgrade.force leaves only.* To keep \w+, deploy without upgrade.force, or /,
-  );
+  expect(report.findings[0]?.message).toMatch(/upgrade.force leaves only.* To keep \w+, deploy without upgrade.force/);
 });
 
 test("an object that is not checked names the option", async () => {

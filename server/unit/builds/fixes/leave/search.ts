@@ -11,8 +11,7 @@ import { asMap, isMap, type Value, valueAt } from "../../../../../shared/fieldpa
 import { toKeyPath } from "../../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
-import { predictObjectAfterApply } from "../../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
+import { predictObjectAfterApply, withoutFields } from "../../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../../shared/typed/atPath.ts";
 import { keepsLiveValue } from "../../../../checks/resolutions/public.ts";

@@ -1,0 +1,76 @@
+/** Decides by the ledger whether a resolution may be recommended. One that fails here is still offered. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Intent } from "../../../shared/intents.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { attributeCollectionChanges } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import {
+  findRowsOf,
+  getWrittenObject,
+  listLedgerRows,
+  predictStoredResult,
+  readRowValue,
+} from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { isSameStoredValue } from "../../../shared/ownership/prediction/ledger/storedForm.ts";
+import { memoize } from "../../../shared/util/collections.ts";
+import { isForeignValue, unsettlesOtherRow } from "../rules/ledger/simulatedCure.ts";
+import type { Dispute, Proposal } from "./model.ts";
+import { listProposals } from "./proposals.ts";
+import { planCommands, withCommands } from "./steps.ts";
+/**
+ * Whether a resolution settles its rows, unsettles no other, and deletes no value that the user's files never had.
+ * `applied` is the dispute's snapshot after the resolution's steps.
+ */
+export function passesLedger({ snapshot, field, leftovers }: Dispute, proposal: Proposal, applied: Snapshot): boolean {
+  const fields = [
+    field,
+    ...leftovers,
+    ...[...(proposal.coupled ?? []), ...(proposal.displaced ?? [])].map((path) => ({ path })),
+  ];
+  const ownRows = new Set(findRowsOf(snapshot, fields));
+  const result = predictStoredResult(applied);
+  // A command changes the live object before the apply, so only the first ledger has the values that it deletes.
+  const deletesForeignValue = listLedgerRows(snapshot).some((row) => {
+    const value = readRowValue(snapshot, result, row);
+    if (isSameStoredValue(snapshot, row.path, value, row.theirs)) return false;
+    if (!ownRows.has(row) && isSameStoredValue(snapshot, row.path, value, row.result)) return false;
+    return isDeleted(snapshot, applied, row, value) && isForeignValue(snapshot, row);
+  });
+  return !deletesForeignValue && !unsettlesOtherRow(snapshot, applied, fields);
+}
+
+/** Whether the live value goes without a replacement from the file, or loses an item that the user has not removed. */
+function isDeleted(snapshot: Snapshot, applied: Snapshot, row: LedgerRow, value: Value | undefined): boolean {
+  if (readRowValue(applied, getWrittenObject(applied.object), row) === undefined) return true;
+  return (
+    (attributeCollectionChanges(snapshot, { path: row.path, live: row.theirs, sent: value })?.lacks.length ?? 0) > 0
+  );
+}
+
+/**
+ * Runs the gate where the steps need no edit of a text, so that even the answer to a keystroke recommends no such
+ * deletion. An edit is judged when it is tried.
+ */
+export function failsLedgerUntried(dispute: Dispute, intent: Intent): boolean {
+  const [proposal] = listProposals(dispute, intent);
+  if (proposal?.resetsOnce) return true;
+  if (proposal === undefined || (proposal.writes ?? proposal.leaving) !== undefined) return false;
+  const { snapshot, field } = dispute;
+  if (proposal.liveChange === undefined) {
+    // The ledger's result is the forced one already.
+    const rows = dispute.kind === "lost-item" ? [] : findRowsOf(snapshot, [field]);
+    return rows.some(
+      (row) => row.isChanged && isDeleted(snapshot, snapshot, row, row.result) && isForeignValue(snapshot, row),
+    );
+  }
+  const [command] = planCommands(snapshot, [proposal.liveChange]) ?? [];
+  const applied = command && getSnapshotAfterCommand(snapshot)(command);
+  return applied !== undefined && !passesLedger(dispute, proposal, applied);
+}
+
+/** Memoized, since all conflicts with one former deployer share a command. */
+const getSnapshotAfterCommand = memoize((snapshot: Snapshot) =>
+  memoize((command: AdvisedCommand) => withCommands(snapshot, [command])),
+);

@@ -1,0 +1,41 @@
+/** Adds to a finding what follows from its rows, whichever rule has worded it. */
+
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import type { DetailText } from "../../../../shared/ownership/model/finding.ts";
+import { verdictsOfChanges } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
+import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
+import { classifyManager, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { readEntryTime } from "../../../../shared/ownership/prediction/history/lastWrite.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { nameFormerDeployer } from "../retirement/retirementText.ts";
+import type { RowFinding } from "../rule.ts";
+import { restartsPodsAgain } from "./severity.ts";
+export function addRowRemarks(snapshot: Snapshot, { detail, briefDetail, rows, verdict }: RowFinding): DetailText {
+  const remarks = describeSecondDeployers(snapshot, rows);
+  if (verdictsOfChanges.includes(verdict) && rows.some((row) => restartsPodsAgain(snapshot, row)))
+    remarks.push("That restarts the pods again");
+  return {
+    detail: [detail, ...remarks].join(". "),
+    ...(briefDetail && { briefDetail: [briefDetail, ...remarks].join(". ") }),
+  };
+}
+
+/** Names the holders that have applied their own version of the manifest since this deployer last did. */
+function describeSecondDeployers(snapshot: Snapshot, rows: readonly LedgerRow[]): string[] {
+  return [...new Set(rows.flatMap((row) => listOtherHolders(snapshot, row)))].flatMap((entry) => {
+    const time = isSecondDeployer(snapshot, entry) ? readEntryTime(entry) : undefined;
+    if (time === undefined) return [];
+    const minute = new Date(time).toISOString().slice(0, 16).replace("T", " ");
+    return `A second deployer, ${nameFormerDeployer(snapshot, entry)}, applied this object on ${minute} UTC, and may again until it is stopped`;
+  });
+}
+
+export function isSecondDeployer(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
+  if (isSimulated(snapshot.live) || !isNewerThanLastApply(snapshot, entry)) return false;
+  const { role, isGuess } = classifyManager(snapshot, entry);
+  return role === "deployer" && !isGuess && (ownsLastAppliedAnnotation(entry) || hasDeployedManifest(snapshot, entry));
+}

@@ -1,0 +1,194 @@
+/** The table that says how much a row of the ledger matters. A rule may report a row as graver, and never as milder. */
+
+import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { valueAt } from "../../../../shared/fieldpath/value.ts";
+import { includesAutoscaler } from "../../../../shared/ownership/consequences/controllers.ts";
+import {
+  compareLiveValueWithDefault,
+  replicasPath,
+  wasSentEmpty,
+} from "../../../../shared/ownership/model/defaults.ts";
+import type { Severity } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  isEntryAdoptedByApplier,
+  restartAnnotationPath,
+  revisionAnnotation,
+} from "../../../../shared/ownership/owners/deployers.ts";
+import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
+import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import {
+  podTemplatePath,
+  rollsOutTemplateChanges,
+} from "../../../../shared/ownership/prediction/fields/changedFields.ts";
+import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
+import { isAddition, isScaleToZero, listAddedKeys } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { wasInRecentCommits } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { findRemoval, wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
+import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
+import type { RowOutcome } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
+import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
+import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import { isEmptySecretValue, isSecretData } from "../advice/secrets.ts";
+import { categorizeField, destroysValue } from "../consequences/categories.ts";
+
+interface SeverityLine {
+  readonly outcomes: readonly RowOutcome[];
+  readonly when?: (snapshot: Snapshot, row: LedgerRow) => boolean;
+  readonly severity: Severity;
+}
+
+/** The first line that matches decides. Each undone or not-arriving row matches one. */
+const severityTable: readonly SeverityLine[] = [
+  { outcomes: ["not-arriving"], when: isLeftToItsWriter, severity: "hint" },
+  { outcomes: ["not-arriving"], when: isAppliedRemoval, severity: "hint" },
+  { outcomes: ["not-arriving"], when: isLeftToServer, severity: "information" },
+  { outcomes: ["not-arriving"], when: isPendingRevocation, severity: "warning" },
+  { outcomes: ["not-arriving"], when: isHandedOver, severity: "information" },
+  { outcomes: ["not-arriving"], severity: "warning" },
+  { outcomes: ["undone", "unattributed"], when: isControllersRecord, severity: "hint" },
+  { outcomes: ["undone", "unattributed"], when: isRoutineRevert, severity: "information" },
+  { outcomes: ["undone"], severity: "warning" },
+  { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
+  { outcomes: ["unattributed"], when: losesSecretValue, severity: "warning" },
+  { outcomes: ["unattributed"], when: mayHaveBeenRemoved, severity: "information" },
+  { outcomes: ["arrives", "unattributed"], when: replacesUncommittedValue, severity: "information" },
+];
+
+/** The least severity at which a row must be reported. Undefined if the plan only counts it. */
+export const rateRow: (snapshot: Snapshot, row: LedgerRow) => Severity | undefined = memoizeByHistory(
+  (snapshot, row) => {
+    const outcome = judgeRow(snapshot, row);
+    const line = severityTable.find(
+      ({ outcomes, when }) => outcomes.includes(outcome) && (when?.(snapshot, row) ?? true),
+    );
+    return line === undefined || isRowInDoubt(snapshot, row) ? undefined : line.severity;
+  },
+);
+
+const severitiesGravestFirst: readonly Severity[] = ["error", "warning", "information", "hint"];
+
+/** The gravest of `severity` and those of the rows. */
+export function raiseToRows(snapshot: Snapshot, severity: Severity, rows: readonly LedgerRow[]): Severity {
+  if (severity === "error" || severity === "warning") return severity;
+  const severities = new Set([severity, ...rows.map((row) => rateRow(snapshot, row))]);
+  return severitiesGravestFirst.find((candidate) => severities.has(candidate)) ?? severity;
+}
+
+/** Whether the file omits a field that is known to be filled in on every cluster, as replicas are by an autoscaler. */
+export function isLeftToItsWriter(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (row.written !== undefined) return false;
+  const holders = listOtherHolders(snapshot, row);
+  if (equalPaths(row.path, replicasPath))
+    return snapshot.scalerName !== undefined || includesAutoscaler(snapshot, holders);
+  const isInjected = holders.some((holder) => classifyManager(snapshot, holder).kind === "injector");
+  const isAggregated =
+    equalPaths(row.path, fieldPath("rules")) && valueAt(snapshot.object.value, "aggregationRule") !== undefined;
+  return (
+    isControllersRecord(snapshot, row) || isAggregated || (isInjected && isInjectedCertificate(snapshot, row.path))
+  );
+}
+
+const recordPaths = [fieldPath("status"), fieldPath("metadata", "annotations", revisionAnnotation)];
+
+/** Whether the file lacks a field in which the object's own controller records its progress. */
+function isControllersRecord(_snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+  return written === undefined && recordPaths.some((recordPath) => isAtOrBelow(path, recordPath));
+}
+
+function isAppliedRemoval(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+  return written === undefined && findRemoval(snapshot, path) === "applied";
+}
+
+/** Whether the file omits a field that the server allocates or derives, such as a cluster IP. */
+export function isLeftToServer(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (row.written !== undefined || !isBuiltInKind(snapshot.object) || listOtherHolders(snapshot, row).length > 0)
+    return false;
+  return compareLiveValueWithDefault(snapshot, row.path) === "unknown";
+}
+
+/** Whether the user is about to apply the removal of a permission, a traffic rule or a Secret's key. */
+function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+  if (written !== undefined || equalPaths(path, replicasPath) || findRemoval(snapshot, path) !== "pending")
+    return false;
+  return isSecretData(snapshot, path) || ["permissions", "traffic"].includes(categorizeField(snapshot, path));
+}
+
+/** Whether a removal leaves the field to its other holder, or may have been applied already. */
+function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (row.written !== undefined) return false;
+  return listOtherHolders(snapshot, row).length > 0 || findRemoval(snapshot, row.path) === "unknown";
+}
+
+/**
+ * Whether the apply reverts an edit by hand as its users expect: any with a client-side apply, and an addition with a
+ * deployer that adopts kubectl's fields. A removal leaves no manager, and is most likely such an edit.
+ */
+function isRoutineRevert(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { applier } = snapshot;
+  const { path, theirs, result, written } = row;
+  const isClientSide = applier.decided && applier.with !== "server-side";
+  if (isAddition(row)) return isClientSide && judgeRow(snapshot, row) === "undone";
+  const holders = listOtherHolders(snapshot, row);
+  const isExpected =
+    written === undefined
+      ? holders.length > 0 && holders.every((holder) => isEntryAdoptedByApplier(snapshot, holder))
+      : isClientSide && isManualEdit(snapshot, holders);
+  if (!isExpected) return false;
+  return !destroysValue(snapshot, { path, before: theirs, after: result }) && !restartsPodsAgain(snapshot, row);
+}
+
+/** Whether undoing `kubectl rollout restart` is the only reason why the apply restarts the pods. */
+export function restartsPodsAgain(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (!row.isChanged || !equalPaths(row.path, restartAnnotationPath)) return false;
+  const templateRows = findRowsOf(snapshot, [{ path: podTemplatePath }]);
+  return (
+    rollsOutTemplateChanges(predictObjectAfterApply(snapshot) ?? null) &&
+    templateRows.every((other) => other === row || !other.isChanged)
+  );
+}
+
+function losesOthersValue(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, theirs, written, holders } = row;
+  const { live } = snapshot;
+  if (isAddition(row) || live.state !== "live" || isSimulated(live)) return false;
+  // A scale to zero leaves no owner. No default is zero, and an apply of it would have had an owner.
+  if (holders.length === 0) return isScaleToZero({ path, live: theirs }) && live.live.managedFields.length > 0;
+  // An Update entry also owns what the server filled in during its write.
+  const isChosen = written !== undefined || (theirs !== "" && compareLiveValueWithDefault(snapshot, path) === "other");
+  return isChosen && listOtherHolders(snapshot, row).length > 0;
+}
+
+function losesSecretValue(snapshot: Snapshot, { path, theirs, result }: LedgerRow): boolean {
+  return (
+    isSecretData(snapshot, path) &&
+    !isEmptySecretValue(theirs) &&
+    isEmptySecretValue(result) &&
+    !isSimulated(snapshot.live)
+  );
+}
+
+/** An addition that is no recent edit of the user's was either removed in the cluster, or never applied. */
+function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
+  const paths = row.theirs === undefined ? [row.path] : listAddedKeys(row);
+  return !isSimulated(snapshot.live) && paths.some((path) => wasInRecentCommits(snapshot, path));
+}
+
+/** The user's own apply of an uncommitted edit looks the same as a colleague's apply under the same name. */
+function replacesUncommittedValue(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, theirs = null, written, holders } = row;
+  if (isAddition(row) || !holders.some((holder) => isEntryOfApplier(snapshot, holder))) return false;
+  if (written === undefined && isAddedByDeployer(snapshot, path)) return false;
+  return (
+    wasNeverCommitted(snapshot, path, theirs) &&
+    compareLiveValueWithDefault(snapshot, path) === "other" &&
+    !wasSentEmpty(snapshot, path)
+  );
+}

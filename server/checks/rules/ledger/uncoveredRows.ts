@@ -1,0 +1,250 @@
+/**
+ * Reports the rows of the ledger that matter and that no rule has reported. This is what makes silence safe: a case that
+ * no rule foresees ends in a plain statement.
+ */
+
+import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
+import { composeDetailWithValues, verdictsOfFailures } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findLeftovers, getEntryFate } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import type { RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { isAddition, isScaleToZero, joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
+import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
+import type { NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import {
+  describeFieldGroup,
+  formatFieldPaths,
+  groupByExistingAncestor,
+} from "../../../../shared/ownership/wording/groupByAncestor.ts";
+import {
+  formatOwnerNames,
+  formatShortFieldPath,
+  formatShortValue,
+  withVerbSet,
+} from "../../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
+import { isEmptySecretValue, isSecretData } from "../advice/secrets.ts";
+import { describeStaying, selectUnsuppressed } from "../missingFields.ts";
+import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
+import { editedByHand } from "../ownership/editedByHand.ts";
+import { keepsField } from "../ownership/keepsField.ts";
+import { describeFieldOverwrite, takesOver } from "../ownership/takesOver.ts";
+import { simulateKeepingFields } from "../removals/keepingCures.ts";
+import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
+import { removesField } from "../removals/removesField.ts";
+import type { RowFinding, RowStatement, Rule, RuleFinding } from "../rule.ts";
+import { isLeftToServer, rateRow } from "./severity.ts";
+export interface RowReport {
+  /** The rule under whose code the finding appears, and by which the user can silence it. */
+  readonly rule: Rule;
+  readonly finding: RowFinding;
+}
+
+/** The rows that have a severity, and that none of the findings covers. */
+export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFinding[]): readonly LedgerRow[] {
+  const coveredRows = new Set(findings.flatMap((finding) => listCoveredRows(snapshot, finding)));
+  const rows = listLedgerRows(snapshot).filter((row) => !coveredRows.has(row) && rateRow(snapshot, row) !== undefined);
+  if (rows.length === 0) return rows;
+  const silencedRows = new Set(findRowsOf(snapshot, listSilencedLeftovers(snapshot)));
+  // An object that is created anew gets all of the file, whatever a merge would have kept.
+  const isRecreated = isRecreatedByDeployer(snapshot);
+  return rows.filter((row) => !silencedRows.has(row) && !(isRecreated && judgeRow(snapshot, row) === "not-arriving"));
+}
+
+/** A field that the server refuses needs no finding about what the apply would do to it. */
+function listCoveredRows(snapshot: Snapshot, finding: RuleFinding): readonly LedgerRow[] {
+  if (finding.rows !== undefined) return finding.rows;
+  const isRefusal = verdictsOfFailures.includes(finding.verdict) && finding.verdict !== "failsLater";
+  const paths = [...(isRefusal ? [finding.path] : []), ...(finding.involvedPaths ?? [])];
+  return findRowsOf(
+    snapshot,
+    paths.map((path) => ({ path })),
+  );
+}
+
+/** The rules for leftovers take a suppressed field out of its group, and report the others. */
+function listSilencedLeftovers(snapshot: Snapshot): readonly Leftover[] {
+  const leftovers = [...findLeftovers(snapshot), ...listCopiedRemovals(snapshot)];
+  const leftoversByRule = groupBy(leftovers, ({ role }) => (role === "hand" ? editedByHand : leftBehind));
+  const reported = new Set(
+    [...leftoversByRule].flatMap(([{ code }, fields]) => selectUnsuppressed(snapshot, code, fields)),
+  );
+  return leftovers.filter((leftover) => !reported.has(leftover));
+}
+
+export function describeUncoveredRows(snapshot: Snapshot, rows: readonly LedgerRow[]): readonly RowReport[] {
+  const rowsByTopic = groupBy(rows, (row) => chooseTopic(snapshot, row));
+  return [...rowsByTopic].flatMap(([topic, topicRows]) => {
+    const { rule, describe } = topics[topic];
+    // The table of severities raises each finding to that of its rows.
+    return describe(snapshot, joinRows(snapshot, topicRows)).map(
+      (finding): RowReport => ({ rule, finding: { ...finding, severity: "hint" } }),
+    );
+  });
+}
+
+function chooseTopic(snapshot: Snapshot, row: LedgerRow): keyof typeof topics {
+  const outcome = judgeRow(snapshot, row);
+  if (outcome === "not-arriving") return row.written === undefined ? "stays" : "lostEdit";
+  if (row.written === undefined) return "deleted";
+  return outcome === "unattributed" && isAddition(row) ? "possiblyRemoved" : "overwritten";
+}
+
+interface Topic {
+  readonly rule: Rule;
+  readonly describe: (snapshot: Snapshot, fields: readonly RowField[]) => readonly RowFinding[];
+}
+
+const topics = {
+  stays: {
+    rule: keepsField,
+    describe: (snapshot, fields) =>
+      groupMissingFields(snapshot, fields).map((group) => describeStayingGroup(snapshot, group)),
+  },
+  lostEdit: {
+    rule: keepsField,
+    describe: (snapshot, fields) => fields.map((field) => describeLostEdit(snapshot, field)),
+  },
+  deleted: {
+    rule: removesField,
+    describe: (snapshot, fields) =>
+      groupMissingFields(snapshot, fields).map((group) => describeDeletedGroup(snapshot, group)),
+  },
+  possiblyRemoved: {
+    rule: takesOver,
+    describe: (_snapshot, [first, ...others]) =>
+      first === undefined ? [] : [describePossibleRemovals([first, ...others])],
+  },
+  overwritten: {
+    rule: takesOver,
+    describe: (snapshot, fields) =>
+      fields.map((field) => ({
+        ...locateGroup([field]),
+        ...(field.managers.length > 0
+          ? describeFieldOverwrite(snapshot, field)
+          : describeUnownedChange(snapshot, field)),
+      })),
+  },
+} satisfies Record<string, Topic>;
+
+/** The fields that are missing at one place of the file, and have the same managers, share a finding. */
+function groupMissingFields(snapshot: Snapshot, fields: readonly RowField[]): readonly NonEmptyArray<RowField>[] {
+  const fieldsByManagers = groupBy(fields, ({ managers }) => managers.map(serializeManagerIdentity).join());
+  return [...fieldsByManagers.values()].flatMap((group) => groupByExistingAncestor(snapshot, group));
+}
+
+function locateGroup(group: NonEmptyArray<RowField>): Pick<RowFinding, "path" | "fields" | "managers" | "rows"> {
+  const [{ path, managers }] = group;
+  return {
+    path,
+    ...(group.length > 1 && { fields: group.map((field) => field.path) }),
+    managers,
+    rows: group.flatMap(({ rows }) => rows),
+  };
+}
+
+function describeStayingGroup(snapshot: Snapshot, group: NonEmptyArray<RowField>): RowFinding {
+  const [{ live = null, managers, rows }] = group;
+  const subject = describeFieldGroup(group, live);
+  const pronoun = pluralize(group.length, "it", "them");
+  const holders = rows.flatMap((row) => row.holders);
+  // The result is that of one request, and the tool's migration of these entries follows it.
+  if (holders.length > 0 && holders.every((holder) => getEntryFate(snapshot, holder) === "migrated"))
+    return {
+      ...locateGroup(group),
+      verdict: "possiblyChanges",
+      detail: `keep ${subject}, unless the tool takes over the old entry`,
+    };
+  const ownReason = rows.every((row) => isLeftToServer(snapshot, row))
+    ? `the server keeps ${pronoun} until the object is deleted`
+    : `removing ${pronoun} from the file has no effect`;
+  const reason =
+    managers.length === 0
+      ? ownReason
+      : `${formatOwnerNames(snapshot, managers)} ${conjugateSetForManagers(snapshot, managers)} ${pronoun} too`;
+  return { ...locateGroup(group), ...describeStaying(snapshot, group, subject, `: ${reason}`) };
+}
+
+function describeLostEdit(snapshot: Snapshot, field: RowField): RowFinding {
+  const { path, live, rows } = field;
+  const { result, isChanged } = rows[0];
+  const name = formatShortFieldPath(path);
+  const place = { ...locateGroup([field]), verdict: "keeps" } as const;
+  if (live === undefined && result === undefined) return { ...place, detail: `add ${name}` };
+  if (!isChanged) return { ...place, detail: `change ${name} (${describeValueChange(snapshot, field)})` };
+  return {
+    ...place,
+    detail: `store ${name} as written: it ${result === undefined ? "is deleted" : `becomes ${formatShortValue(result)}`}`,
+  };
+}
+
+function describeDeletedGroup(snapshot: Snapshot, group: NonEmptyArray<RowField>): RowFinding {
+  const [{ live = null, managers }] = group;
+  const place = locateGroup(group);
+  const verb = place.rows.every(({ result }) => result !== undefined) ? "reset" : "delete";
+  const isProven = place.rows.some((row) => judgeRow(snapshot, row) === "undone");
+  let origin = isProven ? "the last apply did not set" : "may have no other copy";
+  if (managers.length > 0) origin = withVerbSet(formatOwnerNames(snapshot, managers));
+  const removals = group.map(
+    (field): RemovedField => ({ path: field.path, live: field.live ?? null, becomes: "none", others: field.managers }),
+  );
+  return {
+    ...place,
+    verdict: "changes",
+    detail: `${verb} ${describeFieldGroup(group, live)}, which ${origin}`,
+    cure: () => simulateKeepingFields(snapshot, removals),
+  };
+}
+
+function describePossibleRemovals(fields: NonEmptyArray<RowField>): RowFinding {
+  const subject = pluralize(fields.length, "It is", "They are");
+  return {
+    ...locateGroup(fields),
+    verdict: "changes",
+    detail: `add ${formatFieldPaths(fields)}. ${subject} not new in Git, and may have been removed in the cluster`,
+  };
+}
+
+/** Words a change that no other manager owns. It blames nobody. */
+function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatement {
+  const { zeroScalerName } = snapshot;
+  const {
+    path,
+    live,
+    sent = null,
+    rows: [row],
+  } = field;
+  const name = formatShortFieldPath(path);
+  if (live === undefined) return { verdict: "changes", detail: `put back ${name}, which was removed in the cluster` };
+  if (row.theirs === undefined)
+    return { verdict: "changes", detail: `put back a copy of ${name}, which was removed in the cluster` };
+  if (row.result === undefined && row.mine !== undefined)
+    return { verdict: "changes", detail: `delete ${name}, although the file has it` };
+  const describe = (start: string, end?: string): RowStatement => ({
+    verdict: "changes",
+    ...composeDetailWithValues(start, describeValueChange(snapshot, field), end),
+  });
+  if (isScaleToZero(field))
+    return zeroScalerName === undefined
+      ? describe("undo a scale to zero: replicas")
+      : {
+          verdict: "changesRepeatedly",
+          detail: `raise replicas from 0 to ${formatShortValue(sent)} until ${zeroScalerName} lowers it again`,
+        };
+  const verb = isSecretData(snapshot, path) && isEmptySecretValue(sent) ? "empty" : "overwrite";
+  if (judgeRow(snapshot, row) !== "undone" && verb === "overwrite")
+    return describe(`overwrite ${name}, whose live value is in no commit`);
+  if (judgeRow(snapshot, row) !== "undone") return describe(`${verb} ${name}, whose live value may have no other copy`);
+  const origin =
+    row.holders.length === 0
+      ? "No manager is recorded for it"
+      : "It came from admission, or from a write under this deployer's name";
+  return describe(`${verb} ${name}, whose live value is not from your files`, `. ${origin}`);
+}

@@ -1,0 +1,105 @@
+/**
+ * Tells whether the user has edited a field for which an ignore rule makes the deployer send the live value.
+ *
+ * Such a field has no base: it usually differs from the file anyway, and the deployer's record may hold an older live
+ * value rather than the file's. So an edit needs other evidence.
+ */
+
+import { equalValues, isSatisfiedByLive } from "../../../fieldpath/compare.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { emptySet, fieldSetFromPaths, has, iteratePaths, subsetAt } from "../../../fieldpath/set.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { isList, stringAt } from "../../../fieldpath/value.ts";
+import { valueAtPath } from "../../../typed/atPath.ts";
+import { memoize } from "../../../util/collections.ts";
+import { listIgnoredPaths } from "../../model/ignoredFields.ts";
+import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { isSimulated } from "../../model/snapshot.ts";
+import { findFieldOwners, isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
+import type { FieldValueChange } from "../../wording/changeText.ts";
+import { compareCollections, explainEquivalentValues } from "../../wording/changeText.ts";
+import { listEarlierValues, listRecentManifests, showsRecentEdits } from "./earlierVersions.ts";
+
+const maxItems = 1_000;
+
+/** The field if the deployer sends its live value, or else the parts of it for which it does. */
+export function listIgnoredParts(snapshot: Snapshot, path: FieldPath): readonly FieldPath[] {
+  if ((snapshot.policy?.ignore?.liveValuePatchType ?? "none") === "none") return [];
+  const ignoredFields = getIgnoredFieldSet(snapshot);
+  if (path.some((_, index) => has(ignoredFields, path.slice(0, index + 1)))) return [path];
+  return [...iteratePaths(subsetAt(ignoredFields, path) ?? emptySet)].map((part) => [...path, ...part]);
+}
+
+const getIgnoredFieldSet = memoize((snapshot: Snapshot) => fieldSetFromPaths(listIgnoredPaths(snapshot)));
+
+/** `possible`: the difference may as well be the change in the cluster that the ignore rule is meant to hide. */
+export function weighIgnoredEdit(snapshot: Snapshot, path: FieldPath): "proven" | "possible" | "none" {
+  const { live, object, kind } = snapshot;
+  if (live.state !== "live") return "none";
+  const sent = valueAtPath(object.value, path, kind.type);
+  const change = { path, live: valueAtPath(live.live.object, path, kind.type), sent };
+  if (sent !== undefined && isSatisfiedByLive(sent, change.live)) return "none";
+  if (explainEquivalentValues(snapshot, change) !== undefined) return "none";
+  const { owners } = findFieldOwners(live.live, path, kind.type);
+  const hasOtherOwner = owners.some((owner) => !isEntryOfApplier(snapshot, owner));
+  // Omitting a field that another manager owns is no lost edit: like the rule, it leaves the field to that manager.
+  if (sent === undefined && hasOtherOwner) return "none";
+  return weighEvidence(snapshot, live.live, change, owners.length > 0 && !hasOtherOwner);
+}
+
+function weighEvidence(
+  snapshot: Snapshot,
+  liveObject: LiveObject,
+  { path, live, sent }: FieldValueChange,
+  isOnlyAppliers: boolean,
+): "proven" | "possible" | "none" {
+  const { applier, kind, earlier, committed } = snapshot;
+  const isEditOf = (manifest: Value | undefined): boolean =>
+    manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, sent ?? null);
+  if (isEditOf(earlier?.()[0]) || isEditOf(listRecentManifests(committed?.())[0])) return "proven";
+  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(liveObject) : undefined;
+  if (lastApplied !== undefined && !isEditOf(lastApplied)) return "none";
+  if (isAsCreated(snapshot, liveObject) && (lastApplied !== undefined || sent !== undefined)) return "proven";
+  if (sent === undefined) return "none";
+  const history = listEarlierValues(snapshot, path);
+  if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
+  // If only the deployer owns the field, it probably applied the live value, and the file was edited since. But the
+  // deployer may also have adopted the field from kubectl. So the file counts as unedited if all of its recent commits
+  // have the current value.
+  if (isOnlyAppliers)
+    return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
+  const changes = compareCollections(live, sent);
+  const dropsItemKeys =
+    changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
+  const changesItems =
+    changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);
+  if (live !== undefined && !changesItems) return "none";
+  return changeDifferentItems(lastApplied && valueAtPath(lastApplied, path, kind.type), live, sent)
+    ? "proven"
+    : "possible";
+}
+
+/**
+ * Whether the applier has not written the object since it created it. Ignore rules do not apply to a creation, so the
+ * recorded values are those of the manifest.
+ */
+function isAsCreated(snapshot: Snapshot, { object, managedFields }: LiveObject): boolean {
+  if (isSimulated(snapshot.live)) return true;
+  const createdAt = stringAt(object, "metadata", "creationTimestamp");
+  const { applier } = snapshot;
+  const ownEntries = managedFields.filter((entry) => isEntryOfApplier(snapshot, entry));
+  const keepsManifest = applier.decided && applier.with === "client-side" && ownEntries.length > 0;
+  return keepsManifest && createdAt !== undefined && ownEntries.every(({ time }) => time === createdAt);
+}
+
+/**
+ * Whether the live list and the file's list both differ from the last applied list, `base`. False if both sides changed
+ * or removed exactly the same items of `base`.
+ */
+function changeDifferentItems(base: Value | undefined, live: Value | undefined, sent: Value): boolean {
+  if (!isList(base) || !isList(live) || !isList(sent) || equalValues(base, live) || base.length > maxItems)
+    return false;
+  const lostInCluster = base.filter((item) => !live.some((other) => equalValues(item, other)));
+  const lostInFile = base.filter((item) => !sent.some((other) => equalValues(item, other)));
+  return lostInCluster.length === 0 || !equalValues(lostInCluster, lostInFile);
+}

@@ -1,0 +1,74 @@
+/** Finds the rows whose value in the file, or whose result, is not known. The ledger blames nobody for those. */
+
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { field, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
+import { fieldSetFromPaths, has, hasAtOrBelow } from "../../../fieldpath/set.ts";
+import type { Value, ValueMap } from "../../../fieldpath/value.ts";
+import { isList, isMap } from "../../../fieldpath/value.ts";
+import {
+  hasPlaceholderAtOrBelow,
+  mayHavePlaceholder,
+  nameContainsPlaceholder,
+} from "../../../manifest/placeholders.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
+import { memoize } from "../../../util/collections.ts";
+import { findDefaultOfLiveField } from "../../model/defaults.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { isPartialManifest } from "../completeness.ts";
+import { predictObjectAfterApply, widenMergeKeyToListItem } from "../predict.ts";
+import {
+  findFatalValidationErrors,
+  findValidationErrors,
+  getValidationErrorPath,
+  listIntendedPathsOfTypos,
+} from "../schemaProblems.ts";
+import { findUnknownInputAffecting } from "../unknownInputs.ts";
+import type { LedgerRow } from "./rows.ts";
+export function isRowInDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { kind, duplicates } = snapshot;
+  const { path, written, mine, theirs } = row;
+  // Another declaration of the object may overwrite any field.
+  if (duplicates !== undefined || predictObjectAfterApply(snapshot) === undefined) return true;
+  if (path.some((_, index) => has(getInvalidFields(snapshot), path.slice(0, index + 1)))) return true;
+  if (hasAtOrBelow(getInvalidFields(snapshot), path)) return true;
+  // Without a schema, it is not known how lists merge, or whether status is a subresource.
+  if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
+    return true;
+  return dependsOnUnknownValue(snapshot, row) || (written === undefined && isPartialManifest(snapshot));
+}
+
+/** The fields that the server refuses or drops, and those that a misspelled name was meant to set. */
+const getInvalidFields = memoize((snapshot: Snapshot) => {
+  const errors = [
+    ...findValidationErrors(snapshot).filter(({ kind }) => kind !== "duplicate"),
+    ...findFatalValidationErrors(snapshot),
+  ];
+  return fieldSetFromPaths([
+    ...errors.map(getValidationErrorPath).map(widenMergeKeyToListItem),
+    ...listIntendedPathsOfTypos(snapshot),
+  ]);
+});
+
+/** Whether the field, or its absence, depends on a placeholder or on an input that is known only at apply time. */
+export function dependsOnUnknownValue(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+  const { object } = snapshot;
+  if (findUnknownInputAffecting(snapshot, path) !== undefined) return true;
+  if (!mayHavePlaceholder(object)) return false;
+  const isSecretKey = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
+  const places = isSecretKey ? [path, [field("stringData"), ...path.slice(1)]] : [path];
+  return places.some((place) => dependsOnPlaceholder(snapshot, place, written));
+}
+
+function dependsOnPlaceholder(snapshot: Snapshot, path: FieldPath, written: Value | undefined): boolean {
+  const { object, kind } = snapshot;
+  if (hasPlaceholderAtOrBelow(object, path, kind.type)) return true;
+  if (written !== undefined) return false;
+  // A placeholder may stand for the field's parent or for its key, and a default may follow from a sibling.
+  const parentPath = findExistingPathPrefix(object.value, path, kind.type);
+  const parent = valueAtPath(object.value, parentPath, kind.type);
+  const mayStandForField =
+    !isMap(parent) || hasPlaceholderKey(parent) || findDefaultOfLiveField(snapshot, path) !== "none";
+  return mayStandForField && hasPlaceholderAtOrBelow(object, parentPath, kind.type);
+}
+
+const hasPlaceholderKey = memoize((map: ValueMap) => [...map.keys()].some(nameContainsPlaceholder));

@@ -1,0 +1,98 @@
+/** Compares a row of the ledger with its base, to tell whose change the apply carries out, undoes or loses. */
+
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import type { Value, ValueMap } from "../../../fieldpath/value.ts";
+import { isMap } from "../../../fieldpath/value.ts";
+import type { Versions } from "../../../hunks/hunks.ts";
+import { listHunks } from "../../../hunks/hunks.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import { getOrCompute, memoize } from "../../../util/collections.ts";
+import { compareLiveValueWithDefault } from "../../model/defaults.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../model/snapshot.ts";
+import type { ProvenBase } from "../history/fieldBase.ts";
+import { findFieldBase, findRemoval } from "../history/fieldBase.ts";
+import { listIgnoredParts, weighIgnoredEdit } from "../history/ignoredEdits.ts";
+import { memoizeByHistory } from "../history/memoizeByHistory.ts";
+import { hasOnlyOwnChanges, isEditedByUser } from "../history/mergeBase.ts";
+import { findMergeKeys } from "../history/threeWayMerge.ts";
+import { isAddedByDeployer } from "../sentObject.ts";
+import { isRowInDoubt } from "./doubt.ts";
+import type { LedgerRow } from "./rows.ts";
+import { readRowValue } from "./rows.ts";
+import { isSameStoredValue, toStoredManifest } from "./storedForm.ts";
+/**
+ * - `arrives`: the apply makes the user's change, and undoes nobody's.
+ * - `undone`: it reverts a change that was made in the cluster.
+ * - `not-arriving`: the user's edit does not reach the cluster.
+ * - `unattributed`: it changes the field, and the evidence does not show whose change that is.
+ * - `differs`: it leaves a value that is not the file's.
+ */
+export type RowOutcome = "arrives" | "undone" | "not-arriving" | "unattributed" | "differs";
+
+export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memoizeByHistory((snapshot, row) => {
+  if (isRowInDoubt(snapshot, row)) return row.isChanged ? "unattributed" : "differs";
+  if (row.isUnmet && losesEdit(snapshot, row)) return "not-arriving";
+  return row.isChanged ? judgeChange(snapshot, row) : "differs";
+});
+
+function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, ordinal, written, mine, result } = row;
+  const ignoredParts = listIgnoredParts(snapshot, path);
+  if (ignoredParts.length > 0) return ignoredParts.some((part) => weighIgnoredEdit(snapshot, part) === "proven");
+  if (written === undefined && ordinal === 0) return result !== undefined && findRemoval(snapshot, path) !== undefined;
+  const base = findFieldBase(snapshot, path);
+  if (base.kind === "unproven") return isEditedByUser(snapshot, path);
+  return hasChangeBy("me", snapshot, path, { base: readStoredBase(snapshot, row, base), file: mine, live: result });
+}
+
+function judgeChange(snapshot: Snapshot, row: LedgerRow): RowOutcome {
+  const { path, written, mine, theirs, result } = row;
+  if (written === undefined && isAddedByDeployer(snapshot, path)) return "unattributed";
+  const base = findFieldBase(snapshot, path);
+  if (base.kind === "unproven")
+    return hasOnlyOwnChanges(snapshot, { path, live: theirs, sent: result }) ? "arrives" : "unattributed";
+  // A field that was never applied looks the same as one that was removed in the cluster.
+  if (base.mayBeUnapplied && theirs === undefined) return "unattributed";
+  const storedBase = readStoredBase(snapshot, row, base);
+  if (base.value === null && theirs !== undefined && !isSameStoredValue(snapshot, path, storedBase, theirs)) {
+    // The server may have filled it in, as it does a node port.
+    if (compareLiveValueWithDefault(snapshot, path) !== "other") return "unattributed";
+  }
+  const isUndone =
+    isSameStoredValue(snapshot, path, mine, storedBase) ||
+    hasChangeBy("them", snapshot, path, { base: storedBase, file: result, live: theirs });
+  return isUndone ? "undone" : "arrives";
+}
+
+/** Whether one side made any of the hunks in which two values differ. An atomic list may have changes of both. */
+function hasChangeBy(
+  side: "me" | "them",
+  snapshot: Snapshot,
+  path: FieldPath,
+  { base, file, live }: Versions,
+): boolean {
+  if (isSameStoredValue(snapshot, path, base, side === "me" ? file : live)) return false;
+  const hunks = listHunks(
+    { base: base ?? null, file, live },
+    {
+      findMergeKeys: (listPath) => findMergeKeys(snapshot, [...path, ...listPath]),
+      isStoredAs: (innerPath, a, b) => isSameStoredValue(snapshot, [...path, ...innerPath], a, b),
+    },
+  );
+  return hunks.some(({ changedBy }) => changedBy !== (side === "me" ? "them" : "me"));
+}
+
+function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  if (!isMap(liveObject) || !isMap(manifest)) return undefined;
+  const storedBases = getStoredBases(liveObject)(snapshot.kind.type);
+  return readRowValue(
+    snapshot,
+    getOrCompute(storedBases, manifest, () => toStoredManifest(snapshot, manifest, liveObject)),
+    row,
+  );
+}
+
+/** Caches by live object and schema, since neither they nor the base change while the user types. */
+const getStoredBases = memoize((_live: ValueMap) => memoize((_type: SchemaType) => new WeakMap<ValueMap, Value>()));

@@ -1,0 +1,209 @@
+/**
+ * The ledger of one object. It has a row for each field in which the file (mine), the live object (theirs) and the
+ * result of the apply do not all agree. `outcome.ts` compares a row with its base.
+ *
+ * Invariant: whether a field has a row, and what its outcome is, never depends on a manager's name or role.
+ */
+
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import type { FieldPath, PathElement } from "../../../fieldpath/pathElement.ts";
+import { field, serializePathElement } from "../../../fieldpath/pathElement.ts";
+import { fieldSetFromPaths, has, hasAtOrBelow, iteratePaths } from "../../../fieldpath/set.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { hasChildren, isList, isMap, valueAt } from "../../../fieldpath/value.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import { getChildType, listItemsWithKey, listValueChildren, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { groupBy, groupByEachKey, memoize } from "../../../util/collections.ts";
+import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
+import { findAtomicAncestor } from "../../owners/owners.ts";
+import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
+import type { FieldConflict } from "../predict.ts";
+import { predict, predictObjectAfterApply } from "../predict.ts";
+import { isAddedByDeployer } from "../sentObject.ts";
+import { isRecordField, isSameStoredValue, toStoredManifest, toStoredObject } from "./storedForm.ts";
+/** A scalar, an atomic list or map, or an item of a set. Its values are in stored form, and undefined where absent. */
+export interface LedgerRow {
+  readonly path: FieldPath;
+  /** Which item is meant, if a list has several with the key at the end of `path`. */
+  readonly ordinal: number;
+  /** The value as the file spells it, without defaults. */
+  readonly written: Value | undefined;
+  readonly mine: Value | undefined;
+  readonly theirs: Value | undefined;
+  /** For an apply that conflicts, the result with force. */
+  readonly result: Value | undefined;
+  /** Whether the result differs from theirs. */
+  readonly isChanged: boolean;
+  /** Whether the result differs from mine. */
+  readonly isUnmet: boolean;
+  /** The server's conflict on this field, or the one that force overrides. */
+  readonly conflict: FieldConflict | undefined;
+  /** The entries that own the live value. There may be none, and the applier's own may be among them. */
+  readonly holders: readonly ManagedFieldsEntry[];
+}
+
+type Sides = Pick<LedgerRow, "mine" | "theirs" | "result">;
+type Difference = Sides & Pick<LedgerRow, "path" | "ordinal">;
+
+/** The rows in the order of a field set. Empty if the live object or the applier is not known. Memoized. */
+export const listLedgerRows: (snapshot: Snapshot) => readonly LedgerRow[] = memoize((snapshot) => {
+  const { applier, live, kind, object } = snapshot;
+  if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
+  const liveObject = live.live.object;
+  const theirs = toStoredObject(snapshot, liveObject, liveObject);
+  const mine = toStoredManifest(snapshot, object.value, liveObject);
+  const result = predictStoredResult(snapshot);
+  const differences: Difference[] = [];
+  collectDifferences(snapshot, { path: [], ordinal: 0, mine, theirs, result }, kind.type, differences);
+
+  // The server compares literally, so it also has conflicts over values that are equal once they are stored.
+  const conflicts = listUnforcedConflicts(snapshot);
+  const conflictingFields = fieldSetFromPaths(conflicts.map(({ path }) => path));
+  const conflictRows = conflicts.map((conflict) => {
+    const read = (version: Value): Value | undefined => valueAtPath(version, conflict.path, kind.type) ?? undefined;
+    const sides = { mine: read(mine), theirs: read(theirs), result: read(result) };
+    return toRow(snapshot, live.live, { path: conflict.path, ordinal: 0, ...sides }, conflict);
+  });
+  const otherRows = differences
+    .filter(({ path, ordinal }) => ordinal > 0 || !has(conflictingFields, path))
+    .map((difference) => toRow(snapshot, live.live, difference, undefined))
+    // A field that neither the file nor the cluster has is only filled in, by the server or the deployer.
+    .filter((row) => (row.isChanged || row.isUnmet) && (row.written ?? row.theirs) !== undefined);
+  return sortByPath([...conflictRows, ...otherRows]);
+});
+
+/** The object after the apply, in stored form. It is the live object if the result is not known. Memoized. */
+export const predictStoredResult: (snapshot: Snapshot) => Value = memoize((snapshot) => {
+  const liveObject = getUpToDateLiveObject(snapshot.live) ?? null;
+  const objectAfter = predict(snapshot).verdict === "unchanged" ? undefined : predictObjectAfterApply(snapshot);
+  return toStoredObject(snapshot, objectAfter ?? liveObject, liveObject);
+});
+
+function listUnforcedConflicts(snapshot: Snapshot): readonly FieldConflict[] {
+  const { applier } = snapshot;
+  const isForced = applier.decided && applier.with === "server-side" && applier.force === true;
+  return predict(isForced ? { ...snapshot, applier: { ...applier, force: false } } : snapshot).conflicts;
+}
+
+function collectDifferences(
+  snapshot: Snapshot,
+  whole: Difference,
+  type: SchemaType | undefined,
+  differences: Difference[],
+): void {
+  const { path, ordinal, mine, theirs, result } = whole;
+  if ((mine === theirs && theirs === result) || isRecordField(snapshot, path)) return;
+  const values = [mine, theirs, result].filter((value) => value !== undefined);
+  const isSplit = ordinal === 0 && (values.every(isMap) || values.every(isList)) && values.some(hasChildren);
+  if (!isSplit || (path.length > 0 && isOwnedAsWhole(values[0], type))) {
+    differences.push(whole);
+    return;
+  }
+  for (const child of pairChildren(whole, type))
+    if (child.mine !== child.theirs || child.theirs !== child.result)
+      collectDifferences(
+        snapshot,
+        { ...child, path: [...path, child.element] },
+        type && getChildType(type, child.element),
+        differences,
+      );
+}
+
+interface Child extends Sides, Pick<LedgerRow, "ordinal"> {
+  readonly element: PathElement;
+}
+
+/** Pairs the entries of maps by name, and the items of lists by key and then in their order. A null counts as absent. */
+function pairChildren({ mine, theirs, result }: Sides, type: SchemaType | undefined): readonly Child[] {
+  const versions = [mine, theirs, result];
+  if (versions.some(isMap))
+    return [...new Set(versions.flatMap((map) => (isMap(map) ? [...map.keys()] : [])))].map((name) => ({
+      element: field(name),
+      ordinal: 0,
+      mine: valueAt(mine, name) ?? undefined,
+      theirs: valueAt(theirs, name) ?? undefined,
+      result: valueAt(result, name) ?? undefined,
+    }));
+  const items = versions.flatMap((list, side) => listValueChildren(list, type).map((item) => ({ ...item, side })));
+  return [...groupBy(items, ({ element }) => serializePathElement(element)).values()].flatMap((copies) => {
+    const copiesBySide = groupBy(copies, ({ side }) => side);
+    const length = Math.max(...[...copiesBySide.values()].map((sideCopies) => sideCopies.length));
+    return Array.from({ length }, (_, ordinal) => {
+      const read = (side: number): Value | undefined => copiesBySide.get(side)?.[ordinal]?.value ?? undefined;
+      return { element: copies[0].element, ordinal, mine: read(0), theirs: read(1), result: read(2) };
+    });
+  });
+}
+
+function toRow(
+  snapshot: Snapshot,
+  live: LiveObject,
+  difference: Difference,
+  conflict: FieldConflict | undefined,
+): LedgerRow {
+  const { path, ordinal, theirs, result } = difference;
+  const written = readRowValue(snapshot, getWrittenObject(snapshot.object), difference);
+  const mine = isAddedByDeployer(snapshot, path) ? result : difference.mine;
+  return {
+    path,
+    ordinal,
+    written,
+    mine,
+    theirs,
+    result,
+    isChanged: !isSameStoredValue(snapshot, path, result, theirs),
+    isUnmet: !isSameStoredValue(snapshot, path, result, mine),
+    conflict,
+    holders: live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, path)),
+  };
+}
+
+/** The manifest, with a Secret's keys where the rows have them. Memoized. */
+export const getWrittenObject: (object: Snapshot["object"]) => Value = memoize(({ value }) =>
+  mergeStringDataIntoData(value),
+);
+
+/** Reads a row's field from any version of the object. */
+export function readRowValue(
+  { kind }: Snapshot,
+  object: Value,
+  { path, ordinal }: Pick<LedgerRow, "path" | "ordinal">,
+): Value | undefined {
+  const element = path.at(-1);
+  if (ordinal === 0 || element === undefined) return valueAtPath(object, path, kind.type) ?? undefined;
+  const listPath = path.slice(0, -1);
+  return listItemsWithKey(valueAtPath(object, listPath, kind.type), element, typeAtPath(kind.type, listPath))[ordinal];
+}
+
+function sortByPath(rows: readonly LedgerRow[]): readonly LedgerRow[] {
+  if (rows.length < 2) return rows;
+  const rowsByPath = groupBy(rows, ({ path }) => identifyPath(path));
+  const paths = iteratePaths(fieldSetFromPaths(rows.map(({ path }) => path)));
+  return [...paths].flatMap((path) => rowsByPath.get(identifyPath(path)) ?? []);
+}
+
+/** Unlike a printed path, this tells a key with a dot from two nested keys. */
+function identifyPath(path: FieldPath): string {
+  return path.map(serializePathElement).join("\0");
+}
+
+const indexRowsByAncestor = memoize((snapshot: Snapshot) =>
+  groupByEachKey(listLedgerRows(snapshot), ({ path }) =>
+    path.map((_, index) => identifyPath(path.slice(0, index + 1))),
+  ),
+);
+
+/** The rows at or below these fields, or the row of the atomic value that a field is part of. */
+export function findRowsOf(snapshot: Snapshot, fields: readonly { readonly path: FieldPath }[]): readonly LedgerRow[] {
+  const index = indexRowsByAncestor(snapshot);
+  return fields.flatMap(
+    ({ path }) => index.get(identifyPath(findAtomicAncestor(snapshot.kind.type, path) ?? path)) ?? [],
+  );
+}
+
+/** The rows of the live fields that the file lacks. Memoized. */
+export const listOmittedRows: (snapshot: Snapshot) => readonly LedgerRow[] = memoize((snapshot) =>
+  listLedgerRows(snapshot).filter(({ written, theirs }) => written === undefined && theirs !== undefined),
+);

@@ -1,0 +1,73 @@
+/** Puts the versions of an object into the form that the API server stores, so that only real differences remain. */
+
+import { serverSetMetadata } from "../../../apply/acceptedOutcome.ts";
+import { normalizeAsServerStores, normalizeCustomResourceMetadata, quantityTypeName } from "../../../apply/asStored.ts";
+import { lastAppliedPath } from "../../../apply/lastApplied.ts";
+import { templateGenerationAnnotation } from "../../../apply/serverFields.ts";
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { fieldPath } from "../../../fieldpath/pathElement.ts";
+import { fieldSetFromPaths, has, union } from "../../../fieldpath/set.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { asMap, withEntry } from "../../../fieldpath/value.ts";
+import { isBuiltInKind } from "../../../schema/bundled.ts";
+import { typeAtPath } from "../../../typed/atPath.ts";
+import { withDefaults } from "../../model/defaults.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
+import { withoutEmptyGeneratorTemplates } from "../generatorTemplates.ts";
+import { isSameValue } from "../history/fieldBase.ts";
+/**
+ * Returns a manifest as the server would store it on an empty cluster. The parts that equal those of `liveObject` are
+ * shared with it, so that a comparison skips them.
+ */
+export function toStoredManifest(snapshot: Snapshot, manifest: Value, liveObject: Value): Value {
+  const normalize = isBuiltInKind(snapshot.object) ? normalizeAsServerStores : normalizeCustomResourceMetadata;
+  return toStoredObject(snapshot, normalize(foldStringData(manifest), liveObject, snapshot.kind.type), liveObject);
+}
+
+/** Completes an object that the merge has normalized already. */
+export function toStoredObject(snapshot: Snapshot, object: Value, liveObject: Value): Value {
+  return withoutEmptyGeneratorTemplates(withDefaults(snapshot, [], foldStringData(object), liveObject).value);
+}
+
+function foldStringData(object: Value): Value {
+  const merged = mergeStringDataIntoData(object);
+  return merged === object ? object : withEntry(asMap(merged), "stringData", undefined);
+}
+
+export const templateGenerationPath: FieldPath = fieldPath("metadata", "annotations", templateGenerationAnnotation);
+
+const recordFields = union(
+  serverSetMetadata,
+  fieldSetFromPaths([
+    fieldPath("apiVersion"),
+    fieldPath("kind"),
+    ...["name", "namespace", "managedFields"].map((key) => fieldPath("metadata", key)),
+    lastAppliedPath,
+    templateGenerationPath,
+  ]),
+);
+
+/** Whether a field names the object or records its writes, or the server takes it from no apply. */
+export function isRecordField({ kind }: Snapshot, path: FieldPath): boolean {
+  return has(recordFields, path) || has(kind.resetFields, path);
+}
+
+/** Whether two stored values differ at most in notation. Absence is a value. */
+export function isSameStoredValue(
+  snapshot: Snapshot,
+  path: FieldPath,
+  a: Value | undefined,
+  b: Value | undefined,
+): boolean {
+  if (a === b) return true;
+  // In a port of a built-in kind, 80 is a number and "80" a name.
+  if (
+    isBuiltInKind(snapshot.object) &&
+    a !== undefined &&
+    b !== undefined &&
+    (typeof a === "string") !== (typeof b === "string")
+  )
+    return typeAtPath(snapshot.kind.type, path)?.type.named === quantityTypeName && isSameValue(snapshot, path, a, b);
+  return isSameValue(snapshot, path, a ?? null, b ?? null);
+}

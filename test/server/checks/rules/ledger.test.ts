@@ -1,0 +1,146 @@
+/** The differences that no specific rule foresees, and what may be said and recommended about them. */
+
+import { assert, describe, expect, test } from "vitest";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
+import { listDraftsOfRules } from "../../../../server/checks/rules/check.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import type { Finding } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { historyOf, shallowHistoryOf } from "../../../support/commitHistory.ts";
+import { readFixture } from "../../../support/fixture.ts";
+
+function read(options: string, manifest: string, live: string): Snapshot {
+  const [snapshot] = readFixture(`\n//- manifest ${options}\n${manifest}\n//- live age=3h\n${live}\n`).snapshots;
+  assert(snapshot);
+  return snapshot;
+}
+
+function withCommits(snapshot: Snapshot, ...manifests: string[]) {
+  const commits = manifests.map((text) => ({ manifest: read("", text, "data: { a: x }").object.value }));
+  return { ...snapshot, committed: historyOf(commits) };
+}
+
+function record(object: object) {
+  const annotation = `kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify(object)}'`;
+  return `metadata:\n  annotations:\n    ${annotation} # @ci=Update\n`;
+}
+
+const summarize = (findings: readonly Pick<Finding, "severity" | "code" | "path">[]) =>
+  findings.map(({ severity, code, path }) => `${severity} ${code} ${printPath(path)}`);
+const check = (snapshot: Snapshot) => summarize(checkSnapshot(snapshot));
+const settings = (data: string) => `kind: ConfigMap\ndata: { ${data} }`;
+
+describe("a change that the apply undoes", () => {
+  const changed = (owner: string, options = "") =>
+    read(`with=client-side ${options}`, settings("a: x"), `${record({ data: { a: "x" } })}data:\n  a: z ${owner}`);
+
+  test.each([
+    ["", "No manager is recorded"],
+    ["# @ci=Update", "from admission, or from a write under this deployer's name"],
+  ])("is reported without blame if its owner is '%s'", (owner, words) => {
+    expect(check(changed(owner))).toEqual(["warning takes-over .data.a"]);
+    expect(checkSnapshot(changed(owner))[0]?.message).toContain(words);
+  });
+
+  test.each(["kubectl-edit", "kube-controller-manager", "Terraform", "unheard-of", "ci"])(
+    "by %s is reported with every rule removed",
+    (name) =>
+      expect(summarize(listDraftsOfRules(changed(`# @${name}=Update`), []))).toEqual([
+        expect.stringMatching(/^(warning|information) takes-over .data.a$/),
+      ]),
+  );
+
+  test("does not come back under another code once the user has silenced it", () => {
+    expect(check(changed("# @kubectl-edit=Update"))).toEqual(["information edited-by-hand .data.a"]);
+    expect(check(changed("# @kubectl-edit=Update", "levels=edited-by-hand:off"))).toEqual([]);
+    expect(check({ ...changed(""), ignores: [{ code: "takes-over", field: ".data.a" }] })).toEqual([]);
+  });
+
+  test("is found by Git where a colleague's apply has rewritten the record", () => {
+    const live = `${record({ data: { a: "z" } })}data:\n  a: z # @ci=Update`;
+    const snapshot = read("with=client-side", settings("a: x"), live);
+    expect(check(withCommits(snapshot, settings("a: x")))).toEqual(["warning takes-over .data.a"]);
+    expect(check(withCommits(snapshot, settings("a: x"), settings("a: z")))).toEqual([]);
+    expect(check({ ...snapshot, committed: shallowHistoryOf([snapshot.object.value]) })).toEqual([]);
+    expect(check(snapshot)).toEqual([]);
+    expect(check(withCommits(snapshot, settings("a: older")))).toEqual(["information takes-over .data.a"]);
+  });
+
+  test("is a warning if Flux deletes a protection, which can be written into the file", () => {
+    const live = `metadata:\n  annotations:\n    kustomize.toolkit.fluxcd.io/prune: disabled # @kubectl-annotate=Update
+data:\n  a: x # @kustomize-controller`;
+    const [finding] = checkSnapshot(read("manager=kustomize-controller force=on", settings("a: x"), live));
+    expect(finding).toMatchObject({ severity: "warning", code: "edited-by-hand" });
+    expect(finding?.contested?.offers.map(({ intent }) => intent)).toContain("take-theirs");
+  });
+
+  test("names an item without an owner that goes with the user's list", () => {
+    const live = `${record({ spec: { template: { spec: { initContainers: [{ name: "mine" }] } } } })}spec:
+  template: { spec: { hostname: a, initContainers: [{ name: mine }, { name: injected }] } }`;
+    const manifest = "kind: Deployment\nspec: { template: { spec: { hostname: a } } }";
+    expect(checkSnapshot(read("with=client-side", manifest, live))).toMatchObject([
+      { severity: "warning", message: expect.stringContaining("That includes initContainers[injected]") },
+    ]);
+  });
+
+  test("names a second deployer, and the time of its apply", () => {
+    const live = `${record({ data: { a: "z" } }).replace("@ci", "@kubectl-client-side-apply")}data:
+  a: z # @kubectl-client-side-apply=Update\n  b: x # @ci`;
+    const snapshot = read("force=on", settings("a: x, b: x"), live);
+    assert(snapshot.live.state === "live");
+    const managedFields = snapshot.live.live.managedFields.map((entry) => ({
+      ...entry,
+      time: entry.manager === "ci" ? "2026-01-01T00:00:00Z" : "2026-01-02T03:04:05Z",
+    }));
+    const later = { ...snapshot, live: { ...snapshot.live, live: { ...snapshot.live.live, managedFields } } };
+    expect(checkSnapshot(later)[0]?.message).toContain(
+      "second deployer, kubectl apply, applied this object on 2026-01-02 03:04 UTC",
+    );
+    expect(checkSnapshot(snapshot)[0]?.message).not.toContain("second deployer");
+  });
+});
+
+describe("a removal that does not arrive", () => {
+  const taken = read("", settings("a: x"), "data:\n  a: x # @ci\n  b: z # @script=Update");
+
+  test("is information until it is applied, and then a hint", () => {
+    expect(check(withCommits(taken, settings("a: x, b: x")))).toEqual(["information keeps-field .data.b"]);
+    expect(check(withCommits(taken, settings("a: x"), settings("a: x, b: x")))).toEqual(["hint keeps-field .data.b"]);
+  });
+
+  test("is told from a field that the file never had", () =>
+    expect(check(withCommits(taken, settings("a: x")))).toEqual([]));
+
+  test("is a hint for replicas beside an autoscaler", () => {
+    const live = "spec:\n  paused: true # @ci\n  replicas: 5 # @ci @kube-controller-manager=Update/scale";
+    expect(check(read("", "kind: Deployment\nspec: { paused: true }", live))).toEqual([
+      "hint keeps-field .spec.replicas",
+    ]);
+  });
+
+  test("is reported if the server keeps the value", () => {
+    const live = "spec:\n  clusterIP: None # @ci\n  selector: { a: b } # @ci";
+    expect(check(read("", "kind: Service\nspec: { selector: { a: b } }", live))).toContain(
+      "information keeps-field .spec.clusterIP",
+    );
+  });
+});
+
+test("a take-over is recommended only if the files once had what it deletes", () => {
+  const live =
+    "metadata: { uid: a1, resourceVersion: '7' }\ndata:\n  a: x # @ci @helm=Update\n  b: x # @ci @helm=Update\n  old: x # @helm=Update";
+  const snapshot = read("", settings("a: x, b: x"), live);
+  const findTakeOver = (...commits: string[]) =>
+    checkSnapshot(withCommits(snapshot, ...commits))[0]?.contested?.offers.find(({ intent }) => intent === "take-over");
+  expect(findTakeOver(settings("a: x, b: x"))?.isRecommended).toBe(false);
+  expect(findTakeOver(settings("a: x, b: x"), settings("a: x, b: x, old: x"))?.isRecommended).toBe(true);
+});
+
+test("a client-side apply fails if it edits a list inside an item that was removed in the cluster", () => {
+  const containers = [{ name: "web", image: "web", env: [{ name: "A" }, { name: "B" }] }];
+  const live = `${record({ spec: { template: { spec: { containers } } } })}spec:
+  template: { spec: { containers: [{ name: renamed, image: web }] } }`;
+  const manifest =
+    "kind: Deployment\nspec: { template: { spec: { containers: [{ name: web, image: web, env: [{ name: A }] }] } } }";
+  expect(check(read("with=client-side", manifest, live))).toContain("error apply-fails .kind");
+});
