@@ -1,0 +1,92 @@
+/**
+ * Whatever anybody wrote, under whatever name: if the real apply undoes it, or an edit of the user's does not arrive, a
+ * finding names that field. If nobody wrote and nothing is lost, no finding says so. Both must also hold without the
+ * specific rules, so that a case which no rule foresees is still reported.
+ *
+ * `PROPERTY_SEED` selects other histories, and `LEDGER_CASES` sets their number.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { afterAll, beforeAll, expect, inject, test, vi } from "vitest";
+import { parse } from "yaml";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import { memoize } from "../../shared/util/collections.ts";
+import { sampleInShortRun } from "../support/shortRun.ts";
+import { randomFrom } from "../world/disturbances.ts";
+import { type Deployer, deployers } from "./ledger/deployers.ts";
+import type { FindingSummary } from "./ledger/findings.ts";
+import { type History, type HistoryCase, playHistory } from "./ledger/history.ts";
+import { listSurprises, listViolations } from "./ledger/oracle.ts";
+import { define } from "./play.ts";
+import { startServer, type TestServer } from "./server.ts";
+
+const seed = Number(process.env.PROPERTY_SEED ?? 1);
+const count = Number(process.env.LEDGER_CASES ?? 60);
+const dataFolder = path.join(import.meta.dirname, "ledger/data");
+const readData = (name: string): string => readFileSync(path.join(dataFolder, name), "utf8");
+// As the deployers read it: in YAML 1.1, `0644` is octal.
+const readManifest = (name: string): HistoryCase["manifest"] => parse(readData(name), { version: "1.1" });
+const builtInFiles = readdirSync(path.join(dataFolder, "builtIn")).sort();
+
+const random = randomFrom(seed);
+// The strides of deployers, custom resources and the sample are coprime, so each sample has every combination.
+const allCases = Array.from({ length: count }, (_, index) => ({
+  index,
+  seed: random.below(2 ** 31),
+  deployer: deployers[index % deployers.length] as Deployer,
+  manifest: readManifest(index % 3 === 0 ? "customResource.yaml" : `builtIn/${random.pick(builtInFiles)}`),
+}));
+const cases = sampleInShortRun("random histories", allCases, 4);
+
+let server: TestServer;
+const connection = createCluster();
+const play = memoize((historyCase: HistoryCase) => playHistory(server, connection, historyCase));
+
+// A dedicated server, because `check` reads the Kustomizations of the whole cluster.
+beforeAll(async () => {
+  server = await startServer(path.dirname(inject("clusterAddress").kubectlPath));
+  await Promise.all(
+    ["definition.yaml", "../../data/fluxKustomization.yaml"].map((name) => define(server, readData(name))),
+  );
+});
+afterAll(async () => {
+  connection.dispose();
+  await server.stop();
+});
+
+// A history is bound by the processor, and many at once could run into the timeouts of `check`.
+vi.setConfig({ maxConcurrency: 3 });
+
+for (const historyCase of cases) {
+  const { index, deployer, manifest } = historyCase;
+  test.concurrent(`history ${index} of seed ${seed}: ${manifest.kind} by ${deployer.name}`, async () => {
+    const history = await play(historyCase);
+    const { withRules, withoutRules } = history.findings;
+    const violations = [
+      ...listViolations(history, withRules).map((violation) => `with rules: ${violation}`),
+      ...listViolations(history, withoutRules).map((violation) => `without rules: ${violation}`),
+    ];
+    // A refused apply loses nothing, so without this its history would pass unjudged.
+    if (history.refusal !== undefined && !withRules.some(({ severity }) => severity === "error"))
+      violations.push("with rules: no error for the refused apply");
+    expect(violations, describeHistory(history)).toEqual([]);
+  });
+}
+
+test("the sample has surprises", async () => {
+  let surpriseCount = 0;
+  for (const historyCase of cases) surpriseCount += listSurprises(await play(historyCase)).length;
+  expect(surpriseCount).toBeGreaterThan(0);
+});
+
+function describeHistory({ writes, edit = "none", refusal = "succeeded", findings }: History): string {
+  const printFindings = (summaries: readonly FindingSummary[]): string =>
+    summaries.map(({ severity, code, paths }) => `\n  ${severity} ${code} ${paths.join(" ")}`).join("") || " none";
+  return `
+Writes:${writes.map((write) => `\n  ${write}`).join("") || " none"}
+Edit: ${edit}
+Apply: ${refusal}
+Findings with rules:${printFindings(findings.withRules)}
+Findings without rules:${printFindings(findings.withoutRules)}
+`;
+}

@@ -1,0 +1,62 @@
+/** Plans a `check` in this process, where the object's snapshot can also be judged without the specific rules. */
+import { listDraftsOfRules } from "../../../server/checks/rules/check.ts";
+import { checkCommand } from "../../../server/cli/commands/check.ts";
+import type { CheckOptions } from "../../../server/cli/flags/arguments.ts";
+import { parseCommandLine } from "../../../server/cli/flags/program.ts";
+import { planInputs } from "../../../server/cli/inputs/planInputs.ts";
+import type { CliEnvironment } from "../../../server/cli/model.ts";
+import { listFindings } from "../../../server/unit/plan/public.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
+
+export interface FindingSummary extends Pick<Finding, "code" | "severity"> {
+  readonly paths: readonly string[];
+}
+
+export interface Findings {
+  readonly withRules: readonly FindingSummary[];
+  readonly withoutRules: readonly FindingSummary[];
+}
+
+export async function collectFindings(
+  args: readonly string[],
+  environment: Pick<CliEnvironment, "cwd" | "variables" | "now" | "cluster">,
+): Promise<Findings> {
+  const invocation = parseCommandLine(["check", ...args], [checkCommand]);
+  if (invocation.kind !== "run") throw new Error(JSON.stringify(invocation));
+  const output: string[] = [];
+  const findingsPerObject: (readonly FindingSummary[])[] = [];
+  const run = await planInputs(
+    invocation.options as CheckOptions,
+    {
+      ...environment,
+      isStdoutTerminal: false,
+      stdout: (text) => output.push(text),
+      stderr: (text) => output.push(text),
+      stdin: async () => new Uint8Array(),
+      version: () => "0.0.0",
+    },
+    {
+      isForReport: true,
+      snapshots: true,
+      // A snapshot reads its Git history from the session, which is closed by the time the plans are returned.
+      transformPlan(plan) {
+        for (const { snapshot } of plan.objects)
+          if (snapshot?.live.state === "live") findingsPerObject.push(listDraftsOfRules(snapshot, []).map(summarize));
+        return plan;
+      },
+    },
+  );
+  if (run === undefined || findingsPerObject.length !== 1)
+    throw new Error(`check compared ${findingsPerObject.length} objects instead of one:\n${output.join("")}`);
+  return { withRules: listFindings(run.plans).map(summarize), withoutRules: findingsPerObject.flat() };
+}
+
+function summarize({
+  code,
+  severity,
+  path,
+  fields = [],
+}: Pick<Finding, "code" | "severity" | "path" | "fields">): FindingSummary {
+  return { code, severity, paths: [...new Set([path, ...fields].map(printPath))] };
+}

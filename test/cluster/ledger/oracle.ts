@@ -1,0 +1,61 @@
+/** Judges findings by what the real apply did. It knows no managers, no rules' conditions and no kinds of history. */
+import { diffScalars, type Field, listFields, toStoredPath } from "./fields.ts";
+import type { FindingSummary } from "./findings.ts";
+import type { History } from "./history.ts";
+
+export interface Surprise extends Field {
+  readonly outcome: "undone" | "not arriving";
+}
+
+const alarmCodes = ["takes-over", "keeps-field", "edited-by-hand", "left-behind"];
+
+export function listSurprises({
+  manifests,
+  base,
+  mine,
+  deployed,
+  theirs,
+  result,
+  refusal,
+}: History): readonly Surprise[] {
+  if (refusal !== undefined) return [];
+  const [pathsBefore = [], pathsAfter = []] = manifests.map((manifest) =>
+    listFields(manifest).map(({ path }) => toStoredPath(path)),
+  );
+  // A default that follows from an edit is not part of it. Removing `replicas` is how they are left to an autoscaler.
+  const editedPaths = new Set([...pathsBefore.filter((path) => path !== ".spec.replicas"), ...pathsAfter]);
+  const lostEdits = listLostChanges(base, mine, result).filter(({ path }) => editedPaths.has(path));
+  return [
+    ...listLostChanges(deployed, theirs, result).map((field): Surprise => ({ ...field, outcome: "undone" })),
+    ...lostEdits.map((field): Surprise => ({ ...field, outcome: "not arriving" })),
+  ];
+}
+
+/** A change is lost if a scalar that it added is gone from the result, or one that it removed is there. */
+function listLostChanges(before: object, after: object, result: object): readonly Field[] {
+  const deviations = diffScalars(after, result);
+  return [...diffScalars(before, after)].filter(([id]) => deviations.has(id)).map(([, field]) => field);
+}
+
+export function listViolations(history: History, findings: readonly FindingSummary[]): readonly string[] {
+  const visible = findings.filter(({ severity }) => severity !== "hint");
+  const surprises = listSurprises(history);
+  if (history.refusal === undefined && history.writes.length === 0 && surprises.length === 0)
+    return visible.filter(({ code }) => alarmCodes.includes(code)).map(({ code }) => `false alarm: ${code}`);
+  const namedPaths = visible.flatMap(({ paths }) => paths.map(toStoredPath));
+  const missed = surprises.filter((surprise) => !namedPaths.some((path) => namesField(path, surprise, history)));
+  return [...new Set(missed.map(({ outcome, path }) => `no finding for ${path}, which is ${outcome}`))];
+}
+
+/**
+ * A path names a field if it is the field, one of its items or its parent. A further ancestor counts only if it is a
+ * small atomic value, or comes or goes as a whole: else one finding near the root would excuse everything.
+ */
+function namesField(path: string, field: Field, { deployed, mine, theirs, result }: History): boolean {
+  if (path === field.path || path.startsWith(`${field.path}[`)) return true;
+  if (!field.ancestors.includes(path) || path === ".spec" || path === ".metadata") return false;
+  if (path === field.ancestors[0] || /(?:selector|Selector|Ref|imagePullSecrets)$/.test(path)) return true;
+  return [deployed, mine, theirs, result].some(
+    (version) => !listFields(version).some(({ ancestors }) => ancestors.includes(path)),
+  );
+}
