@@ -36,6 +36,7 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
+import { listHeldFields } from "./heldFields.ts";
 import { combineRequests, hasRowNeedingHistory, needsBase, requestHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
@@ -233,7 +234,11 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     );
     const outcomes = objectSnapshots.map(
       (snapshot, objectIndex) =>
-        snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+        snapshot && {
+          ...summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+          // Only reports print these, so a keystroke need not pay for them.
+          ...(sources.isBatch && { heldFields: listHeldFields(snapshot) }),
+        },
     );
     const indexesNeedingBase = new Set(
       findings.filter(({ finding }) => needsBase(finding)).map(({ objectIndex }) => objectIndex),

@@ -10,7 +10,10 @@ import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snap
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
 import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { listCommitsSinceLastWrite } from "../../../shared/ownership/prediction/history/appliedCommits.ts";
-import { listUnreadRecentCommits } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
+import {
+  listUnreadRecentCommits,
+  readStoredValue,
+} from "../../../shared/ownership/prediction/history/earlierVersions.ts";
 import {
   findHistoryRequest,
   readRecordedManifest,
@@ -45,8 +48,22 @@ export function needsBase({ code }: Finding): boolean {
 export function hasRowNeedingHistory(snapshot: Snapshot): boolean {
   if (isSimulated(snapshot.live)) return false;
   return listLedgerRows(snapshot).some(
-    (row) => (row.isChanged || mayBeLostEdit(snapshot, row)) && !isRowInDoubt(snapshot, row),
+    (row) =>
+      (row.isChanged ? !isPlainEdit(snapshot, row) : mayBeLostEdit(snapshot, row)) && !isRowInDoubt(snapshot, row),
   );
+}
+
+/** Whether the versions at hand show that the user only replaces their own value, or adds a field, and that it arrives. */
+function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: LedgerRow): boolean {
+  if (isUnmet) return false;
+  if (theirs !== undefined)
+    return (
+      holders.length === 1 &&
+      holders[0] === findAppliersManagedFieldsEntry(snapshot) &&
+      wasInFiles(snapshot, path, theirs)
+    );
+  const [opened] = snapshot.earlier?.() ?? [];
+  return opened !== undefined && readStoredValue(snapshot, opened, path) === null;
 }
 
 /**
@@ -58,18 +75,22 @@ function mayBeLostEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, written, holders } = row;
   const hasRecord = readRecordedManifest(snapshot) !== undefined;
   if (written !== undefined) return !hasRecord;
+  if (isLeftToItsWriter(snapshot, row)) return false;
+  const tracksOwners = live.state === "live" && live.live.managedFields.length > 0;
   if (holders.length === 0)
-    return (
-      !hasRecord &&
-      live.state === "live" &&
-      (live.live.managedFields.length === 0 || compareLiveValueWithDefault(snapshot, path) === "other")
-    );
+    return !hasRecord && (!tracksOwners || compareLiveValueWithDefault(snapshot, path) === "other");
+  const ownEntry = findAppliersManagedFieldsEntry(snapshot);
+  if (holders.every((holder) => holder === ownEntry)) return false;
+  if (holders.length > 1 || holders.some((holder) => mayHaveOnlyCopied(snapshot, holder, row))) return true;
+  // A server-side apply after the holder's last write would own the field, had it been sent, except as stringData.
+  const { time } = holders[0] ?? {};
   if (
-    isLeftToItsWriter(snapshot, row) ||
-    holders.every((holder) => holder === findAppliersManagedFieldsEntry(snapshot))
+    ownEntry?.operation === "Apply" &&
+    time !== undefined &&
+    time < (ownEntry.time ?? "") &&
+    snapshot.object.kind !== "Secret"
   )
     return false;
-  if (holders.length > 1 || holders.some((holder) => mayHaveOnlyCopied(snapshot, holder, row))) return true;
   // A manager takes a field by changing its value, and an item of a set, such as a finalizer, has none to change.
   return !hasRecord && path.at(-1)?.kind !== "value";
 }

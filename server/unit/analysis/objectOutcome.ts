@@ -52,7 +52,6 @@ import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import { findHelm3ReleaseOfObject, findHelmReleaseOfObject } from "../liveState/releases.ts";
 import type { ApplyExtent, LiveStatus, ObjectOutcome, PlanAction } from "../types/plannedObject.ts";
 import { collectComparisonFacts, collectControllerSpecs } from "./comparisonFacts.ts";
-import { listHeldFields } from "./heldFields.ts";
 
 /**
  * Summarizes what an apply does to one object. `isFullyParsed` is false if syntax errors made the parser skip parts of
@@ -95,7 +94,6 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     ...measureExtent(snapshot, action),
-    heldFields: listHeldFields(snapshot),
     comparison: collectComparisonFacts(snapshot, action),
     ...collectControllerSpecs(snapshot),
     ...(snapshot.releaseHistory === "none" && { isReleaseMissing: true }),

@@ -55,6 +55,11 @@ const severityTable: readonly SeverityLine[] = [
   { outcomes: ["not-arriving"], severity: "warning" },
   { outcomes: ["undone", "unattributed"], when: isControllersRecord, severity: "hint" },
   { outcomes: ["undone", "unattributed"], when: isRoutineRevert, severity: "information" },
+  {
+    outcomes: ["undone"],
+    when: (_, { written, theirs }) => (written ?? theirs) === undefined,
+    severity: "information",
+  },
   { outcomes: ["undone"], severity: "warning" },
   { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
   { outcomes: ["unattributed"], when: losesSecretValue, severity: "warning" },

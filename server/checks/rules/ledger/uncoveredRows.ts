@@ -93,7 +93,7 @@ export function describeUncoveredRows(snapshot: Snapshot, rows: readonly LedgerR
 function chooseTopic(snapshot: Snapshot, row: LedgerRow): keyof typeof topics {
   const outcome = judgeRow(snapshot, row);
   if (outcome === "not-arriving") return row.written === undefined ? "stays" : "lostEdit";
-  if (row.written === undefined) return "deleted";
+  if (row.written === undefined) return row.theirs === undefined ? "defaulted" : "deleted";
   return outcome === "unattributed" && isAddition(row) ? "possiblyRemoved" : "overwritten";
 }
 
@@ -116,6 +116,15 @@ const topics = {
     rule: removesField,
     describe: (snapshot, fields) =>
       groupMissingFields(snapshot, fields).map((group) => describeDeletedGroup(snapshot, group)),
+  },
+  defaulted: {
+    rule: takesOver,
+    describe: (snapshot, fields) =>
+      groupMissingFields(snapshot, fields).map((group) => ({
+        ...locateGroup(group),
+        verdict: "changes",
+        detail: `also put back ${formatFieldPaths(group)}, which the server fills in`,
+      })),
   },
   possiblyRemoved: {
     rule: takesOver,

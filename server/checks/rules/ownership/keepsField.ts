@@ -13,6 +13,7 @@ import {
 import { findLeftovers } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
+import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf, listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import {
   describeFieldGroup,
@@ -106,16 +107,16 @@ function describeUnownedListItems(snapshot: Snapshot): readonly RowFinding[] {
   const { kind, object } = snapshot;
   const applierEntry = findAppliersManagedFieldsEntry(snapshot);
   if (applierEntry?.operation !== "Apply") return [];
+  const isOwnedAsWhole = (path: FieldPath): boolean =>
+    has(applierEntry.fields, path) && subsetAt(applierEntry.fields, path) === undefined;
+  const isInSuchList = ({ path }: LedgerRow): boolean =>
+    path.some((element, index) => element.kind !== "field" && isOwnedAsWhole(path.slice(0, index)));
   const rows = listOmittedRows(snapshot).filter(
-    (row) => row.holders.length === 0 && !row.isChanged && !isRowInDoubt(snapshot, row),
+    (row) => row.holders.length === 0 && !row.isChanged && isInSuchList(row) && !isRowInDoubt(snapshot, row),
   );
-  const items = joinRows(snapshot, rows).filter(({ path }) => {
-    const listPath = path.slice(0, -1);
-    const isOwnedAsWhole = has(applierEntry.fields, listPath) && subsetAt(applierEntry.fields, listPath) === undefined;
-    return (
-      path.at(-1)?.kind !== "field" && isOwnedAsWhole && hasChildren(valueAtPath(object.value, listPath, kind.type))
-    );
-  });
+  const items = joinRows(snapshot, rows).filter(
+    ({ path }) => path.at(-1)?.kind !== "field" && hasChildren(valueAtPath(object.value, path.slice(0, -1), kind.type)),
+  );
   return groupByExistingAncestor(snapshot, items).map((group) => ({
     ...locateFieldGroup(snapshot, group),
     verdict: "keeps",

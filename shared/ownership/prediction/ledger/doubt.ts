@@ -2,7 +2,7 @@
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { field, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
-import { fieldSetFromPaths, has, hasAtOrBelow } from "../../../fieldpath/set.ts";
+import { fieldSetFromPaths, has, hasAtOrBelow, isEmpty } from "../../../fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../fieldpath/value.ts";
 import { isList, isMap } from "../../../fieldpath/value.ts";
 import {
@@ -15,6 +15,7 @@ import { memoize } from "../../../util/collections.ts";
 import { findDefaultOfLiveField } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isPartialManifest } from "../completeness.ts";
+import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { predictObjectAfterApply, widenMergeKeyToListItem } from "../predict.ts";
 import {
   findFatalValidationErrors,
@@ -24,13 +25,16 @@ import {
 } from "../schemaProblems.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 import type { LedgerRow } from "./rows.ts";
-export function isRowInDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
+export const isRowInDoubt: (snapshot: Snapshot, row: LedgerRow) => boolean = memoizeByHistory(computeDoubt);
+
+function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
   const { kind, duplicates } = snapshot;
   const { path, written, mine, theirs } = row;
   // Another declaration of the object may overwrite any field.
   if (duplicates !== undefined || predictObjectAfterApply(snapshot) === undefined) return true;
-  if (path.some((_, index) => has(getInvalidFields(snapshot), path.slice(0, index + 1)))) return true;
-  if (hasAtOrBelow(getInvalidFields(snapshot), path)) return true;
+  const invalidFields = getInvalidFields(snapshot);
+  const isInvalid = (_: unknown, index: number): boolean => has(invalidFields, path.slice(0, index + 1));
+  if (!isEmpty(invalidFields) && (path.some(isInvalid) || hasAtOrBelow(invalidFields, path))) return true;
   // Without a schema, it is not known how lists merge, or whether status is a subresource.
   if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
     return true;

@@ -31,9 +31,9 @@ import { isSameStoredValue, toStoredManifest } from "./storedForm.ts";
 export type RowOutcome = "arrives" | "undone" | "not-arriving" | "unattributed" | "differs";
 
 export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memoizeByHistory((snapshot, row) => {
-  if (isRowInDoubt(snapshot, row)) return row.isChanged ? "unattributed" : "differs";
-  if (row.isUnmet && losesEdit(snapshot, row)) return "not-arriving";
-  return row.isChanged ? judgeChange(snapshot, row) : "differs";
+  if (row.isUnmet && losesEdit(snapshot, row) && !isRowInDoubt(snapshot, row)) return "not-arriving";
+  if (!row.isChanged) return "differs";
+  return isRowInDoubt(snapshot, row) ? "unattributed" : judgeChange(snapshot, row);
 });
 
 function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {

@@ -9,11 +9,20 @@ import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import type { FieldPath, PathElement } from "../../../fieldpath/pathElement.ts";
 import { field, serializePathElement } from "../../../fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, hasAtOrBelow, iteratePaths } from "../../../fieldpath/set.ts";
-import type { Value } from "../../../fieldpath/value.ts";
-import { hasChildren, isList, isMap, valueAt } from "../../../fieldpath/value.ts";
+import type { Value, ValueMap } from "../../../fieldpath/value.ts";
+import { asMap, hasChildren, isList, isMap, valueAt } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
-import { getChildType, listItemsWithKey, listValueChildren, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import {
+  findExistingPathPrefix,
+  getChildType,
+  listItemsWithKey,
+  listValueChildren,
+  typeAtPath,
+  valueAtPath,
+} from "../../../typed/atPath.ts";
 import { groupBy, groupByEachKey, memoize } from "../../../util/collections.ts";
+import { isGoZeroValue } from "../../model/compareValues.ts";
+import { findDefaultOfLiveField, findDefaultOrigin } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
@@ -69,8 +78,9 @@ export const listLedgerRows: (snapshot: Snapshot) => readonly LedgerRow[] = memo
   const otherRows = differences
     .filter(({ path, ordinal }) => ordinal > 0 || !has(conflictingFields, path))
     .map((difference) => toRow(snapshot, live.live, difference, undefined))
-    // A field that neither the file nor the cluster has is only filled in, by the server or the deployer.
-    .filter((row) => (row.isChanged || row.isUnmet) && (row.written ?? row.theirs) !== undefined);
+    .filter((row) =>
+      (row.written ?? row.theirs) === undefined ? isNewDefault(snapshot, theirs, row) : row.isChanged || row.isUnmet,
+    );
   return sortByPath([...conflictRows, ...otherRows]);
 });
 
@@ -80,6 +90,21 @@ export const predictStoredResult: (snapshot: Snapshot) => Value = memoize((snaps
   const objectAfter = predict(snapshot).verdict === "unchanged" ? undefined : predictObjectAfterApply(snapshot);
   return toStoredObject(snapshot, objectAfter ?? liveObject, liveObject);
 });
+
+/**
+ * Whether a field that neither the file nor the cluster has is a default that follows from a changed sibling, as those
+ * of a Service do from its type. One that the live object should have already is unknown to this server's version.
+ */
+function isNewDefault(snapshot: Snapshot, theirs: Value, { path, result }: LedgerRow): boolean {
+  if (result === undefined || isGoZeroValue(result) || isAddedByDeployer(snapshot, path)) return false;
+  const { object, kind } = snapshot;
+  const outermostPath = path.slice(0, findExistingPathPrefix(theirs, path, kind.type).length + 1);
+  return (
+    valueAtPath(object.value, outermostPath, kind.type) === undefined &&
+    findDefaultOfLiveField(snapshot, outermostPath) === "none" &&
+    findDefaultOrigin(object, outermostPath) !== undefined
+  );
+}
 
 function listUnforcedConflicts(snapshot: Snapshot): readonly FieldConflict[] {
   const { applier } = snapshot;
@@ -119,7 +144,7 @@ interface Child extends Sides, Pick<LedgerRow, "ordinal"> {
 function pairChildren({ mine, theirs, result }: Sides, type: SchemaType | undefined): readonly Child[] {
   const versions = [mine, theirs, result];
   if (versions.some(isMap))
-    return [...new Set(versions.flatMap((map) => (isMap(map) ? [...map.keys()] : [])))].map((name) => ({
+    return [...listDifferingKeys(asMap(mine), asMap(theirs), asMap(result))].map((name) => ({
       element: field(name),
       ordinal: 0,
       mine: valueAt(mine, name) ?? undefined,
@@ -135,6 +160,14 @@ function pairChildren({ mine, theirs, result }: Sides, type: SchemaType | undefi
       return { element: copies[0].element, ordinal, mine: read(0), theirs: read(1), result: read(2) };
     });
   });
+}
+
+function listDifferingKeys(mine: ValueMap, theirs: ValueMap, result: ValueMap): ReadonlySet<string> {
+  const keys = new Set<string>();
+  for (const map of [mine, theirs, result])
+    for (const key of map.keys())
+      if (mine.get(key) !== theirs.get(key) || theirs.get(key) !== result.get(key)) keys.add(key);
+  return keys;
 }
 
 function toRow(
@@ -186,17 +219,24 @@ function sortByPath(rows: readonly LedgerRow[]): readonly LedgerRow[] {
 
 /** Unlike a printed path, this tells a key with a dot from two nested keys. */
 function identifyPath(path: FieldPath): string {
-  return path.map(serializePathElement).join("\0");
+  return path.reduce(appendToPathId, "");
+}
+
+function appendToPathId(id: string, element: PathElement): string {
+  return `${id}\0${serializePathElement(element)}`;
 }
 
 const indexRowsByAncestor = memoize((snapshot: Snapshot) =>
-  groupByEachKey(listLedgerRows(snapshot), ({ path }) =>
-    path.map((_, index) => identifyPath(path.slice(0, index + 1))),
-  ),
+  groupByEachKey(listLedgerRows(snapshot), ({ path }) => {
+    const ids: string[] = [];
+    for (const element of path) ids.push(appendToPathId(ids.at(-1) ?? "", element));
+    return ids;
+  }),
 );
 
 /** The rows at or below these fields, or the row of the atomic value that a field is part of. */
 export function findRowsOf(snapshot: Snapshot, fields: readonly { readonly path: FieldPath }[]): readonly LedgerRow[] {
+  if (fields.length === 0) return [];
   const index = indexRowsByAncestor(snapshot);
   return fields.flatMap(
     ({ path }) => index.get(identifyPath(findAtomicAncestor(snapshot.kind.type, path) ?? path)) ?? [],

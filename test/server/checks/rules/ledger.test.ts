@@ -83,6 +83,13 @@ data:\n  a: x # @kustomize-controller`;
     ]);
   });
 
+  test("names the defaults that come back with it", () => {
+    const live = `${record({ spec: { type: "NodePort" } })}spec:\n  type: ClusterIP # @script=Update`;
+    expect(check(read("with=client-side", "kind: Service\nspec: { type: NodePort }", live))).toContain(
+      "information takes-over .spec.externalTrafficPolicy",
+    );
+  });
+
   test("names a second deployer, and the time of its apply", () => {
     const live = `${record({ data: { a: "z" } }).replace("@ci", "@kubectl-client-side-apply")}data:
   a: z # @kubectl-client-side-apply=Update\n  b: x # @ci`;
@@ -128,7 +135,7 @@ describe("a removal that does not arrive", () => {
 
 test("a take-over is recommended only if the files once had what it deletes", () => {
   const live =
-    "metadata: { uid: a1, resourceVersion: '7' }\ndata:\n  a: x # @ci @helm=Update\n  b: x # @ci @helm=Update\n  old: x # @helm=Update";
+    "metadata: { name: web, namespace: shop, uid: a1, resourceVersion: '7' }\ndata:\n  a: x # @ci @helm=Update\n  b: x # @ci @helm=Update\n  old: x # @helm=Update";
   const snapshot = read("", settings("a: x, b: x"), live);
   const findTakeOver = (...commits: string[]) =>
     checkSnapshot(withCommits(snapshot, ...commits))[0]?.contested?.offers.find(({ intent }) => intent === "take-over");
