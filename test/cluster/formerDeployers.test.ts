@@ -266,7 +266,7 @@ test("a Kustomization that still lists the object is retired first", async () =>
   );
   await run("kubectl apply --server-side -f unit.yaml");
   expect((await check(flags))[0]?.advice).toMatch(
-    /^Kustomization listing still lists this object\. First .*prune: false/,
+    /^Kustomization listing still lists this object\. First make it let go.*move-between-tools/,
   );
 });
 

@@ -6,7 +6,6 @@
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import { isLeftAloneByNormalizer } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { pluralize } from "../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
@@ -253,11 +252,7 @@ const wordsByAction = {
 } satisfies Record<string, (words: DisputeWords, dispute: Dispute, proposal: Proposal) => IntentWords>;
 
 export function getIntentWords(dispute: Dispute, proposal: Proposal): IntentWords {
-  const { snapshot, field } = dispute;
-  const written = proposal.intent === "take-theirs" ? field.live : field.sent;
-  const lasts = dispute.habit === "rewrites" && isLeftAloneByNormalizer(snapshot, field, written) === "yes";
-  const words = { ...getDisputeWords(dispute), ...(lasts && { forNow: "", untilNextWrite: "" }) };
-  return wordsByAction[findAction(dispute, proposal)](words, dispute, proposal);
+  return wordsByAction[findAction(dispute, proposal)](getDisputeWords(dispute), dispute, proposal);
 }
 
 function findAction(

@@ -30,7 +30,7 @@ import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringD
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { findConflict } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isCurrentEntry } from "../../../shared/ownership/prediction/fields/leftovers.ts";
-import { isLeftAloneByNormalizer } from "../../../shared/ownership/prediction/history/normalization.ts";
+import { mayBeLeftAloneByNormalizer } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { dropRefusedFields, predict, withoutFields } from "../../../shared/ownership/prediction/predict.ts";
 import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/schemaProblems.ts";
@@ -211,8 +211,7 @@ function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState):
     return isStillSent && hasChildren(field.sent) ? "contestedIfRewritten" : "holds";
   }
   const storedValue = valueAtPath(state.object, field.path, applied.kind.type);
-  const isLeftAlone = isLeftAloneByNormalizer(dispute.snapshot, field, storedValue);
-  if (isLeftAlone !== undefined) return "contestedIfRewritten";
+  if (mayBeLeftAloneByNormalizer(dispute.snapshot, field, storedValue)) return "contestedIfRewritten";
   const rewrites =
     habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
   return rewrites ? "contested" : "contestedIfRewritten";

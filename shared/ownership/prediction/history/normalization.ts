@@ -76,25 +76,23 @@ function replaceAt(value: Value, [step, ...rest]: FieldPath, replacement: Value)
 }
 
 /**
- * Whether the other manager's next update leaves `stored` as it is. `yes`: it has only normalized the field, and
- * nothing is left to normalize. `maybe`: the same, but without a base the other differences may be its changes too.
- * Undefined if there is no evidence for either.
+ * Whether the other manager's next update may leave `stored` as it is: as far as is known it has only normalized the
+ * field, and nothing is left to normalize.
  */
-export function isLeftAloneByNormalizer(
+export function mayBeLeftAloneByNormalizer(
   snapshot: Snapshot,
   field: FieldConflict,
   stored: Value | undefined,
-): "yes" | "maybe" | undefined {
-  if (stored === undefined || !mayBeNormalized(snapshot, field)) return undefined;
+): boolean {
+  if (stored === undefined || !mayBeNormalized(snapshot, field)) return false;
   const { path, live, sent } = field;
   const base = readProvenBase(snapshot, path);
   const isNormalizing = (hunk: Hunk): boolean => isNormalization(snapshot, path, hunk);
   const changes = listLiteralHunks(snapshot, path, { base, file: base ?? sent, live });
-  if (!changes.some(isNormalizing)) return undefined;
+  if (!changes.some(isNormalizing)) return false;
   const remaining = listLiteralHunks(snapshot, path, { base, file: stored, live });
-  if (remaining.some((hunk) => isNormalizing(hunk) || mayNeedNormalizing(path, hunk))) return undefined;
-  if (changes.every(isNormalizing)) return "yes";
-  return base === undefined ? "maybe" : undefined;
+  if (remaining.some((hunk) => isNormalizing(hunk) || mayNeedNormalizing(path, hunk))) return false;
+  return base === undefined || changes.every(isNormalizing);
 }
 
 /** Whether `live` differs from `written`, an earlier value of the file, in nothing but notation and zero values. */
