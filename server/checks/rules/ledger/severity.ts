@@ -18,6 +18,7 @@ import {
 } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   podTemplatePath,
@@ -60,6 +61,7 @@ const severityTable: readonly SeverityLine[] = [
     when: (_, { written, theirs }) => (written ?? theirs) === undefined,
     severity: "information",
   },
+  { outcomes: ["undone"], when: mayComeFromUnseenPatch, severity: "information" },
   { outcomes: ["undone"], severity: "warning" },
   { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
   { outcomes: ["unattributed"], when: losesSecretValue, severity: "warning" },
@@ -158,6 +160,12 @@ export function restartsPodsAgain(snapshot: Snapshot, row: LedgerRow): boolean {
     rollsOutTemplateChanges(predictObjectAfterApply(snapshot) ?? null) &&
     templateRows.every((other) => other === row || !other.isChanged)
   );
+}
+
+/** Whether only the deployer holds the live value, and it seems to patch the file before it applies it. */
+export function mayComeFromUnseenPatch(snapshot: Snapshot, row: LedgerRow): boolean {
+  const isOwn = row.holders.length > 0 && listOtherHolders(snapshot, row).length === 0;
+  return isOwn && isPartialManifest(snapshot) && !losesSecretValue(snapshot, row);
 }
 
 function losesOthersValue(snapshot: Snapshot, row: LedgerRow): boolean {

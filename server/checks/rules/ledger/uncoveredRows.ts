@@ -40,7 +40,7 @@ import { simulateKeepingFields } from "../removals/keepingCures.ts";
 import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
 import { removesField } from "../removals/removesField.ts";
 import type { RowFinding, RowStatement, Rule, RuleFinding } from "../rule.ts";
-import { isLeftToServer, rateRow } from "./severity.ts";
+import { isLeftToServer, mayComeFromUnseenPatch, rateRow } from "./severity.ts";
 export interface RowReport {
   /** The rule under whose code the finding appears, and by which the user can silence it. */
   readonly rule: Rule;
@@ -251,6 +251,11 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
   if (judgeRow(snapshot, row) !== "undone" && verb === "overwrite")
     return describe(`overwrite ${name}, whose live value is in no commit`);
   if (judgeRow(snapshot, row) !== "undone") return describe(`${verb} ${name}, whose live value may have no other copy`);
+  if (mayComeFromUnseenPatch(snapshot, row))
+    return {
+      ...describe(`${verb} ${name}`, ", unless a patch outside this file sets the live value"),
+      verdict: "possiblyChanges",
+    };
   const origin =
     row.holders.length === 0
       ? "No manager is recorded for it"

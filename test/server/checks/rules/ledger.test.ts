@@ -66,6 +66,14 @@ describe("a change that the apply undoes", () => {
     expect(check(withCommits(snapshot, settings("a: older")))).toEqual(["information takes-over .data.a"]);
   });
 
+  test("is a guess where the deployer sends more than the file", () => {
+    const snapshot = withCommits(read("", settings("a: x"), "data:\n  a: z # @ci"), settings("a: x"));
+    const withPartial = (partial: boolean) => ({ ...snapshot, applier: { ...snapshot.applier, partial } });
+    expect(check(withPartial(false))).toEqual(["warning takes-over .data.a"]);
+    expect(check(withPartial(true))).toEqual(["information takes-over .data.a"]);
+    expect(checkSnapshot(withPartial(true))[0]?.message).toMatch(/may overwrite .*unless a patch outside this file/);
+  });
+
   test("is a warning if Flux deletes a protection, which can be written into the file", () => {
     const live = `metadata:\n  annotations:\n    kustomize.toolkit.fluxcd.io/prune: disabled # @kubectl-annotate=Update
 data:\n  a: x # @kustomize-controller`;

@@ -172,7 +172,7 @@ test("a take-over ends in a short command, whose patch and undo are written only
 
   const { steps } = await accept(shown.fingerprint);
   expect(steps.map(({ kind }) => kind)).toEqual(["instruction", "command", "instruction", "undo"]);
-  expect(steps[0]?.text).toContain('run "terraform state rm"');
+  expect(steps[0]?.text).toContain("without deleting the object");
   const [, patchFile = ""] = /^kubectl patch .* --patch-file (\S+)$/.exec(steps[1]?.line ?? "") ?? [];
   expect(path.dirname(path.normalize(patchFile))).toBe(patchFolder);
   expect(readFileSync(patchFile, "utf8")).toContain("managedFields");
