@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import {
   findings,
+  listHandOverNotes,
   open,
   readFromDisk,
   replace,
@@ -18,7 +19,14 @@ import {
 } from "./editor.ts";
 import { picture, shows, textsOf } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
-import { acceptReviewAndCopy, chooseInReview, closeReview, showsChosen, showsVerdict } from "./review.ts";
+import {
+  acceptReviewAndCopy,
+  chooseInReview,
+  closeReview,
+  showsChosen,
+  showsInReview,
+  showsVerdict,
+} from "./review.ts";
 import { eventually, sleep, type Tests } from "./suite.ts";
 
 const deployment = `apiVersion: apps/v1
@@ -110,6 +118,38 @@ export const contestedFieldSteps: Tests = {
     await chooseInReview("level", "Take theirs");
     await showsVerdict("the values of release bare were not read");
     await closeReview();
+  },
+
+  "a write under our own name and a removal that stays are shown, also in the review": async () => {
+    const secret = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: ledger\nstringData:\n  user: web\n  token: old\n";
+    await writeFile("ledger/all.yaml", `${configMap("ledger", "info")}---\n${secret}`);
+    await runInShell("kubectl apply -f ledger");
+    await runInShell(
+      `kubectl patch configmap/ledger --field-manager kubectl-client-side-apply -p '{"data":{"level":"debug"}}'`,
+    );
+    const document = await open("ledger/all.yaml");
+    await replace(document, "  token: old\n", "");
+    await document.save();
+    await eventually("both findings", () => assert.deepEqual(squiggles(document), ["6: level", "12: stringData"]));
+    await settle(document);
+    await picture("ledger-lens");
+    await clickLens("will overwrite");
+    await showsInReview("won't delete token");
+    await picture("ledger-review");
+    await closeReview();
+    await vscode.workspace.fs.delete(workspaceFile("ledger"), { recursive: true });
+  },
+
+  "a field that was left to another manager gets a note": async () => {
+    await writeFile("left/settings.yaml", `${configMap("left", "info")}  mode: fast\n`);
+    await runInShell("kubectl apply --server-side -f left");
+    await runInShell(`kubectl patch configmap/left --field-manager tuner -p '{"data":{"mode":"slow"}}'`);
+    const document = await open("left/settings.yaml");
+    await eventually("the conflict", () => assert.deepEqual(squiggles(document), ["7: mode"]));
+    await replace(document, "  mode: fast\n", "");
+    await document.save();
+    await eventually("the note", () => assert.match(listHandOverNotes(document).join(), /won't delete data.mode/));
+    await vscode.workspace.fs.delete(workspaceFile("left"), { recursive: true });
   },
 
   "a saved syntax error replaces the verdict, and is underlined": async () => {

@@ -57,7 +57,25 @@ export function squiggles(document: vscode.TextDocument): string[] {
   return findings(document).map(({ range }) => `${range.start.line + 1}: ${document.getText(range)}`);
 }
 
+/** Our findings, apart from the notes that every field gets which was left to another manager. */
 export function findings(document: vscode.TextDocument): vscode.Diagnostic[] {
+  return listDiagnostics(document).filter((diagnostic) => !isHandOverNote(diagnostic));
+}
+
+export function listHandOverNotes(document: vscode.TextDocument): string[] {
+  return listDiagnostics(document)
+    .filter(isHandOverNote)
+    .map(({ message }) => message);
+}
+
+function isHandOverNote({ code, severity }: vscode.Diagnostic): boolean {
+  return (
+    (typeof code === "object" ? code.value : code) === "keeps-field" &&
+    severity >= vscode.DiagnosticSeverity.Information
+  );
+}
+
+function listDiagnostics(document: vscode.TextDocument): vscode.Diagnostic[] {
   return vscode.languages
     .getDiagnostics(document.uri)
     .filter(({ source }) => source === "field-ownership")
