@@ -63,8 +63,6 @@ export function wasInRecentCommits(snapshot: Snapshot, path: FieldPath): boolean
   return (
     manifests.length > 0 &&
     areRecentCommitsKnown(history) &&
-    // A commit that was rendered with today's flags has every field that they add.
-    history?.findVersion(history.commits[0]?.id ?? "")?.isExact === true &&
     manifests.every((manifest) => readStoredValue(snapshot, manifest, path) !== null)
   );
 }

@@ -66,6 +66,13 @@ describe("a change that the apply undoes", () => {
     expect(check(withCommits(snapshot, settings("a: older")))).toEqual(["information takes-over .data.a"]);
   });
 
+  test("may be a removal although the commits cannot be rendered exactly", () => {
+    const snapshot = read("", settings("a: x, b: x"), "data:\n  a: x # @ci");
+    const manifest = snapshot.object.value;
+    const committed = historyOf([{ manifest }], { findVersion: () => ({ manifest, isExact: false }) });
+    expect(check({ ...snapshot, committed })).toEqual(["information takes-over .data.b"]);
+  });
+
   test("is a guess where the deployer sends more than the file", () => {
     const snapshot = withCommits(read("", settings("a: x"), "data:\n  a: z # @ci"), settings("a: x"));
     const withPartial = (partial: boolean) => ({ ...snapshot, applier: { ...snapshot.applier, partial } });
