@@ -2,6 +2,7 @@
 
 import { lastAppliedAnnotation, withoutLastApplied } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { templateGenerationAnnotation } from "../../apply/serverFields.ts";
 import { equalPaths, type FieldPath, fieldPath } from "../../fieldpath/pathElement.ts";
 import { emptySet, union } from "../../fieldpath/set.ts";
 import { stringAt, type Value } from "../../fieldpath/value.ts";
@@ -164,7 +165,7 @@ export const revisionAnnotation = "deployment.kubernetes.io/revision";
 const toolWrittenAnnotationKeys: readonly string[] = [
   restartAnnotation,
   revisionAnnotation,
-  "deprecated.daemonset.template.generation",
+  templateGenerationAnnotation,
   "kubernetes.io/change-cause",
   lastAppliedAnnotation,
 ];

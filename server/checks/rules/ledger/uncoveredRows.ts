@@ -53,7 +53,7 @@ export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFin
   const rows = listLedgerRows(snapshot).filter((row) => !coveredRows.has(row) && rateRow(snapshot, row) !== undefined);
   if (rows.length === 0) return rows;
   const silencedRows = new Set(findRowsOf(snapshot, listSilencedLeftovers(snapshot)));
-  // An object that is created anew gets all of the file, whatever a merge would have kept.
+  // A recreated object gets all of the file, whatever a merge would have kept.
   const isRecreated = isRecreatedByDeployer(snapshot);
   return rows.filter((row) => !silencedRows.has(row) && !(isRecreated && judgeRow(snapshot, row) === "not-arriving"));
 }

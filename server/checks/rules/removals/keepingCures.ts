@@ -14,7 +14,7 @@ import { isInjectedCertificate } from "../../../../shared/ownership/prediction/f
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
-import { isFromChart } from "../advice/charts.ts";
+import { adviseAddingField, isFromChart } from "../advice/charts.ts";
 import {
   buildLastAppliedRemoval,
   buildOverdueRemoval,
@@ -103,7 +103,7 @@ function simulateAdding(snapshot: Snapshot, fields: readonly RemovedField[]): Si
   const value = copyFieldsFromLive(object.value, getUpToDateLiveObject(snapshot.live), paths, kind.type);
   const pronoun = pluralize(fields.length, "it", "them");
   return acceptCure(snapshot, { ...snapshot, object: { ...object, value } }, fields, {
-    advice: `To keep ${pronoun}, add ${pronoun} to the file`,
+    advice: `To keep ${pronoun}, ${adviseAddingField(snapshot, pronoun)}`,
   });
 }
 
