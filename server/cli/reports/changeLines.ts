@@ -26,8 +26,9 @@ const markedActions = [
 
 /** The lines are sanitized. A large plan has none, unless `isVerbose` is set. */
 export function listChangeLines(plans: readonly Plan[], isVerbose: boolean): readonly string[] {
+  const objectsByAction = groupBy(listCountedObjects(plans), ({ planned }) => planned.action);
   const changes = markedActions.flatMap(([action, mark]) =>
-    listCountedObjects(plans, action).map((change) => ({ ...change, mark })),
+    (objectsByAction.get(action) ?? []).map((change) => ({ ...change, mark })),
   );
   if (changes.length === 0 || (changes.length > maxChangesOfSmallPlan && !isVerbose)) return [];
   const namesakes = groupBy(

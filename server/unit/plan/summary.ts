@@ -134,15 +134,14 @@ function listRecreatedMoves(plans: readonly Plan[]): readonly PlannedObject[] {
   return listMoved("leaves", "delete").filter(({ object }) => replacedIds.has(getObjectId(object)));
 }
 
-/** Lists the objects that `countActions` counts for an action, each with its plan. */
+/** Lists the objects that `countActions` counts, each with its plan. */
 export function listCountedObjects(
   plans: readonly Plan[],
-  action: PlanAction,
 ): readonly { readonly plan: Plan; readonly planned: PlannedObject }[] {
   const uncounted = new Set([...listRepeatedObjects(plans), ...listRecreatedMoves(plans)]);
   return plans.flatMap((plan) =>
     plan.objects
-      .filter((planned) => planned.action === action && planned.hook?.isCounted !== false && !uncounted.has(planned))
+      .filter((planned) => planned.hook?.isCounted !== false && !uncounted.has(planned))
       .map((planned) => ({ plan, planned })),
   );
 }

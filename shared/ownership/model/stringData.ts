@@ -9,8 +9,9 @@ import {
   recursiveDifference,
   union,
 } from "../../fieldpath/set.ts";
-import { isMap, type Value, valueAt, withEntry } from "../../fieldpath/value.ts";
+import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../../fieldpath/value.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
+import { memoize } from "../../util/collections.ts";
 
 /** Renames `stringData` to `data` in a field set. */
 export function renameStringDataToData(set: FieldSet): FieldSet {
@@ -22,12 +23,16 @@ export function renameStringDataToData(set: FieldSet): FieldSet {
 
 /** Merges a Secret's stringData into data, as the server does. Equal values have equal tokens in both. */
 export function mergeStringDataIntoData(object: Value): Value {
-  if (!isMap(object) || object.get("kind") !== "Secret") return object;
-  const data = object.get("data");
-  const stringDataMap = object.get("stringData");
-  if (!isMap(stringDataMap)) return object;
-  return new Map(object).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
+  return isMap(object) && object.get("kind") === "Secret" ? getMergedSecret(object) : object;
 }
+
+/** Memoized, since each key of a Secret is looked up in each of its versions. */
+const getMergedSecret = memoize((secret: ValueMap): ValueMap => {
+  const data = secret.get("data");
+  const stringDataMap = secret.get("stringData");
+  if (!isMap(stringDataMap)) return secret;
+  return new Map(secret).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
+});
 
 /**
  * Converts a Secret's `stringData` to `data`, but only if every value has been replaced by a mask token. A token can be

@@ -5,7 +5,14 @@
 
 import { lastAppliedPath } from "../../../apply/lastApplied.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
-import { equalPaths, type FieldPath, field, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
+import {
+  equalPaths,
+  type FieldPath,
+  field,
+  fieldPath,
+  isAtOrBelow,
+  type PathElement,
+} from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
 import { type FieldSet, has, hasAtOrBelow, iteratePaths, leaves } from "../../../fieldpath/set.ts";
 import { isCollection, isList, isMap, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
@@ -136,21 +143,29 @@ function widenToItem(path: FieldPath, test: (item: FieldPath) => boolean): Field
 /** The deepest place in an atomic value that holds all its differences; undefined if there are none. */
 function locateDifference(before: Value | undefined, after: Value | undefined): FieldPath | undefined {
   if (before === undefined || after === undefined) return [];
+  const children = pairAtomicChildren(before, after);
+  if (children === undefined) return equalValues(before, after) ? undefined : [];
   let place: FieldPath | undefined;
-  if (isMap(before) && isMap(after)) {
-    for (const key of new Set([...before.keys(), ...after.keys()])) {
-      const inner = locateDifference(before.get(key), after.get(key));
-      if (inner !== undefined && place !== undefined) return [];
-      if (inner !== undefined) place = [field(key), ...inner];
-    }
-  } else if (isList(before) && isList(after) && before.length === after.length) {
-    for (const [index, item] of before.entries()) {
-      const inner = locateDifference(item, after[index]);
-      if (inner !== undefined && place !== undefined) return [];
-      if (inner !== undefined) place = [{ kind: "index", index }, ...inner];
-    }
-  } else if (!equalValues(before, after)) return [];
+  for (const [element, childBefore, childAfter] of children) {
+    const inner = locateDifference(childBefore, childAfter);
+    if (inner !== undefined && place !== undefined) return [];
+    if (inner !== undefined) place = [element, ...inner];
+  }
   return place;
+}
+
+type ChildPair = readonly [element: PathElement, before: Value | undefined, after: Value | undefined];
+
+/** Undefined unless both values are maps, or lists of the same length. */
+function pairAtomicChildren(before: Value, after: Value): readonly ChildPair[] | undefined {
+  if (isMap(before) && isMap(after))
+    return [...new Set([...before.keys(), ...after.keys()])].map((key) => [
+      field(key),
+      before.get(key),
+      after.get(key),
+    ]);
+  if (!isList(before) || !isList(after) || before.length !== after.length) return undefined;
+  return before.map((item, index) => [{ kind: "index", index }, item, after[index]]);
 }
 
 /** Leaves out the removed fields that the server sets to the same default again, which no diff shows. */

@@ -4,10 +4,9 @@
  */
 
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
-import type { Value, ValueMap } from "../../../fieldpath/value.ts";
+import type { Value } from "../../../fieldpath/value.ts";
 import { isMap } from "../../../fieldpath/value.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
-import { memoize } from "../../../util/collections.ts";
 import type { CommitHistory, HistoryCommit } from "../../model/history.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
@@ -20,11 +19,8 @@ export function readStoredValue({ object, kind }: Snapshot, manifest: Value, pat
   if (object.kind !== "Secret") return valueAtPath(manifest, path, kind.type) ?? null;
   const [first, ...rest] = path;
   const storedPath = first?.kind === "field" && first.name === "stringData" ? [field("data"), ...rest] : path;
-  return valueAtPath(isMap(manifest) ? getMergedSecret(manifest) : manifest, storedPath, kind.type) ?? null;
+  return valueAtPath(mergeStringDataIntoData(manifest), storedPath, kind.type) ?? null;
 }
-
-/** Memoized, since each key of a Secret is looked up in each version. */
-const getMergedSecret = memoize((secret: ValueMap) => mergeStringDataIntoData(secret));
 
 /** The field's values in earlier texts of the file, newest first: recent saves, the text as opened, recent commits. */
 export function listEarlierValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {

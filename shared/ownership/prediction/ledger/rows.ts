@@ -193,10 +193,10 @@ function toRow(
   };
 }
 
-/** The manifest, with a Secret's keys where the rows have them. Memoized. */
-export const getWrittenObject: (object: Snapshot["object"]) => Value = memoize(({ value }) =>
-  mergeStringDataIntoData(value),
-);
+/** The manifest, with a Secret's keys where the rows have them. */
+export function getWrittenObject({ value }: Snapshot["object"]): Value {
+  return mergeStringDataIntoData(value);
+}
 
 /** Reads a row's field from any version of the object. */
 export function readRowValue(
