@@ -76,7 +76,7 @@ export function activate(context: vscode.ExtensionContext): void {
   registerLiveObjectCommands(host, liveObjects);
   registerChangesView(host, registerUnits(host, previews, liveObjects), colors);
   registerFixPreviews(host, editsDiff);
-  registerReview(host, editsDiff);
+  registerReview(host, editsDiff, context.extensionUri);
   registerFieldCommands(host);
   registerComparison(host, diffView);
   registerOwnerDecorations(host, colors);

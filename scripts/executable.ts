@@ -4,12 +4,12 @@
  * FOLDER, by default dist/release.
  */
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { kubectlCompleterName } from "../server/cli/completion/protocol.ts";
 import { withTemporaryFolder } from "../server/io/files/temporaryFolder.ts";
-import { getArchiveName, getExecutableName, type Platform, packageInfo } from "./releaseFiles.ts";
+import { getArchiveName, getExecutableName, listManualPages, type Platform, packageInfo } from "./releaseFiles.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const platform: Platform = {
@@ -98,8 +98,9 @@ await withTemporaryFolder(async (folder) => {
     path.join(folder, "ThirdPartyNotices.txt"),
     `${notices}\n${"-".repeat(80)}\n\nNode.js ${process.version}\n\n${readNodeLicense()}`,
   );
+  for (const page of listManualPages()) cpSync(path.join(root, page), path.join(folder, page));
   // The paths are relative, since GNU tar takes a Windows drive letter for a host.
-  run(folder, "tar", "-czf", archiveName, name, completerName, "LICENSE", "ThirdPartyNotices.txt");
+  run(folder, "tar", "-czf", archiveName, name, completerName, "LICENSE", "ThirdPartyNotices.txt", "docs");
   const outputFolder = path.resolve(root, process.argv[2] ?? "dist/release");
   mkdirSync(outputFolder, { recursive: true });
   copyFileSync(path.join(folder, archiveName), path.join(outputFolder, archiveName));

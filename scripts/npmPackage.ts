@@ -3,9 +3,10 @@
  * which is private because it describes the extension and lists packages that the bundles hold already.
  * `npm run package:npm` then packs the folder.
  */
-import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { packagedReadme } from "./packagedReadme.ts";
+import { listManualPages } from "./releaseFiles.ts";
 
 const root = path.resolve(import.meta.dirname, "..");
 const folder = path.join(root, "dist/npm");
@@ -17,8 +18,7 @@ const files = [
   "dist/ThirdPartyNotices.txt",
   "CHANGELOG.md",
   "LICENSE",
-  // Findings point to these pages.
-  ...globSync(["docs/*.md", "docs/rules/*.md"], { cwd: root }),
+  ...listManualPages(),
 ];
 
 rmSync(folder, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 /** The names of a release's files, which the build of an executable and the krew manifest share. */
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 
 /** An operating system and an architecture, by Go's names, as krew has them. */
@@ -11,6 +11,11 @@ export interface Platform {
 export const packageInfo: { readonly version: string } = JSON.parse(
   readFileSync(path.join(import.meta.dirname, "../package.json"), "utf8"),
 );
+
+/** The pages that ship with the command line, since findings point to them. The paths start at the repository's root. */
+export function listManualPages(): readonly string[] {
+  return globSync(["docs/*.md", "docs/rules/*.md"], { cwd: path.join(import.meta.dirname, "..") });
+}
 
 export function getExecutableName({ os }: Platform): string {
   return os === "windows" ? "kubectl-ownership.exe" : "kubectl-ownership";

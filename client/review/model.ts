@@ -26,6 +26,7 @@ export type ReviewAction =
   | { readonly kind: "includeSiblings" }
   | { readonly kind: "choose"; readonly row: string; readonly choice: string }
   | { readonly kind: "compare"; readonly row: string }
+  | { readonly kind: "guide"; readonly row: string }
   | { readonly kind: "copy"; readonly step: number };
 
 export interface ReviewButton {

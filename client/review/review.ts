@@ -41,7 +41,7 @@ const debounceMs = 300;
 /** While this context key is set, package.json offers the review's commands. */
 const contextKey = "fieldOwnership.choosesFields";
 
-export function registerReview(host: FeatureHost, diff: EditsDiff): void {
+export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri: vscode.Uri): void {
   let current: OpenReview | undefined;
 
   async function start(scope: ReviewScope | undefined): Promise<void> {
@@ -153,12 +153,19 @@ export function registerReview(host: FeatureHost, diff: EditsDiff): void {
     if (action.kind === "includeSiblings") return isFollowing(open) ? includeSiblings(open) : undefined;
     if (action.kind === "copy") return copyLine(state.review.steps[action.step]?.line);
     await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
+    if (action.kind === "guide") return openGuide(state.review.rows.find(({ id }) => id === action.row)?.guide);
     if (action.kind === "diff") {
       await diff.close();
       return diff.show(diffTitle, state.review.files);
     }
     const params: FieldParams = { uri: scope.uri, unitName: state.review.unitName, field: action.row };
     await vscode.commands.executeCommand(compareFieldCommand, params);
+  }
+
+  async function openGuide(page: string | undefined): Promise<void> {
+    if (page === undefined) return;
+    const uri = vscode.Uri.joinPath(extensionUri, "docs", `${page}.md`);
+    await vscode.commands.executeCommand("markdown.showPreview", uri);
   }
 
   const debouncedRefresh = debounce(host, debounceMs, async () => {

@@ -78,6 +78,12 @@ function renderAnswer(row: ReviewRow, isUndecided: boolean): string {
     ...warnings.map((text) => `<span class="harm">${renderSymbol("⚠\ufe0e", "Warning:")}${escapeHtml(text)}</span>`),
     ...remarks.map((text) => `<span class="remark">${escapeHtml(text)}</span>`),
   ];
+  if (row.guide !== undefined)
+    parts.push(
+      renderButton("link", `guide ${id}`, { kind: "guide", row: id }, "Open the guide", {
+        "aria-label": `Open the guide for ${row.name}`,
+      }),
+    );
   if (obstacles.length > 0) {
     const fold = { style: "obstacles", key: `obstacles ${id}`, summary: "Not offered" };
     parts.push(renderFold({ ...fold, startsOpen: choices.length === 0 }, renderList(obstacles)));

@@ -13,7 +13,7 @@ import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs/i
 import { type CliEnvironment, exitCodes } from "./model.ts";
 import { provideAbortSignalAny } from "./process/abortSignalAny.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
-import { readInstalledVersion } from "./process/installation.ts";
+import { findInstalledDocs, readInstalledVersion } from "./process/installation.ts";
 import { runCommandLine } from "./run.ts";
 import { printLine } from "./terminal/printable.ts";
 import { createPrompt } from "./terminal/prompt.ts";
@@ -41,6 +41,7 @@ const environment: Omit<CliEnvironment, "cwd"> = {
   prepareForLargeRun: limitHeapGrowth,
   cluster: loadCluster,
   version: readInstalledVersion,
+  findDocs: findInstalledDocs,
 };
 
 runCli().then(

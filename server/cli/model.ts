@@ -31,6 +31,8 @@ export interface CliEnvironment {
   readonly now: () => number;
   readonly cluster: (requestTimeoutMs?: number, impersonation?: Impersonation) => Promise<Cluster>;
   readonly version: () => string;
+  /** The folder with the installed manual. */
+  readonly findDocs?: () => string | undefined;
 }
 
 /** The exit codes, documented in docs/command-line.md. Precedence: usage, findings, unreachable. */

@@ -125,6 +125,8 @@ export interface ReviewRow {
   readonly isContested: boolean;
   /** Whether the apply fails until the field has a choice. */
   readonly needsChoice: boolean;
+  /** The page of the manual that the remarks point to: its path below docs/, without the extension. */
+  readonly guide?: string | undefined;
   /** Set if the row only reports what the apply does, and so has no choices. */
   readonly isNotice?: true;
   /** Set if force takes nothing from anybody. This sentence then stands in place of the lines and choices. */

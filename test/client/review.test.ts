@@ -131,3 +131,8 @@ test("a caution takes the tick from a verdict of success, and stays text", () =>
   expect(html).toContain("The apply will succeed. Check what happens to ");
   expect(html).not.toMatch(/✓|<img/);
 });
+
+test("a row links its guide", () => {
+  expect(renderReview(toState({ rows: [row] }))).not.toContain("Open the guide");
+  expect(renderReview(toState({ rows: [{ ...row, guide: "rules/keeps-field" }] }))).toContain(">Open the guide<");
+});

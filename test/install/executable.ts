@@ -21,6 +21,7 @@ export const installExecutable: Installer = async (folder) => {
   assert.ok(readFileSync(path.join(release, "checksums.txt"), "utf8").includes(`${sha256}  ${archiveName}\n`));
   await runScript(release, 'tar -xzf "$1"', archiveName);
   assert.match(readFileSync(path.join(release, "ThirdPartyNotices.txt"), "utf8"), /^Node\.js is licensed/m);
+  assert.match(readFileSync(path.join(release, "docs/rules/keeps-field.md"), "utf8"), /^# keeps-field/);
   mkdirSync(bin);
   // krew links a plugin into its own folder.
   symlinkSync(path.join(release, executableName), path.join(bin, `kubectl-${metadata.name}`));

@@ -24,6 +24,7 @@ export async function cli(
     client?: Cluster;
     terminal?: boolean;
     stderrTerminal?: boolean;
+    docsFolder?: string;
     ask?: CliEnvironment["ask"];
     variables?: Readonly<Record<string, string>>;
   } = {},
@@ -49,6 +50,7 @@ export async function cli(
       return answering(world.cluster);
     },
     version: () => "1.2.3",
+    findDocs: () => world.docsFolder,
   });
   return { code, ...out };
 }

@@ -13,6 +13,8 @@ export interface FindingToFix {
   /** The index of the path's occurrence, if the path appears more than once in the text. */
   readonly ordinal: number;
   readonly snapshot: Snapshot;
+  /** Set if the finding has a dispute, whose resolutions take the place of some fixes. */
+  readonly isDisputed?: true | undefined;
   /** Whether some object of the file has a conflict, which a force flag would override too. */
   readonly hasConflictInFile?: boolean;
   /** Replaces `simulateEdits`, so that the caller can cache its results. */

@@ -9,7 +9,6 @@ import { findMissingIgnoredFields } from "../../../shared/ownership/prediction/f
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
-import { findDispute } from "../resolutions/dispute.ts";
 import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
@@ -20,9 +19,8 @@ export const addLiveFieldsToFile: FixProvider = {
   id: "keep-field",
   findingCodes: ["ignored-field", "removes-field", "keeps-field"],
   propose(target) {
-    const { snapshot, path, wantsPreferredOnly } = target;
-    if (wantsPreferredOnly || snapshot.object.kind === "Secret" || findDispute(snapshot, target) !== undefined)
-      return [];
+    const { snapshot, path, isDisputed, wantsPreferredOnly } = target;
+    if (wantsPreferredOnly || snapshot.object.kind === "Secret" || isDisputed) return [];
     const missingFields = listMissingFields(target);
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
     if (writes.length === 0) return [];

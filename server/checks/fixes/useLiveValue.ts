@@ -9,7 +9,6 @@ import { findImmutableFieldChanges } from "../../../shared/ownership/refusals/va
 import { compareCollections } from "../../../shared/ownership/wording/changeText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { findDispute } from "../resolutions/dispute.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "../resolutions/titles.ts";
 import { buildLiveValueEdits } from "../resolutions/writeLiveValue.ts";
 import type { FixProvider } from "./fix.ts";
@@ -26,8 +25,8 @@ export const useLiveValueName = "Use the live value";
 export const useLiveValue: FixProvider = {
   id: "use-live-value",
   findingCodes: ["immutable-field", "spelling", "image-rollback"],
-  propose({ snapshot, code, path, wantsPreferredOnly }) {
-    if (findDispute(snapshot, { code, path }) !== undefined) return [];
+  propose({ snapshot, code, path, isDisputed, wantsPreferredOnly }) {
+    if (isDisputed) return [];
     const change = findLiveAndSentValues(snapshot, code, path);
     if (
       change?.live === undefined ||

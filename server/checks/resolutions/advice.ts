@@ -14,6 +14,7 @@ import { isNeededForCreation } from "../../../shared/ownership/consequences/cont
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
+import { findExclusiveFieldPair } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import { explainChartCrd } from "../rules/advice/chartCrds.ts";
@@ -99,6 +100,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     ...(speech.isRecommended ? [] : mentionMergeObstacle(dispute)),
     ...mentionOwnOldEntry(dispute),
     ...mentionChartCrd(dispute),
+    ...mentionDriftCorrection(dispute, proposals),
   ];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
     proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
@@ -112,16 +114,17 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     return composeAdvice(adoption?.text, ...mentionFormerName(dispute), ...orderedSentences);
   };
   const choices = describeChoices(true);
-  const { advice, warnings } = joinSentences(choices);
+  const text = joinSentences(choices);
   return {
-    advice: advice ?? describeDoingNothing(dispute),
-    warnings,
+    ...(text.advice === undefined ? composeAdvice(describeDoingNothing(dispute)) : text),
     adviceWithoutForce: proposals.some(needsForce) ? joinSentences(describeChoices(false)).advice : undefined,
     removalResult: speech.isRecommended ? choices[0]?.removalResult : undefined,
     command: choices.find(({ command }) => command !== undefined)?.command,
     ...origin,
   };
 }
+
+type Sentence = string | AdviceText;
 
 interface Speech extends AdviceContext {
   readonly dispute: Dispute;
@@ -207,7 +210,7 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | Advic
     proposal.options?.some((option) => option.kind === "undo-drift") && snapshot.policy?.advice?.undoDrift;
   if (undoDrift && optOut === undefined) return `To ${purpose}, use ${undoDrift.command}: ${undoDrift.reason}`;
   if (optOut !== undefined || kind === "overwrite")
-    return speech.namesForceOption ? optOut?.advice : (optOut?.adviceWithoutForce ?? optOut?.advice);
+    return speech.namesForceOption ? optOut : (optOut?.adviceWithoutForce ?? optOut);
   const damage = describeForceDamage(snapshot, field);
   if (damage !== undefined) return warn(`Don't force it: that would ${damage}`);
   const itemEffects = authorship.changedBy === "me" ? "" : getDisputeWords(dispute).itemEffects;
@@ -257,7 +260,7 @@ function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   if (leaving !== undefined || proposal.leaving === "lookup" || proposal.leaving === "install-only")
     return { advice: `To ${purpose}, ${leaving ?? plainInstruction}${remark}` };
   if (proposal.leaving === "ignore-rule") {
-    return { advice: adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path) };
+    return composeAdvice(adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path));
   }
   if (words.advice !== undefined) return { advice: words.advice(""), removalResult: words.goal };
   const { goal = "", conditions = "" } = words;
@@ -267,20 +270,24 @@ function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   return { advice: `${capitalize(instruction)}${goal}${conditions}`, removalResult: goal + conditions, command };
 }
 
-function adviseTakeOver({ dispute: { snapshot }, isRecommended }: Speech, { liveChange }: Proposal): Advice {
+function adviseTakeOver({ dispute: { snapshot, kind }, isRecommended }: Speech, { liveChange }: Proposal): Advice {
   const cure =
     liveChange?.kind === "retire"
       ? adviseRetirement(snapshot, planRetirement(snapshot, liveChange.entries))
       : undefined;
-  return isRecommended ? { ...cure, advice: `${cure?.advice}. Force would settle only this apply` } : { ...cure };
+  return isRecommended && kind === "conflict"
+    ? { ...cure, advice: `${cure?.advice}. Force would settle only this apply` }
+    : { ...cure };
 }
 
 /**
  * Explains why an expected resolution, such as forcing or leaving the field, is unavailable. What remains cannot be
  * simulated, so it is left to a guide. `stated` holds the intents that the advice already names.
  */
-function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly string[] {
+function describeObstacles({ dispute, failures }: Speech, stated: readonly Intent[]): readonly Sentence[] {
   const { snapshot, kind, field, habit } = dispute;
+  // No field is left to its writer here, so nothing needs to explain why it cannot be.
+  if (kind === "excluded") return [];
   const ownerNames = getDisputeWords(dispute).owners;
   const forceObstacle = findForceObstacle(dispute);
   if (forceObstacle === "invalid") return ["The server rejects the file's value even with force"];
@@ -290,7 +297,7 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
       : ["Force would leave a field that the file's value excludes", pointToGuide("rules/excluded-field")];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
   const guide = pointToGuide("field-keeps-changing");
-  const reconfiguration = `It changes back if ${ownerNames} writes it again. ${guide}`;
+  const reconfiguration = composeAdvice(`It changes back if ${ownerNames} writes it again`, guide);
   // Both remedies, copying the live value and leaving the field to the controller, would drop the user's edit. So also
   // point to the guide on reconfiguring the controller.
   const dropsEdit = kind === "overwrite" && habit === "controller" && dispute.authorship.hasOwnEdit;
@@ -315,20 +322,23 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (isRuntimePlaceholder(snapshot, field) && snapshot.policy?.release && isNeededForCreation(snapshot, field.path))
     return [`The ${snapshot.object.kind} can't be created without this placeholder`, guide];
   if (leavingFailure !== undefined) return [`No edit leaves it to ${ownerNames}: ${leavingFailure}`, guide];
-  const { advice, lacksIgnoreRules, tool } = snapshot.policy ?? {};
+  const { advice, lacksIgnoreRules, correctsDrift, tool } = snapshot.policy ?? {};
   if (lacksIgnoreRules && !stated.includes("merge")) return [`This version of ${tool} has no ignore rules`, guide];
   if (advice?.ignoreField !== undefined && hasPendingEdit(snapshot, field.path))
     return stated.includes("merge") ? [] : ["An ignore rule would stop your edit too", guide];
-  if (
-    advice?.ignoreDrift === undefined &&
-    hasChildren(field.sent) &&
-    stated.length > Number(stated.includes("keep-mine"))
-  )
-    return [];
+  if (!correctsDrift && hasChildren(field.sent) && stated.length > Number(stated.includes("keep-mine"))) return [];
   return [`The file can't leave it to ${ownerNames}`, guide];
 }
 
-function mentionChartCrd({ snapshot, kind, field }: Dispute): readonly string[] {
+/** Flux corrects a HelmRelease's drift against the last release, and an edit of the chart alone makes no new one. */
+function mentionDriftCorrection({ snapshot }: Dispute, proposals: readonly Proposal[]): readonly Sentence[] {
+  const leavesByRemoval = proposals.some(({ intent, leaving }) => intent === "leave" && leaving === "removal");
+  return leavesByRemoval && snapshot.policy?.correctsDrift
+    ? ["Until the next upgrade, drift correction still resets it", pointToGuide("field-keeps-changing")]
+    : [];
+}
+
+function mentionChartCrd({ snapshot, kind, field }: Dispute): readonly Sentence[] {
   const explanation = kind === "conflict" ? explainChartCrd(snapshot, field.managers) : undefined;
   return explanation === undefined ? [] : [explanation];
 }
@@ -363,8 +373,10 @@ function mentionOwnOldEntry({ snapshot, kind, field, habit }: Dispute): readonly
   return isShared ? ["An older managedFields entry of this file owns it too"] : [];
 }
 
-function describeDoingNothing({ authorship, code }: Dispute): string {
+function describeDoingNothing({ snapshot, kind, field, authorship }: Dispute): Sentence {
+  if (kind === "excluded")
+    return pointToGuide(findExclusiveFieldPair(snapshot, field.path) ? "rules/excluded-field" : "rules/invalid-field");
   return authorship.changedBy === "me"
     ? "The change is yours, so the apply needs nothing more"
-    : pointToGuide(`rules/${code}`);
+    : pointToGuide(kind === "conflict" ? "rules/apply-conflict" : "rules/takes-over");
 }

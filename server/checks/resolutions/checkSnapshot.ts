@@ -9,7 +9,7 @@ import { pointToGuide } from "../rules/advice/guides.ts";
 import { listDrafts, toFinding, type UnadvisedDraft } from "../rules/check.ts";
 import type { RowFinding } from "../rules/rule.ts";
 import { adviseOnDispute } from "./advice.ts";
-import { findDispute, mayBeDisputed } from "./dispute.ts";
+import { findDisputeAt } from "./dispute.ts";
 
 /** Runs all rules on one object and returns their findings. Memoized. */
 export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize((snapshot) => {
@@ -24,18 +24,21 @@ function adviseOnFinding(
   { code, severity }: Pick<Finding, "code" | "severity">,
   { snapshot, finding }: UnadvisedDraft["origin"],
 ): Partial<Finding> | undefined {
-  const subject = { code, ...(finding.verdict === "losesData" && { dataLoss: true as const }) };
-  const isDisputed = mayBeDisputed({ ...subject, managers: finding.managers ?? [] });
-  const dispute = isDisputed ? findDispute(snapshot, { code, path: finding.path }) : undefined;
-  const advice = dispute && adviseOnDispute(dispute);
-  if (finding.rows === undefined)
-    return finding.advice !== undefined || !mayBeDisputed(subject) ? advice && { contested: advice.contested } : advice;
+  if (finding.rows === undefined) return undefined;
+  // A note predicts nothing about this apply, so it leaves nothing to choose.
+  const dispute = finding.verdict === "note" ? undefined : findDisputeAt(snapshot, finding.path);
+  const advice: Partial<Finding> | undefined = dispute && { ...adviseOnDispute(dispute), isDisputed: true };
+  if (finding.missingInput !== undefined)
+    return {
+      advice: requestsByInput[finding.missingInput],
+      contested: advice?.contested,
+      isDisputed: advice?.isDisputed,
+    };
   if (dispute?.kind === "conflict") return { ...advice, forceDamage: describeForceDamage(snapshot, dispute.field) };
   if (advice !== undefined || severity === "hint") return advice;
-  if (finding.missingInput !== undefined) return { advice: requestsByInput[finding.missingInput] };
   const needsGuide =
     severity === "error" || severity === "warning" || (severity === "information" && finding.verdict !== "changes");
-  return finding.cure?.() ?? (needsGuide ? { advice: pointToGuide(`rules/${code}`) } : undefined);
+  return finding.cure?.() ?? (needsGuide ? pointToGuide(`rules/${code}`) : undefined);
 }
 
 const requestsByInput: Readonly<Record<NonNullable<RowFinding["missingInput"]>, string>> = {

@@ -5,12 +5,11 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { isCollection, isList, isMap, isTruthy, stringAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
@@ -20,96 +19,43 @@ import { hasManagerTrait } from "../../../shared/ownership/owners/managers.ts";
 import { classifyManager, isManualEdit } from "../../../shared/ownership/owners/roles.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isCertificateInjection } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
-import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
-import { findLeftovers } from "../../../shared/ownership/prediction/fields/leftovers.ts";
-import { isScaleToZero, toRowField } from "../../../shared/ownership/prediction/fields/rowFields.ts";
+import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
-import { type ExclusiveFieldPair, findExclusiveFieldPairs } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
-import { excludedField } from "../rules/deployment/excludedField.ts";
-import { staysOutOfSync } from "../rules/deployment/staysOutOfSync.ts";
-import { rateRow } from "../rules/ledger/severity.ts";
-import { lostItem } from "../rules/lists/lostItem.ts";
-import { replacesList } from "../rules/lists/replacesList.ts";
-import { applyConflict } from "../rules/ownership/applyConflict.ts";
-import { contestedField } from "../rules/ownership/contestedField.ts";
-import { editedByHand, groupAddedFields } from "../rules/ownership/editedByHand.ts";
-import { imageRollback } from "../rules/ownership/imageRollback.ts";
-import { keepsField } from "../rules/ownership/keepsField.ts";
-import { selfConflict } from "../rules/ownership/selfConflict.ts";
-import { takesOver } from "../rules/ownership/takesOver.ts";
-import { groupLeftBehindFields, leftBehind } from "../rules/removals/leftBehind.ts";
-import { listDroppedSecretKeys } from "../rules/removals/lostSecretKeys.ts";
-import { removesField } from "../rules/removals/removesField.ts";
-import { findHalfRemovedItem } from "../rules/retirement/conflictAdvice.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
-import { findChangedKey } from "../rules/validity/changedKeys.ts";
-import { invalidField } from "../rules/validity/invalidField.ts";
-import { findFieldDeletedByNull, nullValue } from "../rules/validity/nullValue.ts";
+import { findDisputeSubject } from "./disputeSubject.ts";
 import { findFlippingField } from "./flippingField.ts";
-import { listAnonymouslyHeldFields } from "./heldFields.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
 
-/** The codes of the findings that are about another manager's field. */
-const disputeCodes: readonly string[] = [
-  applyConflict,
-  selfConflict,
-  takesOver,
-  replacesList,
-  imageRollback,
-  contestedField,
-  editedByHand,
-  leftBehind,
-  lostItem,
-  staysOutOfSync,
-].map(({ code }) => code);
-
-/** The codes of the findings about a value of the file. Such a finding is a dispute only if it names another manager. */
-const valueCodes: readonly string[] = [invalidField.code, nullValue.code, keepsField.code];
-
-const knownCodes: ReadonlySet<string> = new Set([
-  ...disputeCodes,
-  ...valueCodes,
-  removesField.code,
-  excludedField.code,
-]);
-
-/** A cheap test before `findDispute`: false if the finding cannot have a dispute. */
-export function mayBeDisputed({
-  code,
-  managers = [],
-  dataLoss,
-}: Pick<Finding, "code"> & Partial<Pick<Finding, "managers" | "dataLoss">>): boolean {
-  if (code === removesField.code) return dataLoss === true;
-  if (code === excludedField.code) return true;
-  return disputeCodes.includes(code) || (valueCodes.includes(code) && managers.length > 0);
+/** The dispute that `checkSnapshot` has found behind a finding. Undefined while the field manager is undecided. */
+export function findDispute(
+  snapshot: Snapshot,
+  { path, isDisputed }: Pick<Finding, "path" | "isDisputed">,
+): Dispute | undefined {
+  return isDisputed ? findDisputeAt(snapshot, path) : undefined;
 }
 
-/**
- * Finds the dispute behind a finding. Undefined if the finding's rule has no disputes, or if no other field manager is
- * involved. Memoized.
- */
-export function findDispute(snapshot: Snapshot, { code, path }: Pick<Finding, "code" | "path">): Dispute | undefined {
-  if (!knownCodes.has(code) || !snapshot.applier.decided) return undefined;
+/** The dispute over a field, whether or not a finding reports it. Memoized. */
+export function findDisputeAt(snapshot: Snapshot, path: FieldPath): Dispute | undefined {
+  if (!snapshot.applier.decided) return undefined;
   const disputes = getOrCompute(getDisputeCache(snapshot), snapshot.committed?.(), () => new Map());
-  return getOrCompute(disputes, `${code} ${printPath(path)}`, () => [buildDispute(snapshot, code, path)])[0];
+  return getOrCompute(disputes, printPath(path), () => {
+    const subject = findDisputeSubject(snapshot, path);
+    return [subject && createDispute({ snapshot, ...subject })];
+  })[0];
 }
 
-/** The dispute over a field whose value the apply would conflict on or overwrite, whichever rule reports it. */
+/** The dispute over a field whose value the apply would conflict on or overwrite. */
 export function findDisputeOfField(snapshot: Snapshot, path: FieldPath): Dispute | undefined {
-  const contested = findContestedField(snapshot, path);
-  return contested && findDispute(snapshot, { code: contested.taken ? takesOver.code : applyConflict.code, path });
+  return findContestedField(snapshot, path) && findDisputeAt(snapshot, path);
 }
 
 /**
@@ -139,67 +85,6 @@ export function createDispute(subject: Omit<Dispute, "authorship" | "habit" | "r
 export function mergesOnlyNotation({ snapshot, field, authorship: { merged }, respellings }: Dispute): boolean {
   if (respellings.length === 0 || merged === undefined || field.sent === undefined) return false;
   return isStoredAs(snapshot, field.path, field.sent, merged);
-}
-
-function buildDispute(snapshot: Snapshot, code: string, path: FieldPath): Dispute | undefined {
-  const pair = code === excludedField.code ? findPairAt(snapshot, path) : undefined;
-  // Both fields are the manifest's own, so there is nothing to choose.
-  if (pair?.duplicateItem !== undefined) return undefined;
-  const leftovers =
-    pair === undefined
-      ? listLeftoversOfFinding(snapshot, code, path)
-      : findLeftovers(snapshot).filter((leftover) => isAtOrBelow(leftover.path, pair.stays));
-  const [firstLeftover] = leftovers;
-  const toDispute = (kind: Dispute["kind"], field: FieldConflict): Dispute =>
-    createDispute({ snapshot, code, kind, field, leftovers });
-  if (pair !== undefined) return toDispute("excluded", { ...toRowField(snapshot, path), managers: pair.keepers });
-  if (firstLeftover !== undefined) {
-    const managers = [...new Set(leftovers.map(({ owner }) => owner))];
-    if (code === invalidField.code) return toDispute("excluded", { ...toRowField(snapshot, path), managers });
-    return toDispute("extra", {
-      path,
-      managers,
-      live: firstLeftover.live,
-      sent: undefined,
-      certainty: { kind: "certain" },
-    });
-  }
-  const changedKey =
-    code === invalidField.code || code === editedByHand.code ? findChangedKey(snapshot, path) : undefined;
-  if (changedKey !== undefined) {
-    const { live, owner } = changedKey.liveItem;
-    return toDispute("changed-key", { ...toRowField(snapshot, changedKey.path), live, managers: [owner] });
-  }
-  if (code === nullValue.code) {
-    const field = findFieldDeletedByNull(snapshot, path);
-    return field && toDispute("overwrite", field);
-  }
-  if (!disputeCodes.includes(code)) return undefined;
-  if (code === lostItem.code) return toDispute("lost-item", toRowField(snapshot, path));
-  if (code === staysOutOfSync.code && findUnsettledField(snapshot, path)?.cause !== "rewritten") return undefined;
-  const contested = findContestedField(snapshot, path);
-  if (contested !== undefined) return toDispute(contested.taken ? "overwrite" : "conflict", contested.conflict);
-  const field = findFlippingField(snapshot, path) ?? toRowField(snapshot, path);
-  if (field.sent === undefined) return undefined;
-  // Without another manager, only the ledger shows that there are two sides.
-  const isUndone = (row: LedgerRow): boolean =>
-    judgeRow(snapshot, row) === "undone" || rateRow(snapshot, row) === "warning";
-  return field.managers.length > 0 || findRowsOf(snapshot, [field]).some(isUndone)
-    ? toDispute("overwrite", field)
-    : undefined;
-}
-
-function findPairAt(snapshot: Snapshot, path: FieldPath): ExclusiveFieldPair | undefined {
-  return findExclusiveFieldPairs(snapshot).find((pair) => equalPaths(pair.path, path));
-}
-
-function listLeftoversOfFinding(snapshot: Snapshot, code: string, path: FieldPath): readonly Leftover[] {
-  if (code === removesField.code) return listDroppedSecretKeys(snapshot, path);
-  if (code === keepsField.code) return listAnonymouslyHeldFields(snapshot, path);
-  if (code === invalidField.code) return [findHalfRemovedItem(snapshot, path) ?? []].flat();
-  if (code !== leftBehind.code && code !== editedByHand.code) return [];
-  const groups = code === leftBehind.code ? groupLeftBehindFields(snapshot) : groupAddedFields(snapshot);
-  return groups.find(([first]) => equalPaths(first.path, path)) ?? [];
 }
 
 function findWriterHabit(snapshot: Snapshot, field: FieldConflict, authorship: Authorship): WriterHabit {

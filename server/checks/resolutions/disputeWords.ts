@@ -84,7 +84,7 @@ function nameRespellings({ respellings: [first, ...others] }: Dispute): string |
 }
 
 function nameOwners({ snapshot, field }: Dispute): string {
-  if (field.managers.length === 0) return findUnownedWriterName(snapshot, field) ?? "the other writer";
+  if (field.managers.length === 0) return findUnownedWriterName(snapshot, field) ?? "an unknown writer";
   const others = field.managers.filter((owner) => !isEntryOfApplier(snapshot, owner));
   return formatOwnerNames(snapshot, others.length > 0 ? others : field.managers);
 }

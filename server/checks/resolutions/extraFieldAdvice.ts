@@ -5,7 +5,13 @@
 
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
+import {
+  type Advice,
+  type AdviceText,
+  composeAdvice,
+  type GuidePage,
+  warn,
+} from "../../../shared/ownership/model/finding.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { pointToGuide } from "../rules/advice/guides.ts";
@@ -21,7 +27,7 @@ import { planCommands } from "./steps.ts";
 export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Proposal[]): Advice {
   const { snapshot, leftovers, habit } = dispute;
   const { purpose, instruction } = describeAddingFields(dispute);
-  const guide = pointToGuide(`rules/${dispute.code}`);
+  const guide = pointToGuide(chooseGuide(dispute));
   const keepAdvice = listProposals(dispute, "take-theirs").length > 0 ? `To ${purpose}, ${instruction}` : guide;
   const findProposal = (intent: Intent): Proposal | undefined =>
     proposals.find((proposal) => proposal.intent === intent);
@@ -33,7 +39,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {
     const { advice, command } = adviseOn(findProposal("keep-mine"));
-    return { advice: composeAdvice(advice, keepAdvice).advice, command };
+    return { ...composeAdvice(advice, keepAdvice), command };
   }
   const retirement = planLeftoverRetirement(snapshot, leftovers);
   const cure = findProposal("take-over") && adviseRetirement(snapshot, retirement);
@@ -44,6 +50,11 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
       command: cure.command,
     };
   return composeAdvice(...warnings, ...new Set([keepAdvice, guide]));
+}
+
+function chooseGuide({ leftovers: [first] }: Dispute): GuidePage {
+  if (first?.fate === "dropped") return "rules/removes-field";
+  return first?.role === "hand" ? "rules/edited-by-hand" : "rules/left-behind";
 }
 
 function describeWithheldFields({ leftovers }: Dispute, retirement: Retirement): readonly AdviceText[] {

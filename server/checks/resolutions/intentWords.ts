@@ -88,12 +88,14 @@ const wordsByAction = {
       advice: describeRemovalFromCluster(dispute, write),
     },
   }),
-  "keep-mine: exchange": () => ({
+  "keep-mine: exchange": (_, { kind }) => ({
     short: { action: (name) => `make way for ${name}` },
     long: {
       effect: "Replaces the live field that excludes yours, by a command",
       advice: () =>
-        "To keep your value, first replace the live field that excludes it: force would leave that in place",
+        kind === "conflict"
+          ? "To keep your value, first replace the live field that excludes it: force would leave that in place"
+          : "To keep your value, patch the live object once before you apply",
     },
   }),
   "keep-mine: server-side": (_, { snapshot, field }) => ({
@@ -313,6 +315,7 @@ function describeRemovalFromCluster(
   write: FieldValueWrite | undefined,
 ): IntentWords["long"]["advice"] {
   if (dispute.leftovers[0]?.role === "copy") return () => `Remove ${getPronoun(dispute)} in the cluster once`;
+  if (dispute.kind === "excluded") return () => `First remove ${getDisputeWords(dispute).fields} from the live object`;
   if (write === undefined) return undefined;
   const line = `${formatShortFieldPath(write.path.slice(-1))}: ${formatShortValue(write.value)}`;
   const instruction = isFromChart(dispute.snapshot) ? `have the chart render ${line}` : `write ${line} into the file`;
@@ -337,13 +340,9 @@ function describeLeavingByRemoval(
   if (isTightenedAfterInstall(snapshot, field))
     return { advice: () => `To ${purpose}, have the chart render it on install only` };
   const isInjected = isInjectedValue(snapshot, field);
-  // Flux corrects a HelmRelease's drift against the last Helm release, and editing the chart alone does not create a
-  // new release. So the advice also asks for a drift ignore rule.
-  const ignoreDrift = snapshot.policy?.advice?.ignoreDrift;
   let conditions = "";
   if (liveChange !== undefined) conditions += `, but first ${lastAppliedRemovalInstruction}`;
   if (resetsOnce && !isInjected) conditions += ", after one reset to the default";
-  if (ignoreDrift !== undefined) conditions += `, and ${ignoreDrift}`;
   if (liveChange !== undefined || (kind === "conflict" && isInjected)) return { conditions };
   const showsValue =
     kind === "conflict" && !isCollection(live) && live !== undefined && !isRuntimePlaceholder(snapshot, field);

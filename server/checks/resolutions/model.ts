@@ -20,7 +20,6 @@ import type { FieldConflict } from "../../../shared/ownership/prediction/predict
  */
 export interface Dispute {
   readonly snapshot: Snapshot;
-  readonly code: string;
   /**
    * `conflict`: the apply fails. `overwrite`: the apply silently replaces the other manager's value. `extra`: the live
    * object has fields that the file lacks. `lost-item`: a client-side apply drops a list item that the file has.

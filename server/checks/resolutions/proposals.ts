@@ -29,14 +29,18 @@ import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFi
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
-import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
+import {
+  findExclusiveFieldPair,
+  findExclusiveFieldPairs,
+  findReplacement,
+} from "../../../shared/ownership/refusals/excludedFields.ts";
 import { findInvalidFields } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { nameGuide } from "../rules/advice/guides.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
-import { excludedField } from "../rules/deployment/excludedField.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
@@ -98,7 +102,9 @@ const proposersByKind: Readonly<Record<Dispute["kind"], Proposers>> = {
   },
   excluded: {
     "keep-mine": (dispute) =>
-      dispute.code === excludedField.code ? proposeExchange(dispute) : proposeLiveRemoval(dispute),
+      findExclusiveFieldPair(dispute.snapshot, dispute.field.path) === undefined
+        ? proposeLiveRemoval(dispute)
+        : proposeExchange(dispute),
     "take-theirs": proposeReplacement,
     "take-over": proposeRetiringHolders,
   },
@@ -140,7 +146,7 @@ export function explainUnkeptExclusion(dispute: Dispute): string | undefined {
   if (dispute.kind !== "excluded" && findForceObstacle(dispute) !== "excluded") return undefined;
   const pair = findExclusiveFieldPairs(dispute.snapshot).find(({ path }) => isAtOrBelow(path, dispute.field.path));
   if (pair === undefined || listProposals(dispute, "keep-mine").length > 0) return undefined;
-  return `this apply does not remove the live ${formatShortFieldPath(pair.stays)}. Change both fields in one kubectl edit`;
+  return `this apply does not remove the live ${formatShortFieldPath(pair.stays)}. ${nameGuide("rules/excluded-field")}`;
 }
 
 /**

@@ -35,7 +35,7 @@ export {
 } from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
 export { summarizeConsequences } from "./consequenceText.ts";
-export { dropsOwnEdit, findDispute, mayBeDisputed, onlyAddsTo } from "./dispute.ts";
+export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
@@ -52,12 +52,13 @@ export {
 } from "./leaveField.ts";
 export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
+export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { explainUnkeptExclusion, listProposals } from "./proposals.ts";
 export { findHarmlessForce, orderIntents } from "./recommendation.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
-export { setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
+export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
 export type { OptionText } from "./steps.ts";
 export { describeOption, planCommands, withApplyOptions, withCommands } from "./steps.ts";
 export { computeTextEdits } from "./textEdits.ts";

@@ -192,18 +192,20 @@ function toNextSnapshot({ snapshot }: Dispute, applied: Snapshot, state: ObjectS
   };
 }
 
+/** Whether nothing suggests that the other manager writes again: it was an edit by hand, or a deployer that has retired. */
+export function looksLikeSingleWrite({ snapshot, field, habit, authorship }: Dispute): boolean {
+  if (habit === "hand") return !isImageSetAtRelease(field);
+  const isStillActive = field.managers.some((owner) => isSecondDeployer(snapshot, owner));
+  return habit === "former" && authorship.changedBy !== "them" && !isStillActive;
+}
+
 function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState): NextApply {
   const { kind, field, habit } = dispute;
-  const isRetired =
-    habit === "former" &&
-    dispute.authorship.changedBy !== "them" &&
-    !field.managers.some((owner) => isSecondDeployer(dispute.snapshot, owner));
-  const isSingleEdit = habit === "hand" && !isImageSetAtRelease(field);
-  if (kind === "lost-item" || isSingleEdit || isRetired) return "holds";
-  if (kind === "excluded" && field.managers.length === 0) return "holds";
+  if (kind === "lost-item" || (kind === "excluded" && field.managers.length === 0)) return "holds";
   const hasOptedOut =
     findOptOutAnnotation(dispute.snapshot, field.managers) && !findOptOutAnnotation(applied, field.managers);
-  if (hasOptedOut) return "holds";
+  // The annotation only asks the platform to stop.
+  if (hasOptedOut) return "contestedIfRewritten";
   if (kind !== "excluded" && !isContestedAfterRewrite(dispute, applied, state)) {
     // That the file has today's items of a program says nothing of those that it writes next.
     const isStillSent =
@@ -212,6 +214,7 @@ function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState):
   }
   const storedValue = valueAtPath(state.object, field.path, applied.kind.type);
   if (mayBeLeftAloneByNormalizer(dispute.snapshot, field, storedValue)) return "contestedIfRewritten";
+  if (looksLikeSingleWrite(dispute)) return "contestedIfRewritten";
   const rewrites =
     habit === "rewrites" || field.managers.some((owner) => classifyManager(applied, owner).revertsChanges === "yes");
   return rewrites ? "contested" : "contestedIfRewritten";

@@ -209,6 +209,7 @@ function stateRowFinding(snapshot: Snapshot, rule: Rule, finding: RowFinding): P
   return {
     ...statement,
     ...addRowRemarks(snapshot, finding),
+    isAboutRows: true,
     ...(severity !== "error" && raiseToRows(snapshot, "hint", rows) !== "hint" && { accountsForRow: true }),
     ...(severity !== "off" && { severity: raiseToRows(snapshot, severity, rows) }),
   };
@@ -259,6 +260,7 @@ function downgradeIfVersionDependent(
   if (crdCaveat !== undefined) {
     const crdAdvice = {
       advice: pendingCrdAdvice,
+      guide: undefined,
       warnings: undefined,
       adviceWithoutForce: undefined,
       command: undefined,

@@ -9,6 +9,7 @@ import { planFlags } from "../flags/ciFlags.ts";
 import { type CliCommand, UsageError } from "../flags/flags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
+import { locateGuides } from "../reports/guideNote.ts";
 import { printMarkdown } from "../reports/markdown.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
@@ -72,6 +73,7 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment);
+  if (output === "text") notes.push(...locateGuides(planRun, environment));
   // In a terminal the findings come first, then the notes, and then the summary, which follows the last blank line.
   const summaryStart = output === "text" && report.includes("\n\n") ? report.lastIndexOf("\n\n") + 2 : 0;
   if (summaryStart > 0) environment.stdout(report.slice(0, summaryStart));

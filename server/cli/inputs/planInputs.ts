@@ -212,6 +212,7 @@ async function planWithSavedLiveFiles(
     const planOptions = {
       ...request,
       ...toClusterRequestOptions(options, printNote),
+      heldFields: request.isForReport === true && options.isVerbose === true,
       onProgress: progress.show,
       ...(request.resolutions && { resolutions: { ...request.resolutions, onChartSearch: progress.showChartSearch } }),
     };

@@ -3,7 +3,7 @@
 import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
-import { describeOptionStep, mayBeDisputed } from "../../checks/resolutions/public.ts";
+import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import type { Plan, Preview, ResolutionRequest } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -42,7 +42,7 @@ export function createCheckRequest(tries: ResolutionRequest["tries"]): Resolutio
  * no resolutions at all.
  */
 export function areAllDisputesTried(plans: readonly Plan[]): boolean {
-  return listFindings(plans).filter(mayBeDisputed).length <= maxTriedDisputes;
+  return listFindings(plans).filter(({ isDisputed }) => isDisputed).length <= maxTriedDisputes;
 }
 
 /** Formats the steps with which `check` ends. An adopted release should not be upgraded at all, so it has its own. */
@@ -61,7 +61,7 @@ function printConflictSteps({ plans: allPlans, getFileName }: PlanRun, resolveCo
   const errors = listFindings(plans).filter(({ severity }) => severity === "error");
   const fields = listDisputedFields(plans).filter(({ finding }) => finding.severity === "error");
   const isTried = areAllDisputesTried(allPlans);
-  const conflictCount = isTried ? fields.length : errors.filter(mayBeDisputed).length;
+  const conflictCount = isTried ? fields.length : errors.filter(({ isDisputed }) => isDisputed).length;
   if (conflictCount === 0) return "";
   const otherErrorCount = errors.length - conflictCount;
   const steps: string[] = [];

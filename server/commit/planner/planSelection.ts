@@ -10,7 +10,6 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { couldBeManifest } from "../../../shared/manifest/couldBeManifest.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
-import { mayBeDisputed } from "../../checks/resolutions/public.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import { isWithin, readTextFile, type WorkspaceFiles } from "../../io/files/public.ts";
@@ -153,7 +152,7 @@ async function renderAndPlan(
   // A conflict always needs its location. So Helm traces a chart while the remaining objects are analyzed.
   let tracing: Promise<RenderedUnit> | undefined;
   const onEarlyFinding: SessionOptions["onEarlyFinding"] = (finding) => {
-    if (tracing !== undefined || finding.severity !== "error" || !mayBeDisputed(finding)) return;
+    if (tracing !== undefined || finding.severity !== "error" || !finding.isDisputed) return;
     tracing = Promise.resolve().then(() => render("fields"));
     tracing.catch(() => undefined);
   };
@@ -181,7 +180,7 @@ async function renderAndPlan(
       const isAtKind = createKindFindingTest(renderedUnit, options);
       const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
       const findings = listFindings([untracedPlan]);
-      const needsTrials = resolutions !== undefined && findings.some(mayBeDisputed);
+      const needsTrials = resolutions !== undefined && findings.some(({ isDisputed }) => isDisputed);
       if (!untracedPlan.links?.isOpen && findings.every(isLocated))
         return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
       const tracedUnit = await (tracing ?? render("fields"));

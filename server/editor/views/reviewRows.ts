@@ -67,6 +67,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     chosen: dispute.chosen,
     warnings: [...new Set(members.flatMap(listWarnings))],
     remarks: listRowRemarks(members),
+    guide: dispute.chosen === undefined ? finding.guide : undefined,
     obstacles: dispute.chosen === undefined ? [...new Set(members.flatMap(listObstacles))] : [],
     isContested: true,
     needsChoice:
@@ -130,6 +131,7 @@ function toNoticeRow(notice: ReviewNotice): ReviewRow {
     obstacles: [],
     isContested: false,
     needsChoice: false,
+    guide: finding.guide,
     isNotice: true,
     group: isHarmless ? "Left alone by the apply" : undefined,
   };

@@ -12,7 +12,7 @@ import type { HistoryRequest } from "../../../shared/ownership/model/history.ts"
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import { getObjectNameWithoutContext } from "../../../shared/ownership/wording/words.ts";
-import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
 import { checkSnapshot } from "../../checks/resolutions/public.ts";
 import { sameObjectTwice } from "../../checks/rules/public.ts";
 import { type Derived, type GraphInput, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
@@ -36,7 +36,6 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
-import { listHeldFields } from "./heldFields.ts";
 import { combineRequests, hasRowNeedingHistory, needsBase, requestHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
@@ -234,19 +233,17 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     );
     const outcomes = objectSnapshots.map(
       (snapshot, objectIndex) =>
-        snapshot && {
-          ...summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
-          // Only reports print these, so a keystroke need not pay for them.
-          ...(sources.isBatch && { heldFields: listHeldFields(snapshot) }),
-        },
+        snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
     );
-    const indexesNeedingBase = new Set(
-      findings.filter(({ finding }) => needsBase(finding)).map(({ objectIndex }) => objectIndex),
-    );
+    const findingsByIndex = groupBy(findings, ({ objectIndex }) => objectIndex);
     const historyRequest = requestHistory(
-      objectSnapshots.flatMap((snapshot, objectIndex) =>
-        snapshot && (indexesNeedingBase.has(objectIndex) || hasRowNeedingHistory(snapshot)) ? snapshot : [],
-      ),
+      objectSnapshots.flatMap((snapshot, objectIndex) => {
+        if (snapshot === undefined) return [];
+        const ownFindings = findingsByIndex.get(objectIndex) ?? [];
+        return ownFindings.some(({ finding }) => needsBase(snapshot, finding)) || hasRowNeedingHistory(snapshot)
+          ? snapshot
+          : [];
+      }),
     );
     const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };
     snapshotCache.set(documentAnalysis, objectSnapshots);

@@ -108,9 +108,9 @@ function listFixTargets(
   // Never edit an unfinished document or compute edits from it.
   if (document.lastValidParse != null) return [];
   const snapshots = analysis.getSnapshots(file, document);
-  return findings.flatMap(({ code, path, ordinal, item }) => {
+  return findings.flatMap(({ code, path, ordinal, item, isDisputed }) => {
     const snapshot = snapshots[item];
-    return snapshot === undefined ? [] : [{ code, path, ordinal, snapshot }];
+    return snapshot === undefined ? [] : [{ code, path, ordinal, isDisputed, snapshot }];
   });
 }
 

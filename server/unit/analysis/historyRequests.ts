@@ -22,26 +22,13 @@ import {
 import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
-import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { isLeftToItsWriter, mayHaveOnlyCopied } from "../../checks/rules/public.ts";
 
-/** The findings whose words or fixes depend on what the user changed. */
-const codesNeedingBase: ReadonlySet<string> = new Set([
-  "apply-conflict",
-  "contested-field",
-  "edited-by-hand",
-  "ignored-edit",
-  "ignored-field",
-  "image-rollback",
-  "left-behind",
-  "lost-item",
-  "replaces-list",
-  "takes-over",
-  "unpatched-field",
-]);
-
-export function needsBase({ code }: Finding): boolean {
-  return codesNeedingBase.has(code);
+/** Whether a finding's choices, or its words about a value of the file, depend on what the user changed. */
+export function needsBase(snapshot: Snapshot, finding: Finding): boolean {
+  if (finding.isDisputed) return true;
+  return finding.isAboutRows === true && findRowsOf(snapshot, [finding]).some(({ written }) => written !== undefined);
 }
 
 /** Whether the outcome of one of the object's rows depends on the file's earlier versions. */

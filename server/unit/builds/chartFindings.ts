@@ -17,7 +17,7 @@ import { shortenDifferingValues } from "../../../shared/ownership/wording/differ
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
-import { mayBeDisputed, onlyAddsTo } from "../../checks/resolutions/public.ts";
+import { onlyAddsTo } from "../../checks/resolutions/public.ts";
 import {
   adviseApplyingChartCrds,
   applyConflict,
@@ -268,6 +268,6 @@ function describeHowToPatchChart({ unit, rendering }: UnitBuild, { chartEntry }:
 /** Like `describeHowToPatchChart`, but `resolve` can also create a post-renderer if the field is contested. */
 export function describeHowToResolveByPatch({ build, object, finding }: TracedFinding): string | undefined {
   const newPostRenderer =
-    mayBeDisputed(finding) && canPatchAfterRendering(build) ? "with the post-renderer that resolve writes" : undefined;
+    finding.isDisputed && canPatchAfterRendering(build) ? "with the post-renderer that resolve writes" : undefined;
   return describeHowToPatchChart(build, object) ?? newPostRenderer;
 }

@@ -20,6 +20,7 @@ import type { PlanOptions } from "../types/planOptions.ts";
 import type { SkippedDocument } from "../types/session.ts";
 import { losesData } from "./dataLoss.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
+import { listHeldFields } from "./heldFields.ts";
 import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictBeforeAfterStates } from "./states.ts";
@@ -62,18 +63,20 @@ export function planFile(
       findings,
       ...(dryRunReport && { verified: dryRunReport }),
     };
-    if (options.detailsFor?.(plannedObject) === false) return plannedObject;
+    const hasDetails = options.detailsFor?.(plannedObject) !== false;
     const snapshot =
-      options.states || options.snapshots
+      options.heldFields || (hasDetails && (options.states || options.snapshots))
         ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex]
         : undefined;
+    if (snapshot === undefined) return plannedObject;
     return {
       ...plannedObject,
-      ...(snapshot &&
+      ...(options.heldFields && { heldFields: listHeldFields(snapshot) }),
+      ...(hasDetails &&
         options.states && {
           states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)),
         }),
-      ...(snapshot && options.snapshots && { snapshot }),
+      ...(hasDetails && options.snapshots && { snapshot }),
     };
   }
 

@@ -64,12 +64,12 @@ export function withSafeAdvice<F extends Finding>(
   if (harm === undefined || adviceWithoutForce === undefined) return finding;
   // If forcing does damage through this finding itself, its advice already warns about that.
   if (forceDamage !== undefined) return finding;
-  const { contested, isFromResolutions, command } = finding;
+  const { contested, isFromResolutions, command, guide } = finding;
   const offers =
     contested?.offers.map((offer) => (offer.needsReview ? { ...offer, isRecommended: false } : offer)) ?? [];
   const warning = `Don't force yet: that would also ${harm}`;
   return rewordFinding(finding, {
-    ...composeAdvice(adviceWithoutForce, warn(warning)),
+    ...composeAdvice({ advice: adviceWithoutForce, guide }, warn(warning)),
     applyWarning: { text: warning, otherAdvice: adviceWithoutForce },
     isFromResolutions,
     contested: contested && { ...contested, offers },
@@ -109,14 +109,19 @@ function wordByFate<F extends Finding>(
   // Drop the informational findings of an Argo CD hook. A hook is checked like a new object, so notes about a first
   // apply would return at every sync.
   const isOfSync = ["sync", "in-sync", "sync-stopped"].includes(fate.cause);
-  if (isOfSync && hook !== undefined && action !== "create" && finding.severity === "information") return undefined;
+  const isMereNote = finding.severity === "information" && !finding.accountsForRow;
+  if (isOfSync && hook !== undefined && action !== "create" && isMereNote) return undefined;
   switch (fate.cause) {
     case "sync":
       return finding.code === ignoredEdit.code ? undefined : finding;
     case "in-sync":
       if (!verdictsOfChanges.includes(finding.verdict))
         return finding.severity === "error" ? deferAsWarning(finding) : finding;
-      return comparison?.hasIgnoredEdit ? defer(finding) : undefined;
+      if (comparison?.hasIgnoredEdit) return defer(finding);
+      // No sync starts now, but any other change of the unit starts one, which then undoes this.
+      return finding.accountsForRow
+        ? defer({ ...finding, severity: finding.code in levels ? finding.severity : "information" })
+        : undefined;
     case "sync-stopped":
       return fate.when === "later" ? deferAsWarning(finding) : finding;
     case "not-started":

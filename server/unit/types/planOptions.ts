@@ -12,6 +12,8 @@ export interface PlanOptions {
   readonly objectFindings?: false;
   readonly states?: boolean;
   readonly snapshots?: boolean;
+  /** Lists the fields that other managers hold and the apply leaves. */
+  readonly heldFields?: boolean;
   readonly rewrite?: RewriteKind;
   /**
    * Collects the references between objects. `unaffected` means that the change does not touch the unit, so its objects

@@ -63,6 +63,8 @@ export interface Resolution extends Preview {
   /** The paths of the object's other findings whose fields its take-over deletes, so that they need no question. */
   readonly deletedPaths: readonly FieldPath[];
   readonly nextApply: NextApply;
+  /** Set if nothing suggests that the other manager writes again, so that `nextApply` needs no remark. */
+  readonly isAgainstSingleWrite: boolean;
   readonly laterEdit: LaterEdit;
   /** The apply's other conflicts, which the steps either leave open or force too. */
   readonly otherConflicts: number;

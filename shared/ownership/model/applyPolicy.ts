@@ -167,10 +167,6 @@ export interface DeployerAdviceTexts {
   readonly stopReplacing?: string | undefined;
   /** How to leave a field to another manager while the manifest keeps it. */
   readonly ignoreField?: string | undefined;
-  /**
-   * How to stop drift correction for a field, which an upgrade still applies. Completes "To leave it to its owner, …".
-   */
-  readonly ignoreDrift?: string | undefined;
   /** How to keep a value that the chart generates at random. Completes "set it in your values, or …". */
   readonly keepGeneratedValue?: string;
   readonly createNamespace?: string;

@@ -63,6 +63,9 @@ export const verdictsOfFailures: readonly FindingVerdict[] = [
   "failsLater",
 ];
 
+/** A page of the manual: its path below docs/, without the extension. */
+export type GuidePage = "field-keeps-changing" | "move-between-tools" | `rules/${string}`;
+
 export interface ObjectName {
   readonly kind: string;
   readonly namespace: string | undefined;
@@ -86,6 +89,8 @@ export interface FindingStatement {
    * warning has advice.
    */
   readonly advice?: string | undefined;
+  /** The page that the advice points to, so that an output can link it. `composeAdvice` sets this with `advice`. */
+  readonly guide?: GuidePage | undefined;
   /**
    * The sentences of the advice and the notes that warn of harm: "Don't force it: that would cut replicas". An output
    * that replaces the advice or leaves out the notes must still print them. `composeAdvice` sets this with `advice`.
@@ -131,6 +136,10 @@ export interface FindingStatement {
   readonly contested?: FieldResolutions | undefined;
   /** The managers whose role is unknown or only guessed, if that may be why no resolution is recommended. */
   readonly unknownManagers?: readonly string[] | undefined;
+  /** Set if the finding words rows of the ledger, and so is about a difference between the file and the cluster. */
+  readonly isAboutRows?: true;
+  /** Set if those rows have two sides to choose from. `findDispute` returns them. */
+  readonly isDisputed?: true | undefined;
   /**
    * Set if the finding accounts for a change that the apply undoes, or an edit that does not arrive, and that is more
    * than a hint. No later stage may drop it as noise.
@@ -213,6 +222,7 @@ export interface PatchCommand {
 export type Advice = Pick<
   FindingStatement,
   | "advice"
+  | "guide"
   | "warnings"
   | "isForceHarmless"
   | "adviceWithoutForce"
@@ -223,7 +233,7 @@ export type Advice = Pick<
   | "unknownManagers"
 >;
 
-export type AdviceText = Pick<FindingStatement, "advice" | "warnings">;
+export type AdviceText = Pick<FindingStatement, "advice" | "guide" | "warnings">;
 
 export type DetailText = Pick<FindingStatement, "detail" | "briefDetail">;
 
@@ -244,6 +254,7 @@ export function composeAdvice(...parts: readonly (string | AdviceText | undefine
   const warnings = texts.flatMap((text) => text.warnings ?? []);
   return {
     advice: sentences.length === 0 ? undefined : sentences.join(". "),
+    guide: texts.find(({ guide }) => guide !== undefined)?.guide,
     warnings: warnings.length === 0 ? undefined : warnings,
   };
 }
@@ -317,7 +328,7 @@ function composeMessagePrefix(verdict: FindingVerdict, unitName: string | undefi
 
 /**
  * Replaces parts of a finding's statement and composes its message again. Overriding `advice` also clears what
- * belongs to the old advice: its `warnings`, `command`, `adviceWithoutForce`, `applyWarning` and
+ * belongs to the old advice: its `warnings`, `guide`, `command`, `adviceWithoutForce`, `applyWarning` and
  * `isFromResolutions`. Overriding `detail` clears `briefDetail`.
  */
 export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<FindingStatement>): F {
@@ -325,6 +336,7 @@ export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<
     ...finding,
     ...("advice" in overrides && {
       warnings: finding.warnings?.filter((warning) => finding.notes?.includes(warning)),
+      guide: undefined,
       command: undefined,
       adviceWithoutForce: undefined,
       applyWarning: undefined,

@@ -101,6 +101,13 @@ function findPairsViolatingExclusion(
     : [];
 }
 
+/** The pair of the manifest's field at `path` and a live field. Undefined if both fields are the manifest's own. */
+export function findExclusiveFieldPair(snapshot: Snapshot, path: FieldPath): ExclusiveFieldPair | undefined {
+  return findExclusiveFieldPairs(snapshot).find(
+    (pair) => pair.duplicateItem === undefined && equalPaths(pair.path, path),
+  );
+}
+
 /** The fields that another writer has exchanged in one struct, such as `valueFrom` for `value`. */
 export interface Replacement {
   /** The live fields that exclude those of the manifest. */

@@ -17,11 +17,12 @@ import {
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { picture, shows, textsOf } from "./page.ts";
+import { click, picture, shows, textsOf } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
 import {
   acceptReviewAndCopy,
   chooseInReview,
+  clickReviewLink,
   closeReview,
   showsChosen,
   showsInReview,
@@ -136,6 +137,10 @@ export const contestedFieldSteps: Tests = {
     await clickLens("will overwrite");
     await showsInReview("won't delete token");
     await picture("ledger-review");
+    await clickReviewLink("Open the guide");
+    await shows(".tab", "Preview write-only-field.md");
+    await picture("ledger-guide");
+    await click('.tab[aria-label^="Preview"] .tab-actions a', "");
     await closeReview();
     await vscode.workspace.fs.delete(workspaceFile("ledger"), { recursive: true });
   },

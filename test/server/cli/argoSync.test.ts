@@ -705,3 +705,11 @@ test.each<[Commit, string, readonly string[]]>([
   expect(status?.icon === "unchanged").toBe(verdict.startsWith("No sync") && codes.length === 0);
   expect(findings.map(({ code }) => code)).toEqual(codes);
 });
+
+test("a change in the cluster that starts no sync, and that the next one undoes, is still reported", async () => {
+  const changedA = { ...toLive(a, "shop"), data: { level: "debug" } };
+  expect(await check({ before: [a], spec: ignoresA, otherLiveObjects: [changedA] })).toEqual([
+    noSync,
+    "information takes-over",
+  ]);
+});

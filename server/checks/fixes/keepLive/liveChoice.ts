@@ -6,12 +6,10 @@ import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { createDispute, findDispute, findDisputeOfField } from "../../resolutions/dispute.ts";
+import { createDispute, findDisputeAt, findDisputeOfField } from "../../resolutions/dispute.ts";
 import type { Dispute, Proposal } from "../../resolutions/model.ts";
 import { listProposals } from "../../resolutions/proposals.ts";
 import { chooseForKeepLive } from "../../resolutions/unasked.ts";
-import { excludedField } from "../../rules/deployment/excludedField.ts";
-import { editedByHand } from "../../rules/ownership/editedByHand.ts";
 
 /** A field whose live value the manifest lacks. */
 export interface LiveField {
@@ -56,7 +54,7 @@ function findDisputeOfLiveValue(snapshot: Snapshot, { path, sent, managers }: Li
   const field = { path, live, sent, managers, certainty: { kind: "certain" } } as const;
   return (
     findDisputeOfField(snapshot, path) ??
-    (replaced && findDispute(snapshot, { code: excludedField.code, path: replaced.path })) ??
-    createDispute({ snapshot, code: editedByHand.code, kind: "overwrite", field, leftovers: [] })
+    (replaced && findDisputeAt(snapshot, replaced.path)) ??
+    createDispute({ snapshot, kind: "overwrite", field, leftovers: [] })
   );
 }

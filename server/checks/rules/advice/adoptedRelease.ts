@@ -2,6 +2,7 @@
 
 import { type AdviceText, composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { pointToGuide } from "./guides.ts";
 
 export interface ReleaseAdopter {
   /** Such as "Application shop". */
@@ -28,6 +29,6 @@ export function adviseOnAdoptedRelease(snapshot: Snapshot): AdviceText | undefin
     return composeAdvice(`If ${name} deploys this release now, stop upgrading it with Helm`);
   return composeAdvice(
     warn(`${name} deploys this release now: stop upgrading it with Helm`),
-    "Make your change in the files that it deploys",
+    pointToGuide("rules/shared-object"),
   );
 }

@@ -2,10 +2,12 @@
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
+import { type AdviceText, composeAdvice } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { fluxHelmManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
+import { pointToGuide } from "./guides.ts";
 
 /** Whether the entry is that of another deployer's Helm, which installed this CRD outside its release. */
 export function isChartCrdInstaller(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
@@ -20,10 +22,9 @@ export function areChartCrdInstallers(snapshot: Snapshot, owners: readonly Manag
 }
 
 /** Follows the advice to force. Undefined unless the owners only installed this CRD from a chart. */
-export function explainChartCrd(snapshot: Snapshot, owners: readonly ManagedFieldsEntry[]): string | undefined {
+export function explainChartCrd(snapshot: Snapshot, owners: readonly ManagedFieldsEntry[]): AdviceText | undefined {
   if (!areChartCrdInstallers(snapshot, owners)) return undefined;
   const origin = "This CRD came from a chart's crds folder, and is in no release";
-  return owners.some(({ manager }) => manager === fluxHelmManager)
-    ? `${origin}. To have Flux upgrade it instead, set upgrade.crds: CreateReplace in the HelmRelease`
-    : origin;
+  const isFromFlux = owners.some(({ manager }) => manager === fluxHelmManager);
+  return composeAdvice(origin, isFromFlux ? pointToGuide("rules/apply-conflict") : undefined);
 }

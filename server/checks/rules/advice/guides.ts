@@ -1,6 +1,12 @@
 /** Points to the manual, which has the steps that cannot be simulated. */
 
-/** `page` is a path below docs/, without its extension. */
-export function pointToGuide(page: "field-keeps-changing" | "move-between-tools" | `rules/${string}`): string {
+import type { AdviceText, GuidePage } from "../../../../shared/ownership/model/finding.ts";
+
+export function pointToGuide(page: GuidePage): AdviceText {
+  return { advice: nameGuide(page), guide: page };
+}
+
+/** The sentence alone, for a text that is no finding's advice. */
+export function nameGuide(page: GuidePage): string {
   return `See the guide docs/${page}.md`;
 }

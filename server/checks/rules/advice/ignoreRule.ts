@@ -1,13 +1,11 @@
-/**
- * Whether the user has an unapplied edit of this field. A deployer's ignore rule would keep that edit from being
- * applied too, so no ignore rule is advised or offered for such a field.
- */
+/** Decides whether a deployer's ignore rule suits a field, and words it. */
 
 import { isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap } from "../../../../shared/fieldpath/value.ts";
 import { hasEditBesideIgnoredFields } from "../../../../shared/ownership/consequences/comparison/settling.ts";
 import { hasItemsToKeep } from "../../../../shared/ownership/consequences/controllers.ts";
+import type { AdviceText } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
@@ -18,6 +16,10 @@ import { hasOwnChange, isEditedByUser } from "../../../../shared/ownership/predi
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { pointToGuide } from "./guides.ts";
 
+/**
+ * Whether the user has an unapplied edit of this field. A deployer's ignore rule would keep that edit from being
+ * applied too, so no ignore rule is advised or offered for such a field.
+ */
 export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
   const conflict = findContestedField(snapshot, path)?.conflict;
   if (conflict === undefined) return false;
@@ -29,24 +31,17 @@ export function hasPendingEdit(snapshot: Snapshot, path: FieldPath): boolean {
     : hasOwnChange(snapshot, conflict);
 }
 
-/**
- * Advises the deployer's ignore rule for a field, or says why a pending edit must be applied first. Undefined if the
- * deployer has no ignore rules.
- */
+/** Words the proposal of an ignore rule. Undefined if the deployer has no ignore rules. */
 export function adviseOnIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
   const advice = snapshot.policy?.advice?.ignoreField;
   if (advice === undefined) return undefined;
-  if (hasEditBesideIgnoredFields(snapshot, path))
-    return "Let your edit be applied when that reset does no harm. If the difference is not your edit, extend the ignore rule to it";
   const { sent = null } = findContestedField(snapshot, path)?.conflict ?? {};
   const hasItems = (isList(sent) || isMap(sent)) && !isSatisfiedByLive(sent, undefined);
-  if (hasPendingEdit(snapshot, path))
-    return `${hasItems ? "To keep both changes, merge the live one into the file" : "Let your edit be applied first"}: an ignore rule would stop your edit too`;
   return hasItems ? `${advice}. No edit of ${formatShortFieldPath(path)} is applied from then on` : advice;
 }
 
 /** Points to the guide on narrower rules. Undefined unless a `managedFieldsManagers` rule hides an edit of this list. */
-export function adviseNarrowingIgnoreRule(snapshot: Snapshot, path: FieldPath): string | undefined {
+export function adviseNarrowingIgnoreRule(snapshot: Snapshot, path: FieldPath): AdviceText | undefined {
   const list = findListIgnoredForManager(snapshot, path);
   return list === undefined || list.edit === "none" ? undefined : pointToGuide("rules/ignored-edit");
 }

@@ -4,11 +4,12 @@ import type { ManagerIdentity } from "../../../../shared/apply/model.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../../shared/manifest/writeValues.ts";
-import type { Advice } from "../../../../shared/ownership/model/finding.ts";
+import { type Advice, composeAdvice } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts";
 import type { ManagerTrait } from "../../../../shared/ownership/owners/managerTable.ts";
 import { adviseForce } from "./force.ts";
+import { pointToGuide } from "./guides.ts";
 import { getForceOption } from "./tool.ts";
 
 interface PlatformRewriteOptOut {
@@ -44,16 +45,10 @@ const platformOptOuts: readonly PlatformRewriteOptOut[] = [
   },
 ];
 
-/** Advice for platforms whose add-ons are configured outside the object. */
-const addOnAdviceByTrait: ReadonlyMap<ManagerTrait, string> = new Map([
-  [
-    "eks-add-ons",
-    "Set it in the EKS add-on's configuration values instead, or update the add-on with --resolve-conflicts PRESERVE",
-  ],
-  [
-    "openshift-versions",
-    "Use the live value, or mark the object as unmanaged in spec.overrides of the ClusterVersion, which blocks upgrades",
-  ],
+/** The platforms whose add-ons are configured outside the object. That cannot be simulated, so a guide has the steps. */
+const addOnOriginsByTrait: ReadonlyMap<ManagerTrait, string> = new Map([
+  ["eks-add-ons", "An EKS add-on sets it"],
+  ["openshift-versions", "OpenShift's ClusterVersion sets it"],
 ]);
 
 type Owners = readonly Pick<ManagerIdentity, "manager">[];
@@ -74,28 +69,28 @@ export function findOptOutAnnotation(snapshot: Snapshot, owners: Owners): FieldV
 }
 
 /**
- * Advises how to stop a platform from rewriting the object; undefined if no owner is such a platform, or the manifest
- * already opts out.
+ * Advises the annotation that asks a platform to leave the object alone, or points to the guide on add-ons. Undefined if
+ * no owner is such a platform, or the manifest already opts out.
  */
 export function advisePlatformOptOut(snapshot: Snapshot, owners: Owners): Advice | undefined {
   const { applier } = snapshot;
   const optOut = findOptOut(snapshot, owners);
   if (optOut === undefined) {
-    const addOnAdvice = owners.map(({ manager }) => findAddOnAdvice(manager)).find((text) => text !== undefined);
-    return addOnAdvice === undefined ? undefined : { advice: addOnAdvice };
+    const origin = owners.map(({ manager }) => findAddOnOrigin(manager)).find((text) => text !== undefined);
+    return origin === undefined ? undefined : composeAdvice(origin, pointToGuide("field-keeps-changing"));
   }
   const [key, value] = optOut.annotation;
   // The platform still owns its fields after the opt-out, so one forced apply is needed.
   const forceOption = applier.decided && applier.force === false ? getForceOption(snapshot) : undefined;
-  const advice = `To stop ${optOut.platform} from rewriting it, add the annotation ${key}: "${value}"`;
+  const advice = `To ask ${optOut.platform} not to rewrite it, add the annotation ${key}: "${value}"`;
   if (forceOption === undefined) return { advice: `${advice} (${optOut.caveat})` };
   return adviseForce(`${advice} and apply once with ${forceOption} (${optOut.caveat})`);
 }
 
-function findAddOnAdvice(manager: string): string | undefined {
-  return [...addOnAdviceByTrait].find(([trait]) => hasManagerTrait(manager, trait))?.[1];
+function findAddOnOrigin(manager: string): string | undefined {
+  return [...addOnOriginsByTrait].find(([trait]) => hasManagerTrait(manager, trait))?.[1];
 }
 
 export function hasPlatformOptOut(manager: string): boolean {
-  return findAddOnAdvice(manager) !== undefined || platformOptOuts.some(({ trait }) => hasManagerTrait(manager, trait));
+  return findAddOnOrigin(manager) !== undefined || platformOptOuts.some(({ trait }) => hasManagerTrait(manager, trait));
 }

@@ -1,14 +1,10 @@
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { adviseOnDuplicateItem } from "../lists/duplicateItem.ts";
 import { countLiveCopies } from "../lists/lostItem.ts";
-import { planExclusionRetirement } from "../retirement/conflictAdvice.ts";
-import { planFieldExchange } from "../retirement/fieldExchange.ts";
-import { adviseRetirement } from "../retirement/retirementText.ts";
 import type { Rule } from "../rule.ts";
-
-const manualAdvice = "Change both fields in the cluster first, in one kubectl edit";
 
 /**
  * The manifest sets a field that can't be combined with another one, which is still in the live object. Nothing
@@ -21,7 +17,7 @@ const manualAdvice = "Change both fields in the cluster first, in one kubectl ed
  * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's
  * command. Otherwise run the finding's patch once, before the apply. It replaces the other field with yours, or lets a
  * server-side apply do so. If somebody chose the other field, `kubectl ownership resolve` can also write it into your
- * file in place of yours.
+ * file in place of yours. If there is no command, change both fields in the cluster first, in one `kubectl edit`.
  *
  * Every cluster that already has the object needs that patch. A chart that others install can avoid it by keeping
  * `RollingUpdate` with `maxSurge: 0`, though an old pod may then still be stopping when the new one starts.
@@ -43,16 +39,17 @@ export const excludedField: Rule = {
           : `${withVerbSet(formatOwnerNames(snapshot, keepers))} it`;
       const sentField = formatShortFieldPath(path);
       const liveField = formatShortFieldPath(stays);
+      const rows = findRowsOf(snapshot, [{ path }, { path: stays }]);
       if (mayBeRemoved) {
         const detail = `unless the last release had ${liveField}: ${reason}, and ${sentField} can't be combined with it. If the release had it, the upgrade deletes it`;
         report({
           path,
           fields: [path, stays],
-          involvedPaths: [stays],
+          rows,
           verdict: "failsIf",
           severity: "warning",
           detail,
-          advice: "Check with --read-release",
+          missingInput: "release",
           managers: keepers,
         });
         continue;
@@ -76,16 +73,7 @@ export const excludedField: Rule = {
         verdict: "fails",
         detail: `${sentField} can't be combined with ${liveField}, which stays in the cluster (${reason})`,
         managers: keepers,
-        involvedPaths: [stays],
-        advise() {
-          const retirement = planExclusionRetirement(snapshot, path);
-          const cure = retirement && adviseRetirement(snapshot, retirement);
-          if (cure !== undefined) return cure;
-          const command = planFieldExchange(snapshot, [path]);
-          return command === undefined
-            ? { advice: manualAdvice }
-            : { advice: "Patch the live object once, and then apply", adviceWithoutCommand: manualAdvice, command };
-        },
+        rows,
       });
     }
   },

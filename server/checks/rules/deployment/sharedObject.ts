@@ -25,6 +25,7 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * since.
  *
  * If Argo CD or Flux has adopted a release that Helm installed, stop upgrading it with Helm, and don't uninstall it.
+ * Make your change in the files that the new deployer reads.
  *
  * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the
  * annotation must be in the chart: an uninstall ignores one on the live object. If the other unit serves another

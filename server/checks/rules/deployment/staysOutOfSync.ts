@@ -21,7 +21,7 @@ import {
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isSecretData } from "../advice/secrets.ts";
-import type { Rule } from "../rule.ts";
+import type { RowFinding, Rule } from "../rule.ts";
 
 /**
  * The apply succeeds, but the deployer still sees a difference afterwards. An Argo CD Application stays OutOfSync, and
@@ -51,13 +51,13 @@ export const staysOutOfSync: Rule = {
     const consequence = snapshot.policy?.comparison?.consequence;
     if (consequence === undefined) return;
     for (const field of listUnsettledFields(snapshot).slice(0, maxFindings)) {
-      const { detail, ...advice } = explainDifference(snapshot, field);
+      const explanation = explainDifference(snapshot, field);
       const time = compareAsDeployer(snapshot)?.state === "same" ? " after the next sync" : "";
       report({
+        ...explanation,
         path: field.path,
         verdict: "unsettled",
-        detail: `${consequence}${time}: ${detail}`,
-        ...advice,
+        detail: `${consequence}${time}: ${explanation.detail}`,
         managers: field.managers,
         consequence,
       });
@@ -85,7 +85,9 @@ export const staysOutOfSync: Rule = {
 
 const maxFindings = 20;
 
-function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<FindingStatement, "verdict"> {
+type Explanation = Omit<FindingStatement, "verdict"> | Pick<RowFinding, "detail" | "rows">;
+
+function explainDifference(snapshot: Snapshot, field: UnsettledField): Explanation {
   const { path, cause, differences, managers } = field;
   const name = formatShortFieldPath(path);
   const written = valueAtPath(snapshot.object.value, path, snapshot.kind.type);
@@ -128,6 +130,8 @@ function explainDifference(snapshot: Snapshot, field: UnsettledField): Omit<Find
     case "rewritten":
       return {
         detail: `${formatOwnerNames(snapshot, managers)} keeps writing ${name}${describeValues(snapshot, field)}`,
+        // This says nothing of what the apply does to the field, so it covers no row. It has the field's choices.
+        rows: [],
       };
   }
 }

@@ -4,6 +4,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
 import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   findValidationErrors,
   getValidationErrorPath,
@@ -11,6 +12,7 @@ import {
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -27,37 +29,45 @@ import type { Rule } from "../rule.ts";
 export const lostItem: Rule = {
   code: "lost-item",
   severity: "warning",
-  check(snapshot, { result }, report) {
-    const { applier, live, kind, object } = snapshot;
-    if (!applier.decided || applier.with === "server-side" || live.state !== "live" || result === undefined) return;
-    if (kind.schemaSource === "deduced") return;
-    // Treat duplicate items as already reported, since the duplicate-item rule covers them.
-    const reportedPaths = findValidationErrors(snapshot)
-      .filter((validationError) => validationError.kind === "duplicate")
-      .map((validationError) => getValidationErrorPath(validationError));
-    for (const { path } of listLedgerRows(snapshot).filter(
-      (row) => row.written !== undefined && row.result === undefined && row.ordinal === 0,
-    )) {
-      const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;
-      // If the whole list is lost, report its items.
-      const isWholeListLost = path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key";
-      const itemPath = path.slice(0, existingDepth + (isWholeListLost ? 2 : 1));
-      if (
-        itemPath.at(-1)?.kind !== "key" ||
-        reportedPaths.some((reportedPath) => equalPaths(reportedPath, itemPath)) ||
-        hasPlaceholderAtOrBelow(object, itemPath, kind.type)
-      )
-        continue;
-      reportedPaths.push(itemPath);
+  check(snapshot, _prediction, report) {
+    for (const path of listLostItems(snapshot))
       report({
-        path: itemPath,
-        rows: findRowsOf(snapshot, [{ path: itemPath }]),
+        path,
+        rows: findRowsOf(snapshot, [{ path }]),
         verdict: "changes",
-        detail: `lose ${formatShortFieldPath(itemPath)}: ${describeLiveDuplicate(snapshot, itemPath)}${describeMergeKey(snapshot, itemPath)}`,
+        detail: `lose ${formatShortFieldPath(path)}: ${describeLiveDuplicate(snapshot, path)}${describeMergeKey(snapshot, path)}`,
       });
-    }
   },
 };
+
+export function isItemLostByPatch(snapshot: Snapshot, path: FieldPath): boolean {
+  return listLostItems(snapshot).some((itemPath) => equalPaths(itemPath, path));
+}
+
+/** Joins the rows that the file has, and the result of a patch lacks, into their list items. */
+const listLostItems = memoize((snapshot: Snapshot): readonly FieldPath[] => {
+  const { applier, kind, object } = snapshot;
+  const { result } = predict(snapshot);
+  if (!applier.decided || applier.with === "server-side" || result === undefined || kind.schemaSource === "deduced")
+    return [];
+  // The duplicate-item rule covers an item that the file has twice.
+  const duplicatePaths = findValidationErrors(snapshot)
+    .filter((validationError) => validationError.kind === "duplicate")
+    .map((validationError) => getValidationErrorPath(validationError));
+  const itemPaths: FieldPath[] = [];
+  for (const { path } of listLedgerRows(snapshot).filter(
+    (row) => row.written !== undefined && row.result === undefined && row.ordinal === 0,
+  )) {
+    const existingDepth = findExistingPathPrefix(result.object, path, kind.type).length;
+    // If the whole list is lost, report its items.
+    const isWholeListLost = path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key";
+    const itemPath = path.slice(0, existingDepth + (isWholeListLost ? 2 : 1));
+    const isListed = [...duplicatePaths, ...itemPaths].some((other) => equalPaths(other, itemPath));
+    if (itemPath.at(-1)?.kind === "key" && !isListed && !hasPlaceholderAtOrBelow(object, itemPath, kind.type))
+      itemPaths.push(itemPath);
+  }
+  return itemPaths;
+});
 
 /**
  * Mentions that the live list has the item more than once, since a patch that deletes one copy deletes them all.

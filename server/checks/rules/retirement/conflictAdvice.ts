@@ -1,7 +1,6 @@
 /**
  * Plans the retirement of a former deployer's managedFields entries when they make an apply fail. That happens if the
- * former deployer owns a conflicting field, a field that is mutually exclusive with a field of the manifest, or the
- * rest of a list item that the user removed.
+ * former deployer owns a conflicting field, or the rest of a list item that the user removed.
  */
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -13,7 +12,7 @@ import { findConflict } from "../../../../shared/ownership/prediction/contestedF
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
-import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
+import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { isRetirable, planRetirement, type Retirement } from "./planRetirement.ts";
 
 /**
@@ -30,30 +29,18 @@ export function planConflictRetirement(snapshot: Snapshot, { path, managers }: F
 }
 
 /**
- * Plans a retirement for the case that a former deployer owns a live field that is mutually exclusive with the
- * manifest's field at `path`. After the retirement, the next apply deletes the live field. Returns undefined if no
- * retirement achieves that.
- */
-export function planExclusionRetirement(snapshot: Snapshot, path: FieldPath): Retirement | undefined {
-  const findPair = (state: Snapshot) => findExclusiveFieldPairs(state).find((pair) => equalPaths(pair.path, path));
-  const formerEntries = findPair(snapshot)?.keepers.filter((entry) => isRetirable(snapshot, entry)) ?? [];
-  if (formerEntries.length === 0) return undefined;
-  const retirement = planRetirement(snapshot, formerEntries);
-  // Only a merge of entries works. A `remove` step would delete the live field before the apply, leaving the object
-  // with neither field.
-  return retirement.step?.method === "merge" && findPair(retirement.step.after) === undefined ? retirement : undefined;
-}
-
-/**
- * Finds a list item or map that contains `path` and that the apply removes only in part: the applier's fields are
- * removed, but another manager's fields keep it in the live object.
+ * Finds a list item or map that the apply removes only in part, so that it lacks its required field at `path`: the
+ * applier's fields are removed, but another manager's fields keep it in the live object.
  */
 export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
+  const whole = getManifestCompleteness(snapshot) === "unknown" ? assumeCompleteManifest(snapshot) : snapshot;
+  const isMissing = (state: Snapshot): boolean =>
+    findInvalidFields(state).some((invalid) => invalid.problem.kind === "missing" && equalPaths(invalid.path, path));
+  if (!isMissing(snapshot) && !isMissing(whole)) return undefined;
   const containsPath = (item: { readonly path: FieldPath }): boolean =>
     item.path.length < path.length && isAtOrBelow(path, item.path);
   const leftover = findLeftovers(snapshot).find((candidate) => candidate.fate === "stays" && containsPath(candidate));
   if (leftover !== undefined) return leftover;
-  const whole = getManifestCompleteness(snapshot) === "unknown" ? assumeCompleteManifest(snapshot) : snapshot;
   const kept = findDroppedFields(whole).keptByOtherOwners.find(containsPath);
   const [owner, ...otherHolders] = kept?.remainingOwners ?? [];
   return kept && owner && { path: kept.path, live: kept.live, role: "co-owner", owner, otherHolders, fate: "stays" };

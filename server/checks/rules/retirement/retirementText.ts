@@ -4,7 +4,7 @@
  */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import type { Advice, AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import type { Advice, AdvisedCommand, GuidePage } from "../../../../shared/ownership/model/finding.ts";
 import type { RetirableUnit, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isBookkeepingField, isDeployerMetadata } from "../../../../shared/ownership/owners/deployers.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
@@ -15,7 +15,7 @@ import { buildPatchCommand, composeCommandLine } from "../../../../shared/owners
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { capitalize, formatCount, formatList, pluralize, truncate } from "../../../../shared/util/text.ts";
 import { isChartCrdInstaller } from "../advice/chartCrds.ts";
-import { pointToGuide } from "../advice/guides.ts";
+import { nameGuide } from "../advice/guides.ts";
 import type { Consequence } from "../consequences/consequences.ts";
 import type { Retirement, RetirementStep } from "./planRetirement.ts";
 
@@ -76,7 +76,7 @@ export function adviseRetirement(snapshot: Snapshot, retirement: Retirement): Ad
   else sentences.push(...activeUnits.map(describeFirstStep), `Then ${action}`);
   const command = getCommandBuilder(snapshot)(retirement);
   if (command === undefined) sentences.push("kubectl ownership migrate --retire writes the script for that");
-  return { advice: sentences.join(". "), command };
+  return { advice: sentences.join(". "), guide: activeUnits.length > 0 ? firstStepGuide : undefined, command };
 }
 
 function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): boolean {
@@ -237,11 +237,13 @@ function listOtherUnits(snapshot: Snapshot, { entries }: Retirement): readonly R
 
 const toolsWithState: readonly string[] = ["Terraform", "Pulumi"];
 
+const firstStepGuide: GuidePage = "move-between-tools";
+
 function describeFirstStep({ name, presence }: RetirableUnit): string {
   const condition = {
     lists: `${capitalize(name)} still lists this object. First`,
     exists: `${capitalize(name)} is still installed. If it lists this object, first`,
     unknown: `If ${name} still lists this object, first`,
   }[presence];
-  return `${condition} make it let go without deleting the object: do not uninstall or prune it. ${pointToGuide("move-between-tools")}`;
+  return `${condition} make it let go without deleting the object: do not uninstall or prune it. ${nameGuide(firstStepGuide)}`;
 }

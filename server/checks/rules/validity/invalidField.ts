@@ -1,6 +1,6 @@
 import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../../../shared/fieldpath/value.ts";
-import type { Advice, FindingStatement } from "../../../../shared/ownership/model/finding.ts";
+import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { isApplyEntryOf, isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
@@ -9,6 +9,7 @@ import {
   getManifestCompleteness,
 } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findDroppedFields, findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import type { InvalidField } from "../../../../shared/ownership/refusals/validation/model.ts";
@@ -21,11 +22,8 @@ import {
 import type { ConstraintViolation } from "../../../../shared/schema/bounds.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { planLeftoverRetirement } from "../removals/leftBehind.ts";
 import { findHalfRemovedItem } from "../retirement/conflictAdvice.ts";
-import { planLiveRemoval } from "../retirement/liveRemoval.ts";
-import { adviseRetirement } from "../retirement/retirementText.ts";
-import type { PlainFinding, Rule } from "../rule.ts";
+import type { RowFinding, Rule } from "../rule.ts";
 import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKeys.ts";
 
 /**
@@ -81,7 +79,7 @@ export const invalidField: Rule = {
  * A manifest that may be partial is not blamed for a missing field, since its deployer may add that. But an item that
  * the deployer applied before and that the file now lacks was more likely removed.
  */
-function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (finding: PlainFinding) => void): void {
+function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (finding: RowFinding) => void): void {
   const { applier } = snapshot;
   if (!applier.decided || getManifestCompleteness(snapshot) !== "unknown") return;
   const whole = assumeCompleteManifest(snapshot);
@@ -90,31 +88,27 @@ function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (findi
     const explanation = explainHalfRemovedItem(whole, violation);
     if (explanation === undefined) continue;
     const detail = `if this file is all that ${applier.manager} applies: ${explanation.detail}`;
-    report({ ...explanation, path: violation.path, severity: "warning", verdict: "failsIf", detail });
+    const rows = findRowsOf(snapshot, explanation.rows);
+    report({ ...explanation, rows, path: violation.path, severity: "warning", verdict: "failsIf", detail });
   }
 }
 
 /**
  * Explains a required field that is missing because the user removed a whole list item while another manager keeps a
- * part of it. Adding the field would undo the removal, so the advice is to remove that part too.
+ * part of it. Adding the field would undo the removal, so the choices are those of a dispute.
  */
 function explainHalfRemovedItem(
   snapshot: Snapshot,
-  { path, problem }: InvalidField,
-): (Pick<PlainFinding, "detail" | "managers" | "involvedPaths"> & Advice) | undefined {
-  const item = problem.kind === "missing" ? findHalfRemovedItem(snapshot, path) : undefined;
+  { path }: InvalidField,
+): Pick<RowFinding, "detail" | "managers" | "rows"> | undefined {
+  const item = findHalfRemovedItem(snapshot, path);
   if (item === undefined) return undefined;
   const itemName = formatShortFieldPath(item.path);
   const ownerName = getManagerDisplayName(item.owner, snapshot.names);
-  const cure =
-    item.role === "hand" || item.role === "co-owner"
-      ? { advice: `First remove ${itemName} from the live object`, command: planLiveRemoval(snapshot, [item]) }
-      : adviseRetirement(snapshot, planLeftoverRetirement(snapshot, [item]));
   return {
     detail: `the entry of ${ownerName} keeps ${itemName}, and the apply removes its required ${formatShortFieldPath(path.slice(item.path.length))}`,
     managers: [item.owner],
-    involvedPaths: [item.path],
-    ...(cure ?? { advice: `First remove ${itemName} with kubectl edit` }),
+    rows: findRowsOf(snapshot, [item]),
   };
 }
 

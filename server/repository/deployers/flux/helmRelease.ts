@@ -41,7 +41,7 @@ import {
 } from "./controller.ts";
 import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
-import { createIgnoreList, describeIgnoreTarget, selectIgnoredFields } from "./ignoreRules.ts";
+import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { fluxInputs } from "./inputs.ts";
 import { decideRelease } from "./releaseDecision.ts";
 import { runRelease } from "./releaseRun.ts";
@@ -205,9 +205,6 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
       takeOwnership: "Remove disableTakeOwnership from the HelmRelease",
       createNamespace: "Set install.createNamespace: true in the HelmRelease",
       serverSideOption: "upgrade.serverSideApply: enabled",
-      ignoreDrift: correctsDrift
-        ? `add it to driftDetection.ignore of the HelmRelease (${describeIgnoreTarget(request)})`
-        : undefined,
     },
     unmodelled: [
       ...(correctsDrift && !areAllRulesEvaluated && method === "helm3"

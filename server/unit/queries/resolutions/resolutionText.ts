@@ -90,10 +90,15 @@ export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Res
 }
 
 /** What a resolution costs besides the changes of its apply. */
-export function describeCaveats({ dropsEdit, nextApply, laterEdit }: Resolution): readonly string[] {
+export function describeCaveats({
+  dropsEdit,
+  nextApply,
+  isAgainstSingleWrite,
+  laterEdit,
+}: Resolution): readonly string[] {
   const remarks = [
     dropsEdit ? droppedEditWords.remark : undefined,
-    remarksByNextApply[nextApply],
+    isAgainstSingleWrite ? undefined : remarksByNextApply[nextApply],
     remarksByLaterEdit[laterEdit],
   ];
   return remarks.filter((remark) => remark !== undefined);

@@ -1,8 +1,8 @@
 /**
  * Simulates the possible resolutions of one disputed field. Invariants: a resolution that fails its simulation is
- * neither listed nor mentioned in the advice, which may however point untried to a chart's values, or to an ignore rule
- * in another repository. A resolution is not recommended if it destroys another manager's data, or if its edit changes
- * more than the disputed field.
+ * neither listed nor mentioned in the advice. Advice that points to a chart's values, or to an ignore rule in another
+ * repository, is simulated on the object alone. A resolution is not recommended if it destroys another manager's data,
+ * or if its edit changes more than the disputed field.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -21,8 +21,10 @@ import {
   findAdoption,
   listDisputeHunks,
   listProposals,
+  looksLikeSingleWrite,
   orderIntents,
   selectAdvisedIntents,
+  simulateOnObject,
 } from "../../../checks/resolutions/public.ts";
 import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
 import { canAdviseValuesUntried } from "../../builds/fixes/valuesAdvice.ts";
@@ -119,15 +121,40 @@ export async function resolveDispute(
   });
   // A take-over can replace a premature force. Otherwise the advice stays, and `withSafeAdvice` says to wait.
   const risky = [...listRisky(), ...(recommended === undefined ? [] : prematureIntents)];
-  const advisedFailures = new Map(
-    [...failures].filter(([intent]) => intent !== "leave" || !needsRuleElsewhere(target)),
-  );
-  const advised = adviseAgain(target, passed, { failures: advisedFailures, risky });
+  const advised = adviseAgain(target, passed, judgeUnwrittenIntents(target, passed, { failures, risky }));
   return {
     target,
     finding: { ...advised, dispute: report, contested: contested && offers && { ...contested, offers } },
     choice,
   };
+}
+
+interface IntentLimits {
+  readonly failures: ReadonlyMap<Intent, string>;
+  readonly risky: readonly Intent[];
+}
+
+/** Adds the limits of the intents that the advice may name although no edit was written for them. */
+function judgeUnwrittenIntents(
+  target: UnitDispute,
+  passed: ReadonlyMap<Intent, PassedProposal>,
+  limits: IntentLimits,
+): IntentLimits {
+  const { dispute } = target;
+  const failures = new Map(limits.failures);
+  const risky = [...limits.risky];
+  const unwritten: Intent[] = needsRuleElsewhere(target) ? ["leave"] : [];
+  if (!passed.has("take-theirs") && !failures.has("take-theirs")) unwritten.push("take-theirs");
+  for (const intent of unwritten) {
+    failures.delete(intent);
+    const [proposal] = listProposals(dispute, intent);
+    if (proposal === undefined || !selectAdvisedIntents(dispute, { failures, risky }).intents.includes(intent))
+      continue;
+    const outcome = simulateOnObject(dispute, proposal);
+    if ("failure" in outcome) failures.set(intent, outcome.failure);
+    else if (outcome.failsLedger) risky.push(intent);
+  }
+  return { failures, risky };
 }
 
 function pointsToChartValues({ object, dispute, finding }: UnitDispute): boolean {
@@ -158,10 +185,7 @@ async function tryIntent(
   intent: Intent,
   earlier: Steps | undefined,
 ): Promise<PassedProposal | SimulationFailure> {
-  if (intent === "leave" && needsRuleElsewhere(target)) {
-    const advice = adviseOnIgnoreRule(target.dispute.snapshot, target.dispute.field.path);
-    return { failure: `the object that deploys it is not in this repository. ${advice}` };
-  }
+  if (intent === "leave" && needsRuleElsewhere(target)) return explainRuleElsewhere(target.dispute);
   let firstFailure: SimulationFailure | undefined;
   for (const proposal of listProposals(target.dispute, intent)) {
     const trial = await tryChoices(objects, [{ ...target, proposal }], false, earlier);
@@ -169,6 +193,13 @@ async function tryIntent(
     else if (trial.choices[0] !== undefined) return { choice: trial.choices[0], trial };
   }
   return firstFailure ?? { failure: "the result of the apply is not known" };
+}
+
+function explainRuleElsewhere(dispute: Dispute): SimulationFailure {
+  const outcome = simulateOnObject(dispute, { intent: "leave", leaving: "ignore-rule" });
+  if ("failure" in outcome) return outcome;
+  const advice = adviseOnIgnoreRule(dispute.snapshot, dispute.field.path);
+  return { failure: `the object that deploys it is not in this repository. ${advice}` };
 }
 
 function isSafeToRecommend(result: PassedProposal): boolean {
@@ -205,6 +236,7 @@ function toResolution(
     coupledPaths,
     deletedPaths,
     nextApply,
+    isAgainstSingleWrite: looksLikeSingleWrite(dispute),
     laterEdit,
     otherConflicts,
   };
@@ -241,7 +273,7 @@ function describeDispute(
 function adviseAgain(
   { object, dispute, finding }: UnitDispute,
   passed: ReadonlyMap<Intent, PassedProposal>,
-  { failures, risky }: { readonly failures: ReadonlyMap<Intent, string>; readonly risky: readonly Intent[] },
+  { failures, risky }: IntentLimits,
 ): ObjectFinding<PlanFinding> {
   const { build, file } = object.scope;
   const needsInstruction = build === undefined ? isGeneratedFile(file.text) : build.release !== undefined;

@@ -1,6 +1,5 @@
 import type { Intent } from "../../../../shared/intents.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { mayBeDisputed } from "../../../checks/resolutions/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
@@ -32,7 +31,7 @@ export async function resolveUnit(
   request: ResolutionRequest,
 ): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
-  const disputeCount = findings.filter(mayBeDisputed).length;
+  const disputeCount = findings.filter(({ isDisputed }) => isDisputed).length;
   if (disputeCount === 0) return { complete: (object) => object, recipe: undefined };
   const objects = listUnitObjects(scopes);
   const diffsByFinding = buildDiffsByFinding(objects);

@@ -6,7 +6,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Dispute, Proposal } from "../../../checks/resolutions/public.ts";
-import { findDispute, listProposals, mayBeDisputed } from "../../../checks/resolutions/public.ts";
+import { findDispute, listProposals } from "../../../checks/resolutions/public.ts";
 import { findOpenConflict, type OpenConflict } from "../../../checks/rules/public.ts";
 import { getObjectId } from "../../../repository/deployers/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
@@ -97,7 +97,7 @@ export function getSnapshot({ scope, located }: UnitObject): Snapshot | undefine
 }
 
 export function listDisputes(object: UnitObject): readonly UnitDispute[] {
-  const findings = object.planned.findings.filter(mayBeDisputed);
+  const findings = object.planned.findings.filter(({ isDisputed }) => isDisputed);
   const snapshot = findings.length === 0 ? undefined : getSnapshot(object);
   // Report no dispute against a simulated base (`--base`): its managedFields are made up, not read from a cluster.
   if (snapshot === undefined || isSimulated(snapshot.live)) return [];

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
-import { findDispute } from "../../../../server/checks/resolutions/dispute.ts";
+import { findDispute, findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
 import { listProposals } from "../../../../server/checks/resolutions/proposals.ts";
 import { recommendIntent } from "../../../../server/checks/resolutions/recommendation.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
@@ -191,9 +191,7 @@ test("a controller's field is not left to it while a commit may hold an edit tha
       removesLines: () => false,
     };
     const snapshot = { ...written, live: { ...live, live: { ...live.live, managedFields } }, committed: () => history };
-    const dispute =
-      findDispute(snapshot, { code: "apply-conflict", path: fieldPath("spec", "serviceAccountName") }) ??
-      expect.unreachable();
+    const dispute = findDisputeAt(snapshot, fieldPath("spec", "serviceAccountName")) ?? expect.unreachable();
     return recommendIntent(dispute, () => true);
   };
   expect(recommend(written.object.value)).toBe("leave");

@@ -130,7 +130,12 @@ test("a map that its controller has replaced is removed from the file", () => {
 });
 
 test.each([
-  ["helm-controller", helmRelease, "{app: web-primary}", "to leave it to Flagger, and add it to driftDetection.ignore"],
+  [
+    "helm-controller",
+    helmRelease,
+    "{app: web-primary}",
+    "to leave it to Flagger. Until the next upgrade, drift correction still resets it",
+  ],
   [
     "helm-controller",
     helmRelease,

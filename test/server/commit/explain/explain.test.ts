@@ -117,7 +117,7 @@ test("an error about a field that only the live object has leads to the field th
     "The Deployment \"web\" is invalid: spec.strategy.rollingUpdate: Forbidden: may not be specified when strategy `type` is 'Recreate'";
   const { stdout } = await cli("explain -f web.yaml --live live", { cwd, stdin });
   expect(stdout).toMatch(
-    /cannot be combined with another field\n {2}at web\.yaml:9 .*\n {2}help: Patch the live object once.* run `kubectl patch/,
+    /cannot be combined with another field\n {2}at web\.yaml:9 .*\n {2}help: To keep your value, patch the live object once.* run `kubectl patch/,
   );
 });
 

@@ -1,8 +1,5 @@
-/** The review has every change that an apply undoes, and every edit that does not arrive. */
-import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { CodeLensRequest } from "vscode-languageserver";
-import { differenceCodes } from "../../../../server/unit/queries/unowned/reviewNotices.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { live, manifest, printLive } from "../../../support/resolve.ts";
 import { chooseInReview, requestReview } from "../../../support/review.ts";
@@ -114,6 +111,7 @@ test("a field that was added by hand and stays is folded, and leaves the tick", 
   expect(review.caution).toBeUndefined();
 });
 
-test("the codes of the notices are those of rules", () => {
-  expect(differenceCodes.filter((code) => !existsSync(`docs/rules/${code}.md`))).toEqual([]);
+test("a removal that stays has its guide", async () => {
+  const { editor, uri } = await open(settings, "data:\n  mode: plain # @ci\n  old: x # @ci @tuner\n");
+  expect((await requestReview(editor, { uri })).rows).toMatchObject([{ name: "data.old", guide: "rules/keeps-field" }]);
 });

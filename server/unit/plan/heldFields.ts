@@ -10,6 +10,7 @@ import { predictObjectAfterApply } from "../../../shared/ownership/prediction/pr
 import { formatOwnerNames } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { HeldFields } from "../types/plannedObject.ts";
+
 export function listHeldFields(snapshot: Snapshot): readonly HeldFields[] {
   if (predictObjectAfterApply(snapshot) === undefined) return [];
   const rows = listLedgerRows(snapshot).filter(

@@ -1,0 +1,11 @@
+/** Says where the guides are installed, since a finding names its guide by a path that is the same on every machine. */
+
+import { listFindings } from "../../unit/plan/public.ts";
+import type { CliEnvironment, PlanRun } from "../model.ts";
+
+/** Empty unless a printed finding names a guide. A log gets no note, since its reader is on another machine. */
+export function locateGuides({ plans }: PlanRun, { isStdoutTerminal, findDocs }: CliEnvironment): readonly string[] {
+  const namesGuide = listFindings(plans).some(({ guide, severity }) => guide !== undefined && severity !== "hint");
+  const folder = isStdoutTerminal && namesGuide ? findDocs?.() : undefined;
+  return folder === undefined ? [] : [`note: the guides are in ${folder}`];
+}
