@@ -36,7 +36,7 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
-import { combineRequests, hasRowNeedingHistory, needsBase, requestHistory } from "./historyRequests.ts";
+import { combineRequests, requestHistory, requestNeededHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
   buildSnapshot,
@@ -236,13 +236,10 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
     );
     const findingsByIndex = groupBy(findings, ({ objectIndex }) => objectIndex);
-    const historyRequest = requestHistory(
-      objectSnapshots.flatMap((snapshot, objectIndex) => {
-        if (snapshot === undefined) return [];
-        const ownFindings = findingsByIndex.get(objectIndex) ?? [];
-        return ownFindings.some(({ finding }) => needsBase(snapshot, finding)) || hasRowNeedingHistory(snapshot)
-          ? snapshot
-          : [];
+    const historyRequest = combineRequests(
+      objectSnapshots.map((snapshot, objectIndex) => {
+        const ownFindings = (findingsByIndex.get(objectIndex) ?? []).map(({ finding }) => finding);
+        return snapshot && requestNeededHistory(snapshot, ownFindings);
       }),
     );
     const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };

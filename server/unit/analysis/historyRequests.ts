@@ -22,22 +22,46 @@ import {
 import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf, getWrittenObject, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { isLeftToItsWriter, mayHaveOnlyCopied } from "../../checks/rules/public.ts";
 
+/** Returns the Git history that an object's rows and findings need. Undefined if they need none. */
+export function requestNeededHistory(snapshot: Snapshot, findings: readonly Finding[]): HistoryRequest | undefined {
+  if (findings.some((finding) => needsBase(snapshot, finding))) return requestHistory([snapshot]);
+  const rows = listRowsNeedingHistory(snapshot);
+  const request = rows.length === 0 ? undefined : requestHistory([snapshot]);
+  const mayOnlyBeRemovals = rows.every(({ written, isChanged }) => written === undefined && !isChanged);
+  return request && mayOnlyBeRemovals
+    ? { ...request, fieldWords: rows.map((row) => findLongestMissingWord(snapshot, row)) }
+    : request;
+}
+
 /** Whether a finding's choices, or its words about a value of the file, depend on what the user changed. */
-export function needsBase(snapshot: Snapshot, finding: Finding): boolean {
+function needsBase(snapshot: Snapshot, finding: Finding): boolean {
   if (finding.isDisputed) return true;
   return finding.isAboutRows === true && findRowsOf(snapshot, [finding]).some(({ written }) => written !== undefined);
 }
 
-/** Whether the outcome of one of the object's rows depends on the file's earlier versions. */
-export function hasRowNeedingHistory(snapshot: Snapshot): boolean {
-  if (isSimulated(snapshot.live)) return false;
-  return listLedgerRows(snapshot).some(
+/** The rows whose outcome depends on the file's earlier versions. */
+function listRowsNeedingHistory(snapshot: Snapshot): readonly LedgerRow[] {
+  if (isSimulated(snapshot.live)) return [];
+  return listLedgerRows(snapshot).filter(
     (row) =>
       (row.isChanged ? !isPlainEdit(snapshot, row) : mayBeLostEdit(snapshot, row)) && !isRowInDoubt(snapshot, row),
   );
+}
+
+/**
+ * A word that any text with the row's field contains. It is taken from the first key that the file lacks, since the
+ * server may have filled in those below it. Empty if there is none, as for a list item, whose keys may be defaults.
+ */
+function findLongestMissingWord({ object, kind }: Snapshot, { path }: LedgerRow): string {
+  const element = path[findExistingPathPrefix(getWrittenObject(object), path, kind.type).length];
+  // A Secret's `data` may have been spelled `stringData`.
+  if (element?.kind !== "field" || object.kind === "Secret") return "";
+  const words = element.name.match(/\w+/g) ?? [];
+  return words.reduce((longest, word) => (word.length > longest.length ? word : longest), "");
 }
 
 /** Whether the versions at hand show that the user only replaces their own value, or adds a field, and that it arrives. */
@@ -123,5 +147,8 @@ export function combineRequests(requests: readonly (HistoryRequest | undefined)[
   return {
     versions: [...new Set(present.flatMap(({ versions }) => versions))],
     origins: [...new Set(present.flatMap(({ origins }) => origins))],
+    ...(present.every(({ fieldWords }) => fieldWords !== undefined) && {
+      fieldWords: [...new Set(present.flatMap(({ fieldWords = [] }) => fieldWords))],
+    }),
   };
 }

@@ -57,6 +57,8 @@ interface Entry {
   readonly objectsByTexts: Map<string, CommittedObjects>;
   /** The value of `expiryCount` when the commits were last listed. */
   listedAt: number | undefined;
+  /** The words that no commit of the file has, with the value of `expiryCount` when that was found. */
+  unusedWords: { readonly words: ReadonlySet<string>; readonly foundAt: number } | undefined;
   pendingRead: Promise<void> | undefined;
 }
 
@@ -82,6 +84,7 @@ export function createCommitStore({
     published: graph.input<Reading | undefined>(undefined),
     objectsByTexts: new Map(),
     listedAt: undefined,
+    unusedWords: undefined,
     pendingRead: undefined,
   });
   const getFileEntry = memoize((_: OpenFile) => createEntry());
@@ -95,16 +98,34 @@ export function createCommitStore({
     return unitId === undefined ? getFileEntry(file) : getOrCompute(entriesByUnit, unitId, createEntry);
   }
 
-  function lacks(file: OpenFile, { versions, origins }: HistoryRequest): boolean {
+  function lacks(file: OpenFile, { versions, origins, fieldWords }: HistoryRequest): boolean {
     if (!config.get().trusted) return false;
-    const { listedAt, published } = getEntry(file);
-    if (listedAt !== expiryCount) return true;
+    const { listedAt, published, unusedWords } = getEntry(file);
+    if (listedAt !== expiryCount)
+      return unusedWords?.foundAt !== expiryCount || !fieldWords?.every((word) => unusedWords.words.has(word));
     const reading = published.get();
     if (reading === undefined) return false;
     return (
       versions.some((id) => !reading.objectsByCommit.has(id)) ||
       origins.some((id) => !reading.removesLinesByCommit.has(id))
     );
+  }
+
+  function getReader(root: string): HistoryReader {
+    const options = { roots: config.get().folders.map(({ path }) => path), env: process.env };
+    return getOrCompute(getReadersByRoot(files), root, () => createHistoryReader(root, options));
+  }
+
+  /**
+   * Whether a search of a plain file's commits shows that it never had the requested fields. Most live objects have
+   * fields that their files lack, and the search is much cheaper than to parse each version and check the file again.
+   */
+  async function provesFieldsUnused(file: OpenFile, { fieldWords }: HistoryRequest): Promise<boolean> {
+    const { path: filePath, rendered, text } = file;
+    if (fieldWords === undefined || filePath === undefined || rendered !== undefined) return false;
+    if (getEntry(file).listedAt !== undefined || fieldWords.some((word) => text.includes(word))) return false;
+    const root = createFileSource(documentCache, file)?.root;
+    return root !== undefined && !(await getReader(root).mentionsAny(filePath, fieldWords));
   }
 
   async function startReading(
@@ -119,9 +140,7 @@ export function createCommitStore({
         ? createFileSource(documentCache, file)
         : build && createUnitSource(build, objectsByTexts);
     if (source === undefined) return undefined;
-    const options = { roots: config.get().folders.map(({ path }) => path), env: process.env };
-    const reader = getOrCompute(getReadersByRoot(files), source.root, () => createHistoryReader(source.root, options));
-    const git = await reader.open([...source.texts.keys()]);
+    const git = await getReader(source.root).open([...source.texts.keys()]);
     if (git === undefined) return undefined;
     const listedIds = git.commits.map(({ id }) => id);
     const [lastId = ""] = listedIds;
@@ -149,6 +168,12 @@ export function createCommitStore({
     const known = entry.listedAt === startedAt ? entry.published.get() : undefined;
     let reading: Reading | undefined;
     try {
+      if (await provesFieldsUnused(file, request)) {
+        const earlierWords = entry.unusedWords?.foundAt === startedAt ? entry.unusedWords.words : [];
+        entry.unusedWords = { words: new Set([...earlierWords, ...(request.fieldWords ?? [])]), foundAt: startedAt };
+        entry.pendingRead = undefined;
+        return;
+      }
       reading = await (known === undefined ? startReading(file, request, build) : continueReading(known, request));
     } catch (error) {
       log(

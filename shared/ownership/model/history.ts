@@ -62,4 +62,9 @@ export interface HistoryRequest {
   readonly versions: readonly string[];
   /** The commits for which `CommitHistory.removesLines` is needed. */
   readonly origins: readonly string[];
+  /**
+   * Set if the history is needed only to tell whether the user has removed some fields. It has one word of each, such
+   * as its key. A plain file whose commits have none of these words never had the fields.
+   */
+  readonly fieldWords?: readonly string[];
 }

@@ -26,6 +26,13 @@ export interface HistoryReader {
    * Lists the commits that changed any of the files. Undefined if there are none, or git cannot read the repository.
    */
   open(files: readonly string[]): Promise<GitHistory | undefined>;
+  /** Whether the file has one of the words in a commit that `open` lists. True if a commit cannot be read. */
+  mentionsAny(file: string, words: readonly string[]): Promise<boolean>;
+}
+
+interface FileCommits {
+  readonly namesByFile: ReadonlyMap<string, string>;
+  readonly listed: readonly ListedCommit[];
 }
 
 /** Whether a commit of the current branch has been merged into the default branch. */
@@ -41,7 +48,7 @@ const commitIdPattern = /^[\da-f]{40,64}$/;
 
 export function createHistoryReader(root: string, options: Pick<GitOptions, "roots" | "env">): HistoryReader {
   const git = findLocalGit(root, { ...options, ...gitLimits });
-  if (git === undefined) return { open: async () => undefined };
+  if (git === undefined) return { open: async () => undefined, mentionsAny: async () => false };
   // Request one commit more than `maxCommits`, to find out whether older commits exist.
   const listLastCommits = createBatchQueue({
     runAlone: (names: readonly string[]) => listCommits(git, names, maxCommits + 1),
@@ -58,11 +65,25 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
   });
   let mergeCheck: Promise<MergeCheck> | undefined;
 
+  async function listCommitsOfFiles(files: readonly string[]): Promise<FileCommits> {
+    const namesByFile = new Map(files.map((file) => [file, toSlashes(path.relative(root, file))]));
+    const isListable = files.length > 0 && !files.some((file) => /[\r\n]/.test(file));
+    return { namesByFile, listed: (isListable ? await listLastCommits([...namesByFile.values()]) : undefined) ?? [] };
+  }
+
   return {
+    async mentionsAny(file, words) {
+      const { namesByFile, listed } = await listCommitsOfFiles([file]);
+      if (listed.length === 0) return false;
+      const commitIds = listed.slice(0, maxCommits).map(({ id }) => id);
+      const textsByCommit = await readTexts(git, readObjects, namesByFile, commitIds);
+      return commitIds.some((id) => {
+        const text = textsByCommit.get(id)?.get(file);
+        return text === undefined || words.some((word) => text.includes(word));
+      });
+    },
     async open(files) {
-      if (files.length === 0 || files.some((file) => /[\r\n]/.test(file))) return undefined;
-      const namesByFile = new Map(files.map((file) => [file, toSlashes(path.relative(root, file))]));
-      const listed = (await listLastCommits([...namesByFile.values()])) ?? [];
+      const { namesByFile, listed } = await listCommitsOfFiles(files);
       if (listed.length === 0) return undefined;
       const isShallow = listed.some(({ isGrafted }) => isGrafted);
       // A shallow clone lacks the merge base with the default branch, so no commit counts as merged there. If the only

@@ -8,7 +8,7 @@ import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, union } from "../../../fieldpath/set.ts";
 import type { Value } from "../../../fieldpath/value.ts";
-import { asMap, withEntry } from "../../../fieldpath/value.ts";
+import { asMap, isList, isMap, withEntry } from "../../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
 import { withDefaults } from "../../model/defaults.ts";
@@ -22,7 +22,27 @@ import { isSameValue } from "../history/fieldBase.ts";
  */
 export function toStoredManifest(snapshot: Snapshot, manifest: Value, liveObject: Value): Value {
   const normalize = isBuiltInKind(snapshot.object) ? normalizeAsServerStores : normalizeCustomResourceMetadata;
-  return toStoredObject(snapshot, normalize(foldStringData(manifest), liveObject, snapshot.kind.type), liveObject);
+  const folded = foldStringData(manifest);
+  const normalized = hasOnlyValuesOf(liveObject, folded) ? folded : normalize(folded, liveObject, snapshot.kind.type);
+  return toStoredObject(snapshot, normalized, liveObject);
+}
+
+/**
+ * Whether each value of a manifest is literally the live one, and so is normalized already. That is the usual case.
+ * Unlike for `isSubsetOf`, an empty map must be empty in the live object too, since the server may drop it.
+ */
+function hasOnlyValuesOf(live: Value | undefined, value: Value): boolean {
+  if (isMap(value))
+    return (
+      isMap(live) &&
+      [...value].every(([key, child]) => hasOnlyValuesOf(live.get(key), child)) &&
+      (value.size > 0 || live.size === 0)
+    );
+  if (isList(value))
+    return (
+      isList(live) && live.length === value.length && value.every((item, index) => hasOnlyValuesOf(live[index], item))
+    );
+  return value === live;
 }
 
 /** Completes an object that the merge has normalized already. */
