@@ -14,12 +14,14 @@ const setUpRelease = (manager: string) =>
   setUp(deployment("shop/web:latest"), deployment("shop/web:sha-1a2b3c4", ` # @${manager}=Update`));
 
 test.each([
-  ["kubectl-set", "contestedIfRewritten"],
-  ["kubectl-patch", "contestedIfRewritten"],
-  ["kubectl-edit", "holds"],
-])("after %s, both choices have the next apply %s", async (manager, nextApply) => {
-  const { fields } = await setUpRelease(manager).runJson("resolve");
-  expect(fields[0].resolutions).toMatchObject([{ nextApply }, { nextApply }]);
+  ["kubectl-set", true],
+  ["kubectl-patch", true],
+  ["kubectl-edit", false],
+])("after %s, no choice is promised to last, and the menu warns of that: %s", async (manager, warns) => {
+  const { run, runJson } = setUpRelease(manager);
+  const nextApply = "contestedIfRewritten";
+  expect((await runJson("resolve")).fields[0].resolutions).toMatchObject([{ nextApply }, { nextApply }]);
+  expect((await run("resolve")).stdout.includes("comes up again")).toBe(warns);
 });
 
 test("the command that the advice on a released image names ends the rollback", async () => {
