@@ -35,8 +35,9 @@ function prepareObject({ snapshot, field }: Dispute, proposal: Proposal): Snapsh
 function withIgnoreRule(snapshot: Snapshot, path: FieldPath): Snapshot | undefined {
   const { object, kind, policy } = snapshot;
   const keys = toKeyPath(object.value, path, kind.type);
-  if (keys === undefined || policy?.ignore === undefined) return undefined;
-  const { rules, liveValuePatchType } = policy.ignore;
+  if (keys === undefined || policy?.advice?.ignoreField === undefined) return undefined;
+  // The policy has no rules if the deployer's own object was not read.
+  const { rules = [], liveValuePatchType = "none" } = policy.ignore ?? {};
   const ignore = {
     rules: [...rules, { selectors: [keys.map(String)], managers: [], because: "the new ignore rule covers it" }],
     // Where rules only hide differences, the advice also names the option that makes the deployer respect them.

@@ -76,12 +76,15 @@ describe("an ignore rule that cannot be written here is tried on the object", ()
     return simulateOnObject(dispute, { intent: "leave", leaving: "ignore-rule" });
   };
 
-  test("and keeps the live value", () =>
-    expect(tryRule("manager=argocd-controller", application)).toMatchObject({
-      nextApply: "holds",
-      laterEdit: "ignored",
-      failsLedger: false,
-    }));
+  test.each([application, undefined])(
+    "and keeps the live value, whether or not the Application is known (%#)",
+    (deployer) =>
+      expect(tryRule("manager=argocd-controller", deployer)).toMatchObject({
+        nextApply: "holds",
+        laterEdit: "ignored",
+        failsLedger: false,
+      }),
+  );
 
   test("and fails for a deployer without such rules", () =>
     expect(tryRule("manager=ci")).toEqual({ failure: "no ignore rule selects the field" }));
