@@ -26,7 +26,7 @@ export async function replay(outcome: Outcome, renderers: Renderers): Promise<Co
 function printStandIn(store: string, real: string | undefined): string {
   const onMissing =
     real === undefined
-      ? `[ "$1" = version ] || touch "${store}/missing"; exit 1`
+      ? `[ "$1" = version ] || echo "$* (call $number)" >>"${store}/missing"; exit 1`
       : `"${real}" "$@" <"$input" >"$call.out" 2>"$call.err"; echo $? >"$call.code"`;
   return `#!/bin/sh
 PATH=/usr/bin:/bin
@@ -75,7 +75,7 @@ export async function replayWithRenderings(
       const names = readdirSync(store).sort();
       if (names.includes("missing") && !mayRenderAhead)
         throw new Error(
-          "Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record",
+          `Helm or kustomize now gets other input than was recorded. Run: npm run test:controllers -- --replay --record\n${readFileSync(join(store, "missing"), "utf8")}`,
         );
       const outputs = real === undefined ? [] : names.filter((name) => /\.(?:out|err|code)$/.test(name));
       renderings = {
