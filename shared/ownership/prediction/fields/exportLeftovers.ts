@@ -3,6 +3,7 @@
  * Invariant: returns only fields that the manifest has, in the order listed in this file.
  */
 import { lastAppliedAnnotation } from "../../../apply/lastApplied.ts";
+import { templateGenerationAnnotation } from "../../../apply/serverFields.ts";
 import { type FieldPath, fieldPath } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
 import { isMap, type Value, valueAt } from "../../../fieldpath/value.ts";
@@ -37,11 +38,11 @@ export const serverSetMetadataFields: readonly string[] = [
   "generation",
   "selfLink",
 ];
-const exportedAnnotationPaths = [lastAppliedAnnotation, "deployment.kubernetes.io/revision"].map((key) => [
-  "metadata",
-  "annotations",
-  key,
-]);
+const exportedAnnotationPaths = [
+  lastAppliedAnnotation,
+  "deployment.kubernetes.io/revision",
+  templateGenerationAnnotation,
+].map((key) => ["metadata", "annotations", key]);
 const templateTimestampPaths = [
   ["template"],
   ["spec", "template"],
