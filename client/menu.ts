@@ -82,7 +82,7 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
   const applierRow: QuickPickRow | undefined = appliedBy && {
     label: "Applied by",
     description: escapeUiText(`${appliedBy.text} (${appliedBy.evidence})`),
-    run: () => chooseApplyTool(menu, appliedBy),
+    run: () => chooseApplyTool(menu, appliedBy, "Which tool applies this file?"),
   };
   const clusterRow: QuickPickRow = {
     label: "Compared with",
@@ -210,7 +210,21 @@ async function readHelmRelease({ host, location }: OpenMenu, name: string): Prom
   vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);
 }
 
-async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow): Promise<void> {
+/** Lets the user name the file's applier among `choices`, for the review's question of whose fields to keep. */
+export async function chooseWhoseFieldsToKeep(
+  host: FeatureHost,
+  uri: string,
+  choices: readonly ApplierChoice[],
+): Promise<void> {
+  const location = { uri, position: { line: 0, character: 0 } };
+  const content = await host.request(statusMenuRequest, location);
+  if (content?.appliedBy === undefined) return showMenu(host, location);
+  // A comment in the file belongs to another object: one that has a comment has a known applier.
+  const appliedBy = { ...content.appliedBy, choices, comment: undefined };
+  await chooseApplyTool({ ...content, host, location }, appliedBy, "Whose fields do you want to keep?");
+}
+
+async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow, title: string): Promise<void> {
   const { comment, choices, isSetByProjectConfig } = appliedBy;
   const saveApplier = (manager: string, applyWith: ApplierChoice["applyWith"]): Promise<void> =>
     saveChoice(menu, { manager, applyWith }, isSetByProjectConfig);
@@ -221,7 +235,6 @@ async function chooseApplyTool(menu: OpenMenu, appliedBy: ApplierMenuRow): Promi
     const description = escapeUiText(choice.text === appliedBy.text ? `${choice.detail} · current` : choice.detail);
     return { label: escapeUiText(choice.text), description, run: () => saveApplier(choice.manager, choice.applyWith) };
   });
-  const title = "Which tool applies this file?";
   async function askForName(): Promise<void> {
     const manager = await vscode.window.showInputBox({
       title,

@@ -26,7 +26,7 @@ export function renderReview(state: ReviewState): string {
   if (phase === "outdated") return renderFooter(state);
   const body = phase === "done" ? renderRemainingSteps(review.steps) : renderRows(review.rows);
   const content = `<div class="content" data-key="content" tabindex="-1">${body}</div>`;
-  return header + renderFolderWarning(state) + content + renderFooter(state);
+  return header + renderFolderWarning(state) + renderApplierQuestion(state) + content + renderFooter(state);
 }
 
 function renderFolderWarning({ review: { folderWarning }, phase }: ReviewState): string {
@@ -34,6 +34,12 @@ function renderFolderWarning({ review: { folderWarning }, phase }: ReviewState):
   const link =
     phase === "done" ? "" : renderButton("link", "siblings", { kind: "includeSiblings" }, "Review the folder");
   return `<p class="warning">${escapeHtml(folderWarning)}. ${link}</p>`;
+}
+
+function renderApplierQuestion({ review: { applierQuestion }, phase }: ReviewState): string {
+  if (applierQuestion === undefined || phase === "done") return "";
+  const link = renderButton("link", "applier", { kind: "chooseApplier" }, "Choose whose fields to keep");
+  return `<p class="warning">${escapeHtml(applierQuestion.text)}. ${link}</p>`;
 }
 
 function renderRemainingSteps(steps: readonly ReviewStep[]): string {

@@ -24,6 +24,7 @@ export type ReviewAction =
   | { readonly kind: "accept" }
   | { readonly kind: "diff" }
   | { readonly kind: "includeSiblings" }
+  | { readonly kind: "chooseApplier" }
   | { readonly kind: "choose"; readonly row: string; readonly choice: string }
   | { readonly kind: "compare"; readonly row: string }
   | { readonly kind: "guide"; readonly row: string }

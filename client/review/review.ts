@@ -8,6 +8,7 @@
 import path from "node:path";
 import * as vscode from "vscode";
 import {
+  type ApplierQuestion,
   acceptReviewRequest,
   compareFieldCommand,
   type FieldParams,
@@ -22,6 +23,7 @@ import { getParamsAtCursor } from "../documents.ts";
 import type { FeatureHost } from "../feature.ts";
 import { editFiles, listUnsavedDocuments, openDocument, saveFiles } from "../fixes/editedFiles.ts";
 import type { EditsDiff } from "../fixes/editsDiff.ts";
+import { chooseWhoseFieldsToKeep } from "../menu.ts";
 import { escapeUiText, notify, promptToOpenManifest } from "../plainText.ts";
 import { describeButton, joinLinesToCopy, type ReviewAction, type ReviewState } from "./model.ts";
 import { openReviewPanel, type ReviewPanel } from "./panel.ts";
@@ -48,7 +50,10 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     if (scope === undefined) return void promptToOpenManifest();
     const progress = { location: vscode.ProgressLocation.Window, title: "Trying the resolutions" };
     const answer = await vscode.window.withProgress(progress, () => host.request(reviewRequest, scope));
-    if ("problem" in answer && answer.choices === undefined) return void notify(`${answer.problem}.`);
+    if ("problem" in answer && answer.choices === undefined) {
+      void notify(`${answer.problem}.`);
+      return askForApplier(scope, answer.applierQuestion);
+    }
     if ("problem" in answer) {
       const unit = await askForUnit(answer.choices ?? []);
       return unit === undefined ? undefined : start({ ...scope, unit });
@@ -73,6 +78,11 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     current = { scope: { ...scope, unit: answer.unit }, state: toState(answer), requestCount: 0, panel, column };
     panel.show(current.state);
     await vscode.commands.executeCommand("setContext", contextKey, true);
+  }
+
+  /** Saving the answer changes the server's results, which refreshes an open review. */
+  async function askForApplier({ uri }: ReviewScope, question: ApplierQuestion | undefined): Promise<void> {
+    if (question !== undefined) await chooseWhoseFieldsToKeep(host, uri, question.choices);
   }
 
   function end(panel: ReviewPanel): void {
@@ -151,6 +161,7 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     if (action.kind === "accept") return accept(open);
     if (action.kind === "choose") return isFollowing(open) ? choose(open, action.row, action.choice) : undefined;
     if (action.kind === "includeSiblings") return isFollowing(open) ? includeSiblings(open) : undefined;
+    if (action.kind === "chooseApplier") return askForApplier(scope, state.review.applierQuestion);
     if (action.kind === "copy") return copyLine(state.review.steps[action.step]?.line);
     await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
     if (action.kind === "guide") return openGuide(state.review.rows.find(({ id }) => id === action.row)?.guide);

@@ -5,7 +5,7 @@
 
 import type { FieldDiff } from "../fieldDiff.ts";
 import type { Intent } from "../intents.ts";
-import type { RequestType, TextPosition, TextRange } from "../messages.ts";
+import type { ApplierChoice, RequestType, TextPosition, TextRange } from "../messages.ts";
 
 /** The command that opens the review. Its optional argument is a `ReviewScope`; the default is the active file. */
 export const reviewCommand = "fieldOwnership.removeUnownedFields";
@@ -48,6 +48,14 @@ export const reviewRequest: RequestType<ReviewScope, Review | ReviewProblem> = "
 export interface ReviewProblem {
   readonly problem: string;
   readonly choices?: readonly UnitChoice[];
+  readonly applierQuestion?: ApplierQuestion | undefined;
+}
+
+/** Asks whose fields to keep, where the applier is unknown. The answer is saved like the status menu's "Applied by". */
+export interface ApplierQuestion {
+  /** A sentence without a final period. */
+  readonly text: string;
+  readonly choices: readonly ApplierChoice[];
 }
 
 /** One of several units of a file that have something to fix. */
@@ -75,6 +83,7 @@ export interface Review {
   readonly caution?: string | undefined;
   /** Set if an apply of the whole folder fails on files that the review leaves out. A sentence that names them. */
   readonly folderWarning?: string | undefined;
+  readonly applierQuestion?: ApplierQuestion | undefined;
   readonly rows: readonly ReviewRow[];
   /** What the apply will change in the cluster once the user has carried out `steps`, most serious first. */
   readonly consequences: readonly string[];

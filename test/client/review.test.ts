@@ -77,6 +77,12 @@ test.each([
   expect([...markup.matchAll(/, dropped<\/span><\/span> <code><del>([^<]*)/g)].map(([, text]) => text)).toEqual(lost);
 });
 
+test("an unknown applier gets a link that asks whose fields to keep", () => {
+  const state = toState({ applierQuestion: { text: "It is not known who applies it", choices: [] } });
+  expect(renderReview(state)).toMatch(/who applies it\. <button[^>]*chooseApplier[^>]*>Choose whose fields to keep</);
+  expect(renderReview({ ...state, phase: "done" })).not.toContain("chooseApplier");
+});
+
 test("the buttons keep their order, whichever is recommended", () => {
   const toChoice = (id: string) => ({ id, label: id, effect: "", isRecommended: id === "leave" });
   const markup = renderReview(toState({ rows: [{ ...row, choices: ["leave", "keep-mine", "merge"].map(toChoice) }] }));
@@ -106,6 +112,7 @@ test.each(["open", "done", "outdated"] as const)(
       subject: text,
       consequenceSummary: text,
       folderWarning: text,
+      applierQuestion: { text, choices: [] },
       rows: [hostileRow, { ...hostileRow, group: text, settlement: text, chosen: "remove" }],
       consequences: Array(9).fill(text),
       steps,

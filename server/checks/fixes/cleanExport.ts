@@ -3,8 +3,8 @@ import { findServerSetFields } from "../../../shared/ownership/prediction/fields
 import { formatCount } from "../../../shared/util/text.ts";
 import { keepsWritingField } from "../resolutions/leaveField.ts";
 import type { FixProvider } from "./fix.ts";
-import { isExportedFromCluster } from "./unowned/candidates.ts";
 import { findUnownedFields } from "./unowned/unownedFields.ts";
+import { isExportedFromCluster } from "./unowned/usersContent.ts";
 
 /**
  * The text of the hover link that cleans up a manifest exported from a cluster. Clicking the link runs the first fix

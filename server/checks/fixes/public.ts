@@ -9,9 +9,7 @@ export { composeForcedKubectlApply, type SavedFile } from "./forcedApply.ts";
 export { type ChosenField, listValuesSetByHand, type OmittedField, selectLiveFields } from "./keepLive/liveFields.ts";
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export { leaveFieldId } from "./safeResolution.ts";
-export { isExportedFromCluster } from "./unowned/candidates.ts";
-export {
-  describeWhatNewClusterLacks,
-  findUnownedFields,
-  type UnownedField,
-} from "./unowned/unownedFields.ts";
+export { listFieldsNotRecreated } from "./unowned/creation.ts";
+export { listPossibleAppliers } from "./unowned/possibleAppliers.ts";
+export { findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
+export { isExportedFromCluster } from "./unowned/usersContent.ts";

@@ -1,29 +1,35 @@
 /** What `fix --unowned` prints below its diff. */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
-import { composeResolutionTitle } from "../../unit/queries/public.ts";
-import type { FileRewrite } from "../../unit/types/public.ts";
+import { formatList } from "../../../shared/util/text.ts";
+import { composeResolutionTitle, describeNewCluster } from "../../unit/queries/public.ts";
+import type { FileRewrite, UnknownApplier } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
 export function describeUnownedFields(
   { plans, getFileName }: PlanRun,
   rewrites: readonly FileRewrite[],
 ): readonly string[] {
-  const disputes = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned?.disputes ?? []);
-  const resolvedIds = new Set(
-    disputes.filter(({ finding }) => finding.dispute.chosen !== undefined).map(({ fieldId }) => fieldId),
-  );
+  const units = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned ?? []);
+  const resolved = units
+    .flatMap(({ disputes }) => disputes)
+    .filter(({ finding }) => finding.dispute.chosen !== undefined);
+  const resolvedIds = new Set(resolved.map(({ fieldId }) => fieldId));
+  // One note of `describeUnitOutcomes` covers the fields of an object whose applier is unknown.
+  const undecidedIds = new Set(units.flatMap(({ unknownAppliers }) => unknownAppliers.map(({ objectId }) => objectId)));
   return rewrites.flatMap(({ file, fields }) => {
     const keptFieldNotes = fields
       .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
+      .filter(({ objectId, isUsersContent }) => !(isUsersContent && undecidedIds.has(objectId)))
       .map(({ name, object, reason }) => `kept ${name} of ${object}: ${reason}`);
     // Describe these edits in words. The diff of a values file hides its values, since any of them may be a secret.
     const editNotes = fields
       .filter(({ state, instruction }) => state === "ticked" && instruction !== undefined)
       .map(({ name, object, instruction }) => `to leave ${name} of ${object} to its owner: ${instruction}`);
     const notes = [...new Set([...editNotes, ...keptFieldNotes])];
-    if (fields.some(({ state }) => state === "ticked")) notes.push(describeWhatNewClusterLacks(fields));
+    const hasOtherEdits = resolved.some(({ edit }) => edit?.paths.includes(file));
+    const newClusterNote = describeNewCluster(fields, hasOtherEdits);
+    if (newClusterNote !== undefined) notes.push(newClusterNote);
     return notes.map((line) => `${getFileName(file)}: ${line}`);
   });
 }
@@ -43,8 +49,8 @@ export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): re
 }
 
 /**
- * Names each unit's resolved conflicts, and says whether its apply will succeed. That is unknown if some of its edits
- * are postponed.
+ * Names each unit's unknown appliers and resolved conflicts, and says whether its apply will succeed. That is unknown if
+ * some of its edits are postponed.
  */
 export function describeUnitOutcomes(
   { plans, getFileName }: PlanRun,
@@ -54,7 +60,7 @@ export function describeUnitOutcomes(
     if (rewrites.some((rewrite) => postponedRewrites.includes(rewrite))) return [];
     return rewrites.flatMap(({ unowned }) => {
       if (unowned === undefined) return [];
-      const { disputes, verdict, file } = unowned;
+      const { disputes, unknownAppliers, verdict, file } = unowned;
       const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
         // Skip a "leave" resolution: `describeUnownedFields` already names the fields that are left to their owners.
         const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
@@ -63,9 +69,14 @@ export function describeUnitOutcomes(
       const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
       const advice =
         verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
-      return [...resolutionNotes, verdict.text + advice].map((line) =>
+      return [...unknownAppliers.map(describeUnknownApplier), ...resolutionNotes, verdict.text + advice].map((line) =>
         file === undefined ? line : `${getFileName(file)}: ${line}`,
       );
     });
   });
+}
+
+function describeUnknownApplier({ object, managers }: UnknownApplier): string {
+  const names = formatList([...new Set(managers.map(({ manager }) => `"${manager}"`))]);
+  return `kept every manager's fields of ${object}: say whose to keep with --field-manager=NAME (written by ${names})`;
 }

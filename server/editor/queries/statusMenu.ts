@@ -1,5 +1,6 @@
 /** The menu of the status bar item. */
 
+import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type {
   ApplierChoice,
@@ -143,10 +144,13 @@ function buildAppliedByRow(
   comment: ApplierMenuRow["comment"],
   rules: ResolvedProjectConfig | undefined,
 ): ApplierMenuRow {
+  const entries = live.state === "live" ? live.live.managedFields : [];
   return {
     text: toSanitizedLine(applier.decided ? describeAppliedBy(applier) : applier.isExempt ? "nobody" : "not known"),
     evidence: toSanitizedLine(applier.evidence),
-    choices: listApplierChoices(live),
+    choices: listApplierChoices(
+      entries.filter(({ subresource, manager }) => subresource === "" && mayApplyManifests(manager)),
+    ),
     isSetByProjectConfig: rules?.manager !== undefined,
     comment,
   };
@@ -192,20 +196,7 @@ function buildNamespaceRow(
  * Lists the field managers that the user can choose as the object's applier. The live object's managers come first,
  * and kubectl follows.
  */
-function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
-  const entries =
-    live.state === "live"
-      ? live.live.managedFields.filter(({ subresource, manager }) => subresource === "" && mayApplyManifests(manager))
-      : [];
-  const liveManagerChoices = entries.map(({ manager, operation }): ApplierChoice => {
-    const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
-    return {
-      manager,
-      applyWith,
-      text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })),
-      detail: "seen on the object",
-    };
-  });
+export function listApplierChoices(entries: readonly ManagerIdentity[]): readonly ApplierChoice[] {
   const kubectlChoices: readonly ApplierChoice[] = [
     {
       manager: "kubectl",
@@ -220,7 +211,19 @@ function listApplierChoices(live: Snapshot["live"]): ApplierMenuRow["choices"] {
       detail: "kubectl apply",
     },
   ];
-  return [...groupBy([...liveManagerChoices, ...kubectlChoices], ({ text }) => text).values()].map(([first]) => first);
+  return [...groupBy([...entries.map(toApplierChoice), ...kubectlChoices], ({ text }) => text).values()].map(
+    ([first]) => first,
+  );
+}
+
+function toApplierChoice({ manager, operation }: ManagerIdentity): ApplierChoice {
+  const applyWith = operation === "Apply" ? "server-side" : getApplyMethod(manager);
+  return {
+    manager,
+    applyWith,
+    text: toSanitizedLine(describeAppliedBy({ manager, with: applyWith })),
+    detail: "seen on the object",
+  };
 }
 
 function findKubeContext(live: LiveStatus | undefined): Pick<ClusterMenuRow, "context"> {

@@ -2,10 +2,10 @@
 
 import type { Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { describeWhatNewClusterLacks } from "../../checks/fixes/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import { describeOpenChoices, summarizeEffects } from "../../unit/queries/public.ts";
+import { describeOpenChoices, describeWhatNewClusterLacks, summarizeEffects } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
+import { buildApplierQuestion } from "./applierQuestion.ts";
 import { countDisputes, listReviewRows } from "./reviewRows.ts";
 
 type ReviewContent = Omit<Review, "files" | "sourceUris" | "steps" | "fingerprint">;
@@ -38,6 +38,7 @@ export function buildReviewContent(removal: UnownedFieldRemoval, fileName: strin
     verdict: { ...verdict, text: toSanitizedLine(verdictText) },
     caution: verdict.outcome === "succeeds" ? describeUnsettledRows(rows) : undefined,
     folderWarning: describeOmittedSiblings(removal),
+    applierQuestion: buildApplierQuestion(removal),
     rows,
     consequences,
     consequenceSummary: countConsequences(removal),
@@ -103,13 +104,15 @@ function countConsequences({ preview, fields, verdict }: UnownedFieldRemoval): s
 
 function listConsequences({ preview, fields, problems, verdict }: UnownedFieldRemoval): readonly string[] {
   const lines = [...summarizeEffects(preview?.effects ?? [])];
-  if (fields.some(({ state, lack }) => state === "ticked" && lack !== undefined))
-    lines.push(describeWhatNewClusterLacks(fields));
+  const lack = describeWhatNewClusterLacks(fields);
+  if (lack !== undefined) lines.push(lack);
   if (lines.length === 0 && verdict?.outcome === "succeeds") lines.push("No live value changes");
   return [...lines, ...problems.slice(0, 1)];
 }
 
 export function explainEmptyReview(removal: UnownedFieldRemoval, hasFocus: boolean): ReviewProblem {
+  const applierQuestion = buildApplierQuestion(removal);
+  if (applierQuestion !== undefined) return { problem: applierQuestion.text, applierQuestion };
   const choices = removal.choices?.map(({ unit, name, description }) => ({
     unit,
     name: toSanitizedLine(name),

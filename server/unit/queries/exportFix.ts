@@ -58,7 +58,7 @@ export async function addExportFix(
   return [fix, ...fixes.map((otherFix) => ({ ...otherFix, preferred: false }))];
 }
 
-function composeTitle({ fields, problems, copies }: UnownedFieldRemoval): string {
+function composeTitle({ fields, problems, unknownAppliers, copies }: UnownedFieldRemoval): string {
   if (copies !== undefined) return "Turn into a manifest and copy the command to run first";
   const removedFields = fields.filter(({ state }) => state === "ticked");
   if (removedFields.every(({ cause }) => cause === "serverSet") && problems.length > 0)
@@ -66,7 +66,7 @@ function composeTitle({ fields, problems, copies }: UnownedFieldRemoval): string
   const title = "Turn the file into a manifest";
   if (problems.length > 0) return `${title} (some owners not known)`;
   const names = [...new Set(removedFields.flatMap(({ lack, name }) => (lack === undefined ? [] : name)))];
-  if (names.length === 0) return title;
+  if (names.length === 0) return unknownAppliers.length === 0 ? title : `${title} (keeps every manager's fields)`;
   const fullTitle = `${title} (leaves out ${names.join(", ")})`;
   return fullTitle.length <= maxTitleLength ? fullTitle : `${title} (leaves out others' fields)`;
 }

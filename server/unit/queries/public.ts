@@ -29,6 +29,7 @@ export {
 } from "./resolutions/resolutionText.ts";
 export { listShownFindings } from "./shownFindings.ts";
 export { needsDecision } from "./unowned/disputeChoices.ts";
+export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCluster.ts";
 export { describeOpenChoices } from "./unowned/unitRemoval.ts";
 export { getUnownedFields } from "./unowned.ts";
 export { createFailedDryRunReport } from "./verifications.ts";

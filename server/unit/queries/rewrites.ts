@@ -64,7 +64,7 @@ export async function planFileRewrites(
  * verdict.
  */
 async function planUnownedRewrites(scope: FixScope): Promise<readonly FileRewrite[]> {
-  const { fields, files, disputes, verdict } = await planUnitRemoval(scope, {});
+  const { fields, files, disputes, verdict, unknownAppliers } = await planUnitRemoval(scope, {});
   const paths = new Set([...fields.map(({ file }) => file), ...files.map(({ path }) => path)]);
   const rewrites = [...paths].map((file): FileRewrite => {
     const { text = scope.build?.rendering.files.get(file) ?? scope.file.text, edits = [] } =
@@ -74,6 +74,7 @@ async function planUnownedRewrites(scope: FixScope): Promise<readonly FileRewrit
   const unowned = verdict && {
     disputes,
     verdict,
+    unknownAppliers,
     file: scope.build === undefined ? getPlanFileName(scope.file) : undefined,
   };
   return unowned === undefined

@@ -117,7 +117,14 @@ async function planReviewInFolder(
   };
 }
 
-const emptyRemoval: UnitRemoval = { isExportedLiveObject: false, problems: [], fields: [], disputes: [], files: [] };
+const emptyRemoval: UnitRemoval = {
+  isExportedLiveObject: false,
+  problems: [],
+  unknownAppliers: [],
+  fields: [],
+  disputes: [],
+  files: [],
+};
 
 function selectScopes(
   context: QueryContext,

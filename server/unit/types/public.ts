@@ -51,5 +51,6 @@ export type {
   RemoveUnownedFieldsOptions,
   ReviewedDispute,
   ReviewNotice,
+  UnknownApplier,
   UnownedFieldRemoval,
 } from "./unowned.ts";

@@ -39,5 +39,7 @@ export interface FileRewrite {
   /** The result of a `KeepLiveRewrite`. `matchedPaths` are the entries of `keepLivePaths` that matched a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
   /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
-  readonly unowned?: Required<Pick<UnitRemoval, "disputes" | "verdict">> & { readonly file: string | undefined };
+  readonly unowned?: Required<Pick<UnitRemoval, "disputes" | "verdict" | "unknownAppliers">> & {
+    readonly file: string | undefined;
+  };
 }

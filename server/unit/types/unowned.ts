@@ -1,3 +1,4 @@
+import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Reversion } from "../../../shared/intents.ts";
 import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
@@ -40,6 +41,7 @@ export interface UnitRemoval {
   readonly isExportedLiveObject: boolean;
   /** Why the owners of some objects are not known, one sentence each. */
   readonly problems: readonly string[];
+  readonly unknownAppliers: readonly UnknownApplier[];
   readonly fields: readonly LocatedUnownedField[];
   readonly disputes: readonly ReviewedDispute[];
   /** Only a review has them. */
@@ -53,6 +55,14 @@ export interface UnitRemoval {
   readonly clusterName?: string | undefined;
   /** Absent if the edits were not simulated. */
   readonly verdict?: VerdictAfterEdits;
+}
+
+/** An object that keeps the fields of all its managers, because it is not known which of them is the user's. */
+export interface UnknownApplier {
+  readonly objectId: string;
+  /** The object's display name, such as "Deployment shop/web". */
+  readonly object: string;
+  readonly managers: readonly ManagerIdentity[];
 }
 
 export interface ReviewedDispute {
@@ -116,7 +126,7 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly version: number;
 }
 
-export interface LocatedUnownedField extends Pick<UnownedField, "cause" | "state" | "reason"> {
+export interface LocatedUnownedField extends Pick<UnownedField, "cause" | "state" | "reason" | "isUsersContent"> {
   readonly id: string;
   readonly objectId: string;
   /** The object's display name, such as "Deployment shop/web". */
@@ -130,6 +140,8 @@ export interface LocatedUnownedField extends Pick<UnownedField, "cause" | "state
   readonly range: Range;
   /** What the object would lack if it were created on a new cluster without this field. */
   readonly lack: string | undefined;
+  /** Whether a simulated creation without the object's ticked fields showed that the removal makes no difference. */
+  readonly isRecreated: boolean;
   /** The edit that removes the field, as an instruction, if it is more than deleting the line. */
   readonly instruction?: string;
   /** The command to run before the first apply without this field. */

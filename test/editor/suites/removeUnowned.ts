@@ -12,10 +12,12 @@ import {
   openQuickFixes,
   pictures,
   readFromDisk,
+  row,
+  typeInMenu,
   workspaceFile,
   writeFile,
 } from "./editor.ts";
-import { createInEmptyCluster, hides, picture, press, statusBar } from "./page.ts";
+import { createInEmptyCluster, hides, picture, press, shows, statusBar } from "./page.ts";
 import {
   acceptReview,
   chooseInReview,
@@ -175,6 +177,25 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await apply("export.yaml");
       assert.deepEqual(await readSpec(), before);
       assert.deepEqual(JSON.parse(await createInEmptyCluster(document.uri.fsPath)).spec, { ...before, replicas: 1 });
+    },
+
+    "the review of an export asks whose fields to keep, and follows the answer": async () => {
+      await kubectl("create", "configmap", "dns", "--from-literal=Corefile=cache", "--field-manager=deploy@node-a");
+      await kubectl("patch", "configmap/dns", '--patch={"data":{"NodeHosts":"node-a"}}', "--field-manager=supervisor");
+      await writeFile("dns/export.yaml", await kubectl("get", "configmap/dns", "-o", "yaml"));
+      await open("dns/export.yaml");
+      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+      await showsInReview("It is not known who applies ConfigMap default/dns");
+      await clickReviewLink("Choose whose fields to keep");
+      await shows(row, "deploy@node-a");
+      await typeInMenu("deploy@node-a");
+      await shows(row, "Only export.yaml");
+      await typeInMenu("Only");
+      await eventually("the saved answer", () => assert.match(readFromDisk(".field-ownership.yaml"), /deploy@node-a/));
+      await showsInReview("A new cluster would lack data.NodeHosts");
+      await vscode.commands.executeCommand("workbench.action.closeAllEditors");
+      await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));
+      await vscode.workspace.fs.delete(workspaceFile("dns"), { recursive: true });
     },
   };
 }

@@ -1,10 +1,9 @@
 /**
  * Walks a manifest and finds the fields that its applier does not own.
- * Invariants: no candidate is inside another one, and none contains a field that the applier owns or that the file is
- * adding.
+ * Invariants: no candidate is inside another one, and none contains a field that the applier owns, that was last
+ * applied, or that the file is adding.
  */
 
-import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { identityFields } from "../../../../shared/apply/stripMeta.ts";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
@@ -12,21 +11,24 @@ import { type FieldPath, field, fieldPath } from "../../../../shared/fieldpath/p
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow, union } from "../../../../shared/fieldpath/set.ts";
 import { hasChildren, isMap, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { includesAutoscaler } from "../../../../shared/ownership/consequences/controllers.ts";
 import { findServerDefault, withDefaults } from "../../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { renameStringDataToData } from "../../../../shared/ownership/model/stringData.ts";
-import { mayApplyManifests, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
-import {
-  isAtomicCollection,
-  isEntryOfApplier,
-  readLastAppliedObject,
-} from "../../../../shared/ownership/owners/owners.ts";
-import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
+import { isAtomicCollection } from "../../../../shared/ownership/owners/owners.ts";
+import { hasCreatedObject } from "../../../../shared/ownership/owners/roleEvidence.ts";
 import { findServerSetFields } from "../../../../shared/ownership/prediction/fields/exportLeftovers.ts";
+import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { describeOverwrittenSecretKeys } from "../../rules/removals/lostSecretKeys.ts";
+import {
+  findLastAppliedValue,
+  isApplierKnown,
+  isExportedFromCluster,
+  isUsersManagedFieldsEntry,
+} from "./usersContent.ts";
 
 export interface UnownedFieldCandidate {
   readonly path: FieldPath;
@@ -37,32 +39,6 @@ export interface UnownedFieldCandidate {
    */
   readonly cause: "serverSet" | "default" | "otherManager" | "noManager";
   readonly owners: readonly ManagedFieldsEntry[];
-}
-
-/** Whether the object was read from a cluster, as by `kubectl get -o yaml`. */
-export function isExportedFromCluster({ object }: Snapshot): boolean {
-  return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) =>
-    Boolean(valueAt(object.value, "metadata", name)),
-  );
-}
-
-/**
- * Whether a managedFields entry represents the user: it is the applier's, or comes from creating or restoring the
- * object. While the applier is unknown, every manager that could be the applier counts.
- */
-export function isUsersManagedFieldsEntry(snapshot: Snapshot, entry: ManagedFieldsEntry): boolean {
-  if (entry.subresource !== "") return false;
-  if (isEntryOfApplier(snapshot, entry) || writesWholeObjects(entry.manager) || has(entry.fields, lastAppliedPath))
-    return true;
-  return (
-    classifyManager(snapshot, entry).kind === "nobody" ||
-    (!snapshot.applier.decided && mayApplyManifests(entry.manager))
-  );
-}
-
-/** Returns the manifest that the last Helm release or client-side apply sent, if it is known. */
-export function findLastSentManifest({ live, released }: Snapshot): Value | undefined {
-  return released ?? ("live" in live ? readLastAppliedObject(live.live) : undefined);
 }
 
 interface UnownedFieldSearch {
@@ -94,7 +70,7 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
         ? { ...entry, fields: union(entry.fields, renameStringDataToData(entry.fields)) }
         : entry,
     ),
-    serverSetFields: fieldSetFromPaths([...findServerSetFields(snapshot), ...deletionFields]),
+    serverSetFields: fieldSetFromPaths(listServerSetPaths(snapshot)),
     overwrittenSecretKeys: new Map(
       describeOverwrittenSecretKeys(snapshot).flatMap(({ path }) => {
         const writtenPath = toWrittenPath(snapshot, path);
@@ -105,6 +81,10 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
     ),
   };
   return visitChildren(context, [], { value: object.value, type: kind.type });
+}
+
+export function listServerSetPaths(snapshot: Snapshot): readonly FieldPath[] {
+  return [...findServerSetFields(snapshot), ...deletionFields];
 }
 
 const deletionFields = ["deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => fieldPath("metadata", name));
@@ -135,10 +115,18 @@ function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNod
   const overwrittenOwners = context.overwrittenSecretKeys.get(printPath(path));
   if (overwrittenOwners !== undefined) return [{ path, value, cause: "otherManager", owners: overwrittenOwners }];
   const owners = context.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
-  const isOwnedByUser = owners.some((entry) => isUsersManagedFieldsEntry(context.snapshot, entry));
-  if (!isLeaf(node) && (isOwnedByUser || !mustBeRemovedAsWhole(context, path, node, owners)))
+  const isOwnedByUser = owners.some((entry) => mayHaveWrittenForUser(context, entry, path));
+  const lastAppliedValue = findLastAppliedValue(context.snapshot, path);
+  const holdsUsersContent = isOwnedByUser || lastAppliedValue !== undefined;
+  if (!isLeaf(node) && (holdsUsersContent || !mustBeRemovedAsWhole(context, path, node, owners)))
     return visitChildren(context, path, node);
   if (isOwnedByUser) return [];
+  // An apply that changes no value takes no ownership, so only the record shows that the user sent it. An autoscaler
+  // returns to the user's count only by chance.
+  const currentValue = valueAtPath(context.live, path, context.snapshot.kind.type) ?? value;
+  const isAsLastApplied =
+    lastAppliedValue !== undefined && isSameStoredValue(context.snapshot, path, lastAppliedValue, currentValue);
+  if (isAsLastApplied && !includesAutoscaler(context.snapshot, owners)) return [];
   if (owners.length > 0) return [{ path, value, cause: "otherManager", owners }];
   if (!context.isClusterExport || wasEditedSinceExport(context, path, value)) return [];
   if (value === null || isAssignedByServer(context, path, value)) return [{ path, value, cause: "default", owners }];
@@ -148,6 +136,22 @@ function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNod
     ? [{ path, value, cause: "noManager", owners }]
     : [];
 }
+
+/** While the applier is unknown, what the object's creator wrote counts as the user's, even if it is a controller. */
+function mayHaveWrittenForUser({ snapshot }: UnownedFieldSearch, entry: ManagedFieldsEntry, path: FieldPath): boolean {
+  const { live } = snapshot;
+  if (isUsersManagedFieldsEntry(snapshot, entry)) return true;
+  if (isApplierKnown(snapshot) || !isExportedFromCluster(snapshot) || isBookkeeping(path)) return false;
+  return live.state === "live" && hasCreatedObject(entry, live.live);
+}
+
+/** Whether the field records the state of this one object, such as a restart time. */
+export function isBookkeeping(path: FieldPath): boolean {
+  return bookkeepingPathPattern.test(printPath(path));
+}
+
+const bookkeepingPathPattern =
+  /^\.status\b|^\.metadata\.ownerReferences|\.annotations\.(?:kubectl\.kubernetes\.io\/restartedAt|pv\.kubernetes\.io\/)/;
 
 export function isAtomic({ value, type }: TypedNode): boolean {
   return isAtomicCollection(type, value);
@@ -215,7 +219,7 @@ function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, m
  * defaulted fields.
  */
 function wasSetExplicitly({ snapshot, entries }: UnownedFieldSearch, path: FieldPath): boolean {
-  if (valueAtPath(findLastSentManifest(snapshot), path, snapshot.kind.type) !== undefined) return true;
+  if (findLastAppliedValue(snapshot, path) !== undefined) return true;
   return entries.some(
     ({ operation, subresource, fields }) => (operation === "Apply" || subresource !== "") && hasAtOrBelow(fields, path),
   );
@@ -232,7 +236,6 @@ const serverAssignedPathsByKind: ReadonlyMap<string, RegExp> = new Map([
   ["PersistentVolumeClaim", /"kubernetes\.io\/pvc-protection"/],
   ["PersistentVolume", /"kubernetes\.io\/pv-protection"/],
   ["VolumeAttributesClass", /"kubernetes\.io\/vac-protection"/],
-  ["DaemonSet", /\.deprecated\.daemonset\.template\.generation$/],
   ["Namespace", /^\.spec\.finalizers$/],
 ]);
 

@@ -3,15 +3,19 @@
  * (ticked), and the effect of removing each.
  *
  * Invariants: without the ticked fields, the manifest still creates the object. Applying that manifest leaves the live
- * values of the ticked fields unchanged, provided that the user first runs each field's `command`.
+ * values of the ticked fields unchanged, provided that the user first runs each field's `command`. While the applier is
+ * unknown, no field is ticked that may be anybody's content.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
+import { isMap } from "../../../../shared/fieldpath/value.ts";
 import { dropFields } from "../../../../shared/manifest/dropFields.ts";
-import { findDefaultOfLiveField, withDefaults } from "../../../../shared/ownership/model/defaults.ts";
+import { areControllers, includesAutoscaler } from "../../../../shared/ownership/consequences/controllers.ts";
+import { isGoZeroValue } from "../../../../shared/ownership/model/compareValues.ts";
+import { withDefaults } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts";
@@ -33,7 +37,6 @@ import {
   valueAtPath,
 } from "../../../../shared/typed/atPath.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
-import { formatList } from "../../../../shared/util/text.ts";
 import { findDisputeOfField } from "../../resolutions/dispute.ts";
 import { findResetPrevention, keepsWritingField, withoutManifestFields } from "../../resolutions/leaveField.ts";
 import type { Dispute } from "../../resolutions/model.ts";
@@ -41,14 +44,15 @@ import { breaksObjectCreation } from "../../resolutions/simulateEdits.ts";
 import { explainNotLeaving } from "../../resolutions/unasked.ts";
 import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
+import { findUnownedFieldCandidates, isAtomic, isBookkeeping, type UnownedFieldCandidate } from "./candidates.ts";
+import { simulateCreation } from "./creation.ts";
 import {
-  findLastSentManifest,
-  findUnownedFieldCandidates,
-  isAtomic,
+  findLastAppliedRecord,
+  findLastAppliedValue,
+  isApplierKnown,
   isExportedFromCluster,
   isUsersManagedFieldsEntry,
-  type UnownedFieldCandidate,
-} from "./candidates.ts";
+} from "./usersContent.ts";
 
 export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "cause" | "owners"> {
   /**
@@ -64,6 +68,8 @@ export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "caus
   readonly command: AdvisedCommand | undefined;
   /** Whether the first apply without the field resets or deletes its live value, and no command prevents that. */
   readonly changesLiveValue: boolean;
+  /** Whether it counts as the user's whoever owns it, so that no other edit may leave it to its owner unasked. */
+  readonly isUsersContent: boolean;
 }
 
 /** The fields of a manifest that its applier does not own, in text order. */
@@ -73,7 +79,9 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
   const risksByCandidate = new Map(
     candidates.map((candidate) => [
       candidate,
-      describeRemovalRisk(snapshot, candidate) ?? explainContestedPart(snapshot, candidate),
+      explainUsersContent(snapshot, candidate) ??
+        describeRemovalRisk(snapshot, candidate) ??
+        explainContestedPart(snapshot, candidate),
     ]),
   );
   const safeCandidates = candidates.filter((candidate) => risksByCandidate.get(candidate) === undefined);
@@ -82,6 +90,7 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
     snapshot,
     candidates.filter(({ path }) => !lockReasons.has(path)),
   );
+  const missingFields = describeMissingFields(snapshot, candidates);
   return candidates.map((candidate) => {
     const { path, cause, owners } = candidate;
     const needsCommand = liveChangeReasons.has(path) && keepsWritingField(snapshot, { path, managers: owners });
@@ -98,19 +107,32 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
       owners,
       command,
       changesLiveValue: liveChangeReason !== undefined,
+      isUsersContent: explainUsersContent(snapshot, candidate) !== undefined,
       state: lockReasons.has(path) ? "locked" : reasonToKeep === undefined ? "ticked" : "unticked",
       reason: [ownerText, reasonToKeep].filter((part) => part !== undefined).join("; "),
-      lack: describeMissingField(snapshot, candidate),
+      lack: missingFields.get(path),
     };
   });
 });
+
+/**
+ * Explains why another manager's field counts as the user's content. A manifest's last-applied field that another
+ * manager has changed is contested, so its dispute decides.
+ */
+function explainUsersContent(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
+  const { path, cause, owners } = candidate;
+  if (cause !== "otherManager" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
+  if (!isApplierKnown(snapshot)) return "it is not known who applies this file";
+  const isLastApplied = isExportedFromCluster(snapshot) && findLastAppliedValue(snapshot, path) !== undefined;
+  return isLastApplied && !includesAutoscaler(snapshot, owners) ? "it is in the last applied file" : undefined;
+}
 
 /**
  * Explains why the field may be the user's own content although another manager or nobody owns it. Returns undefined if
  * it is safe to remove.
  */
 function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
-  const { live, kind } = snapshot;
+  const { applier, live, kind } = snapshot;
   const { path, value, cause, owners } = candidate;
   if (cause === "noManager") return "no manager owns it, but it is not a known default";
   if (live.state !== "live" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
@@ -118,10 +140,10 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
   if (!isOwnedAtomically && owners.every((owner) => classifyManager(snapshot, owner).kind === "autoscaler"))
     return undefined;
   if (!live.live.managedFields.some((entry) => isUsersManagedFieldsEntry(snapshot, entry))) {
-    const areControllers = owners.every((owner) =>
+    const areAutomatic = owners.every((owner) =>
       ["controller", "injector"].includes(classifyManager(snapshot, owner).kind),
     );
-    if (isExportedFromCluster(snapshot) || !areControllers) return "this file owns nothing in the cluster yet";
+    if (isExportedFromCluster(snapshot) || !areAutomatic) return "this file owns nothing in the cluster yet";
   }
   const isEditedByHand = owners.some((owner) => getManagerRole(snapshot, owner) === "hand");
   if (isExportedFromCluster(snapshot)) {
@@ -132,12 +154,16 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
     if (!isUpdatedItem && !equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null))
       return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
+    // A user who names the applier has said whose fields to keep. Otherwise only a known controller's field goes.
+    if (applier.decided && applier.inferred && !areControllers(snapshot, owners)) return changedFieldReason;
   }
-  if (isEditedByHand) return "may be your own field, changed in the cluster";
+  if (isEditedByHand) return changedFieldReason;
   return isOwnedAtomically && path.at(-1)?.kind === "field"
     ? "owned as a whole, so your own entries would go too"
     : undefined;
 }
+
+const changedFieldReason = "may be your own field, changed in the cluster";
 
 /**
  * Removing a field amounts to the resolution `leave` for each contested field in it. Explains why the user must choose
@@ -160,24 +186,33 @@ function listDisputesIn(snapshot: Snapshot, { path, cause }: UnownedFieldCandida
  */
 function mayExpressUserIntent(snapshot: Snapshot, { path, cause, owners }: UnownedFieldCandidate): boolean {
   if (cause === "serverSet" || cause === "default") return false;
-  return !isFilledByClusterIfOmitted(snapshot, path, owners) && !bookkeepingPathPattern.test(printPath(path));
+  return !isFilledByClusterIfOmitted(snapshot, path, owners) && !isBookkeeping(path);
 }
-
-const bookkeepingPathPattern =
-  /^\.status\b|^\.metadata\.ownerReferences|\.annotations\.(?:kubectl\.kubernetes\.io\/restartedAt|deprecated\.daemonset\.template\.generation|pv\.kubernetes\.io\/)/;
 
 function containsAtomic(node: Pick<MapFieldOrListItem, "value" | "type">): boolean {
   return isAtomic(node) || listValueChildren(node.value, node.type).some(containsAtomic);
 }
 
-/** Whether the field's current owner added it, as opposed to changing a field that the user wrote. */
+/** Whether the field's current owner added it, as opposed to changing or replacing a field that the user wrote. */
 function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedFieldCandidate): boolean {
-  const lastSent = findLastSentManifest(snapshot);
-  if (lastSent !== undefined) return valueAtPath(lastSent, path, snapshot.kind.type) === undefined;
+  if (findLastAppliedRecord(snapshot) !== undefined)
+    return findLastAppliedValue(snapshot, path) === undefined && !hasLostSibling(snapshot, path);
   // `kubectl label` and `kubectl annotate` refuse to change an existing key without `--overwrite`.
   if (owners.every(({ manager }) => hasManagerTrait(manager, "only-adds-keys"))) return true;
   // A managedFields entry lists a map or list item itself only if that manager created it.
   return path.at(-1)?.kind !== "field" || owners.every(({ fields }) => has(fields, path.slice(0, -1)));
+}
+
+/**
+ * Whether a last-applied field beside this one is gone, so that this one may stand in its place, as `valueFrom` does for
+ * `value`. The server drops empty values by itself.
+ */
+function hasLostSibling(snapshot: Snapshot, path: FieldPath): boolean {
+  const parentPath = path.slice(0, -1);
+  const appliedParent = findLastAppliedValue(snapshot, parentPath);
+  const parent = valueAtPath(snapshot.object.value, parentPath, snapshot.kind.type);
+  if (!isMap(appliedParent) || !isMap(parent)) return false;
+  return [...appliedParent].some(([key, value]) => !parent.has(key) && value !== null && !isGoZeroValue(value));
 }
 
 /** Limits how many candidates are tried one by one, because each trial validates the whole object. */
@@ -248,18 +283,21 @@ function listPaths(candidates: readonly UnownedFieldCandidate[]): readonly Field
   return candidates.map(({ path }) => path);
 }
 
-function describeMissingField(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
-  if (!mayExpressUserIntent(snapshot, candidate)) return undefined;
-  const fieldDefault = findDefaultOfLiveField(snapshot, candidate.path);
-  return `${formatShortFieldPath(candidate.path)}${typeof fieldDefault === "string" ? "" : ` (defaults to ${formatShortValue(fieldDefault.value, 20)})`}`;
-}
-
-/** Summarizes what a new object created from the file would lack once the fields selected for removal are removed. */
-export function describeWhatNewClusterLacks(fields: readonly Pick<UnownedField, "state" | "lack">[]): string {
-  const missingFields = new Set<string>();
-  for (const { state, lack } of fields) if (state === "ticked" && lack !== undefined) missingFields.add(lack);
-  if (missingFields.size > 0) return `A new cluster would lack ${formatList([...missingFields], 8)}`;
-  return fields.some(({ state }) => state === "ticked")
-    ? "The file still creates the same object on a new cluster"
-    : "No field is ticked";
+/**
+ * Names each field that a new object would lack, with the default that takes its place. The creation is simulated
+ * without all candidates, since the default of one may be copied from another.
+ */
+function describeMissingFields(
+  snapshot: Snapshot,
+  candidates: readonly UnownedFieldCandidate[],
+): ReadonlyMap<FieldPath, string> {
+  const contentPaths = listPaths(candidates.filter((candidate) => mayExpressUserIntent(snapshot, candidate)));
+  if (contentPaths.length === 0) return new Map();
+  const createdObject = simulateCreation(snapshot, listPaths(candidates));
+  const describeField = (path: FieldPath): string => {
+    const name = formatShortFieldPath(path);
+    const createdValue = valueAtPath(createdObject, path, snapshot.kind.type);
+    return createdValue === undefined ? name : `${name} (defaults to ${formatShortValue(createdValue, 20)})`;
+  };
+  return new Map(contentPaths.map((path) => [path, describeField(path)]));
 }

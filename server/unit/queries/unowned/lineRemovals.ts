@@ -10,8 +10,15 @@ import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { findUnownedFields, isExportedFromCluster, type UnownedField } from "../../../checks/fixes/public.ts";
+import {
+  findUnownedFields,
+  isExportedFromCluster,
+  listFieldsNotRecreated,
+  listPossibleAppliers,
+  type UnownedField,
+} from "../../../checks/fixes/public.ts";
 import { keepsWritingField, mayKeepWritingField } from "../../../checks/resolutions/public.ts";
 import { findFieldSource } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
@@ -73,17 +80,20 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
 
 /** Merges several removals into one. The merged `edits` are valid only if all removals are for the same file. */
 export function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval {
+  const unknownAppliers = removals.flatMap((removal) => removal.unknownAppliers);
   return {
     isExportedLiveObject: removals.some((removal) => removal.isExportedLiveObject),
     fields: removals.flatMap(({ fields }) => fields),
     edits: sortEdits(removals.flatMap(({ edits }) => edits)),
     problems: [...new Set(removals.flatMap(({ problems }) => problems))],
+    // Several files may set fields of one rendered object.
+    unknownAppliers: [...groupBy(unknownAppliers, ({ objectId }) => objectId).values()].map(([first]) => first),
     pending: removals.flatMap(({ pending }) => pending),
   };
 }
 
 export interface LineRemoval
-  extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "edits" | "problems"> {
+  extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "edits" | "problems" | "unknownAppliers"> {
   readonly pending: readonly PendingField[];
 }
 
@@ -97,6 +107,7 @@ const emptyFieldRemoval: LineRemoval = {
   fields: [],
   edits: [],
   problems: [],
+  unknownAppliers: [],
   pending: [],
 };
 export const unparsedMessage = "The file does not parse. Correct its syntax first";
@@ -166,7 +177,7 @@ interface RemovalTarget extends Pick<PendingField, "snapshot" | "file" | "build"
 function planObjectFieldRemoval(
   target: RemovalTarget,
   fieldEditor: ObjectFieldEditor,
-  { skipsCommands, keepsManualEdits, review, disputedIds }: LineRemovalOptions,
+  { skipsCommands, skipsRendering, keepsManualEdits, review, disputedIds }: LineRemovalOptions,
 ): LineRemoval {
   const { object, snapshot } = target;
   const pending: PendingField[] = [];
@@ -176,21 +187,30 @@ function planObjectFieldRemoval(
   const unownedFields = findUnownedFields(snapshot).filter(
     ({ cause }) => problem === undefined || cause === "serverSet",
   );
-  if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems };
+  const managers = problem === undefined ? listPossibleAppliers(snapshot) : [];
+  const unknownAppliers = managers.length === 0 ? [] : [{ objectId: object.summary.id, object: name, managers }];
+  if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems, unknownAppliers };
   const refusalReasonByPath = new Map(
     fieldEditor.removeFields(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
   );
-  const fields = unownedFields.flatMap((field): readonly LocatedUnownedField[] => {
+  const rows = unownedFields.flatMap((field): readonly LocatedUnownedField[] => {
     const { path, cause } = field;
     const range = fieldEditor.locateField(path);
     if (range === undefined) return [];
     const id = getFieldId(object, path);
     const place = { id, objectId: object.summary.id, file: getPlanFileName(target.file), range };
-    const row = { ...field, ...place, object: name, name: formatShortFieldPath(path), isSafeToRemove: false };
+    const row = {
+      ...field,
+      ...place,
+      object: name,
+      name: formatShortFieldPath(path),
+      isSafeToRemove: false,
+      isRecreated: false,
+    };
     if (field.state === "locked") return [row];
     if (needsRendering(target, field, refusalReasonByPath.has(path), fieldEditor.overlaysSharingFile.length > 0)) {
       const ownedField = { path, managers: field.owners };
-      const isKeptWriting = keepsWritingField(snapshot, ownedField);
+      const isKeptWriting = !field.isUsersContent && keepsWritingField(snapshot, ownedField);
       // If a controller keeps writing the field, `field.reason` describes the effect of deleting the line. This field
       // needs a different edit, so name its owner instead.
       const reason = isKeptWriting ? `set by ${formatOwnerNames(snapshot, field.owners)}` : field.reason;
@@ -216,8 +236,12 @@ function planObjectFieldRemoval(
     const isTicked = !disputedIds?.has(id) && isRemovalChosen(review, id, isSafeToRemove);
     return [{ ...row, reason, isSafeToRemove, state: isTicked ? "ticked" : "unticked" }];
   });
-  const { edits } = fieldEditor.removeFields(fields.filter(({ state }) => state === "ticked").map(({ path }) => path));
-  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, pending };
+  const removedPaths = rows.filter(({ state }) => state === "ticked").map(({ path }) => path);
+  const { edits } = fieldEditor.removeFields(removedPaths);
+  // A request at the cursor says nothing about a new cluster, so it is spared the simulation.
+  const lostPaths = new Set(skipsRendering ? removedPaths : listFieldsNotRecreated(snapshot, removedPaths));
+  const fields = rows.map((row) => ({ ...row, isRecreated: row.state === "ticked" && !lostPaths.has(row.path) }));
+  return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, unknownAppliers, pending };
 }
 
 /**

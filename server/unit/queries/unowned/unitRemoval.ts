@@ -213,7 +213,7 @@ export async function removeFields(
   lineRemovals: readonly LineRemovalInFile[],
   options: LineRemovalOptions,
 ): Promise<UnitRemoval> {
-  const { isExportedLiveObject, fields, problems, pending } = mergeLineRemovals(lineRemovals);
+  const { isExportedLiveObject, fields, problems, unknownAppliers, pending } = mergeLineRemovals(lineRemovals);
   const lineEdits = lineRemovals.map(({ path, uri, text, edits }) => ({ path, uri, text, edits }));
   const { rowsById, files } = await leavePendingFields(
     context,
@@ -224,6 +224,7 @@ export async function removeFields(
   return {
     isExportedLiveObject,
     problems,
+    unknownAppliers,
     fields: fields.map((row) => rowsById.get(row.id) ?? row),
     disputes: [],
     files,

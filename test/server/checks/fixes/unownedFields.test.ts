@@ -1,6 +1,10 @@
 /** "Remove Fields I Don't Own": which fields it lists, and which of them it ticks. */
 import { describe, expect, test } from "vitest";
+import { listFieldsNotRecreated } from "../../../../server/checks/fixes/unowned/creation.ts";
+import { listPossibleAppliers } from "../../../../server/checks/fixes/unowned/possibleAppliers.ts";
 import { findUnownedFields } from "../../../../server/checks/fixes/unowned/unownedFields.ts";
+import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
@@ -16,6 +20,11 @@ function listInExport(live: string, options = "", edit = (text: string): string 
   return listFields(`\n//- manifest ${options}\n${edit(object)}//- live\n${object}`).filter(
     (row) => !row.endsWith("serverSet"),
   );
+}
+
+function readExport(live: string, options = ""): Snapshot {
+  const object = `metadata:\n  uid: u1\n${live.replace(/^\n/, "")}`;
+  return readFixture(`\n//- manifest ${options}\n${object}//- live\n${object}`).snapshots[0] ?? expect.unreachable();
 }
 
 describe("a manifest", () => {
@@ -172,5 +181,146 @@ spec:
   test("keeps a value without a manager that is no default", () =>
     expect(listInExport("kind: ConfigMap\ndata:\n  a: x  # @ci\n  b: x\n", "manager=ci")).toEqual([
       "unticked data.b: no manager owns it, but it is not a known default",
+    ]));
+});
+
+describe("the last-applied record", () => {
+  const clientSide = "manager=kubectl-client-side-apply with=client-side";
+  const writeRecord = (record: object): string => `
+  annotations:   # @kubectl-client-side-apply=Update
+    kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify(record)}'`;
+
+  test("keeps its fields, whoever owns them or has changed them", () =>
+    expect(
+      listInExport(
+        `${writeRecord({ data: { same: "a", changed: "a", nobodys: "a" } })}
+kind: ConfigMap
+data:
+  same: a     # @sync-controller=Update
+  changed: b  # @sync-controller=Update
+  nobodys: a
+  added: a    # @sync-controller=Update
+`,
+        clientSide,
+      ),
+    ).toEqual([
+      'unticked data.changed: set by "sync-controller"; it is in the last applied file',
+      'ticked data.added: set by "sync-controller"',
+    ]));
+
+  test("does not pin an address for which it has an empty value", () =>
+    expect(
+      listInExport(
+        `${writeRecord({ spec: { clusterIP: "", ports: [{ port: 80 }] } })}
+kind: Service
+spec:
+  clusterIP: 10.0.0.7
+  ports:
+    - port: 80   # .@kubectl-client-side-apply=Update @kubectl-client-side-apply=Update
+`,
+        clientSide,
+      ),
+    ).toEqual(["ticked clusterIP: default"]));
+
+  test("is read from the export itself if the cluster lacks the object", () =>
+    expect(
+      listFields(`
+//- manifest ${clientSide}
+kind: Service
+metadata:
+  uid: u1
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"spec":{"clusterIP":"10.0.0.7"}}'
+spec: {clusterIP: 10.0.0.7, sessionAffinity: None, ports: [{port: 80}]}
+//- absent
+`).filter((row) => !row.endsWith("serverSet")),
+    ).toEqual(["ticked sessionAffinity: default"]));
+
+  test("keeps a field that has replaced one of its own", () =>
+    expect(
+      listInExport(
+        `${writeRecord({ data: { "app.ini": "a", own: "a" } })}
+kind: ConfigMap
+data:
+  app.toml: a   # @kubectl-edit=Update
+  own: a        # @kubectl-client-side-apply=Update
+`,
+        clientSide,
+      ),
+    ).toEqual(["unticked data.app.toml: set by kubectl edit; may be your own field, changed in the cluster"]));
+});
+
+describe("an export whose applier is not named", () => {
+  const listManagers = (live: string, options = "manager=auto"): readonly string[] =>
+    listPossibleAppliers(readExport(live, options)).map(({ manager }) => manager);
+  const generated = `
+kind: Deployment
+spec:                  # .@app-operator=Update
+  paused: true         # @app-operator=Update
+  minReadySeconds: 5   # @janitor
+  replicas: 5          # @kube-controller-manager=Update/scale
+`;
+
+  test("keeps the fields of its creator and of its autoscaler, although one tool has applied a field", () => {
+    expect(listInExport(generated, "manager=auto")).toEqual([
+      "unticked replicas: set by the autoscaler; it is not known who applies this file",
+    ]);
+    expect(listManagers(generated).toSorted()).toEqual(["app-operator", "janitor"]);
+  });
+
+  test("loses them once it is named", () => {
+    expect(listInExport(generated, "manager=janitor")).toEqual([
+      'ticked paused: set by "app-operator"',
+      "ticked replicas: set by the autoscaler",
+    ]);
+    expect(listManagers(generated, "manager=janitor")).toEqual([]);
+  });
+
+  test("raises no question if one manager wrote all that stays", () =>
+    expect(listManagers("kind: ConfigMap\ndata:\n  a: x  # @app-operator=Update\n")).toEqual([]));
+
+  test("loses a controller's key, but not one that an unknown program may have changed", () =>
+    expect(
+      listInExport(
+        `
+kind: ConfigMap
+data:
+  a: x  # @ci
+  b: x  # @ci
+  c: x  # @ci
+  d: x  # @tuner=Update
+  e: x  # @sync-controller=Update
+`,
+        "manager=auto",
+      ),
+    ).toEqual([
+      'unticked data.d: set by "tuner"; may be your own field, changed in the cluster',
+      'ticked data.e: set by "sync-controller"',
+    ]));
+});
+
+describe("the simulated creation", () => {
+  const deployment = `
+kind: Deployment
+spec:
+  paused: true   # @ci
+  template:
+    spec:
+      hostname: web             # @ci
+      serviceAccount: web       # @installer=Update
+      serviceAccountName: web   # @installer=Update
+`;
+  const account = fieldPath("spec", "template", "spec", "serviceAccount");
+  const accountName = fieldPath("spec", "template", "spec", "serviceAccountName");
+
+  test("gets back one of two fields that default to each other, but not both", () => {
+    const snapshot = readExport(deployment, "manager=ci");
+    expect(listFieldsNotRecreated(snapshot, [account])).toEqual([]);
+    expect(listFieldsNotRecreated(snapshot, [account, accountName])).toEqual([account, accountName]);
+  });
+
+  test("names no default that is copied from a field which goes too", () =>
+    expect(findUnownedFields(readExport(deployment, "manager=ci")).flatMap(({ lack }) => lack ?? [])).toEqual([
+      "serviceAccountName",
     ]));
 });

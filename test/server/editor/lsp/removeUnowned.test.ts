@@ -12,7 +12,7 @@ import {
   CodeActionTriggerKind,
   CodeLensRequest,
 } from "vscode-languageserver";
-import { parse } from "yaml";
+import { parse, stringify } from "yaml";
 import { applyFixRequest } from "../../../../shared/messages.ts";
 import { type Review, type ReviewScope, reviewCommand } from "../../../../shared/protocol/review.ts";
 import { startApiServer } from "../../../support/apiServer.ts";
@@ -106,6 +106,37 @@ test("an export becomes a manifest, and keeps its comments and what the user add
   const shown = await chooseInReview(editor, { uri }, { replicas: "leave" });
   expect(shown.title).toBe("Turn into a manifest");
   await expect(textAfter(shown)).toMatchFileSnapshot(path.join(data, "fixes/editedArgs/fromExport.yaml"));
+});
+
+test("the review asks whose fields to keep, until the applier is named", async () => {
+  const live = parse(read("fixes/exports/twoWriters.yaml"));
+  const text = stringify({ ...live, metadata: { ...live.metadata, managedFields: undefined } });
+  const server = await startApiServer();
+  onTestFinished(() => server.close());
+  server.answer("/api/v1/namespaces/default/configmaps/dns", { body: live });
+  async function review(apply: object): Promise<Review> {
+    const editor = await startWire({
+      settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() }, apply },
+    });
+    onTestFinished(() => editor.stop());
+    await editor.open(uri, text);
+    return preview(editor);
+  }
+
+  const asked = await review({});
+  expect(parse(textAfter(asked)).data).toEqual(live.data);
+  const { text: question, choices } = asked.applierQuestion ?? expect.unreachable();
+  expect(question).toBe("It is not known who applies ConfigMap default/dns, so every manager's fields are kept");
+  expect(choices.map(({ manager }) => manager)).toEqual([
+    "deploy@node-a",
+    "k3s-supervisor@node-a",
+    "kubectl",
+    "kubectl-client-side-apply",
+  ]);
+
+  const answered = await review({ manager: choices[0]?.manager, with: choices[0]?.applyWith });
+  expect(answered.applierQuestion).toBeUndefined();
+  expect(parse(textAfter(answered)).data).toEqual({ Corefile: ". { cache 60 }" });
 });
 
 test("an export has a lens that opens its clean-up", async () => {

@@ -1,0 +1,55 @@
+/** `fix --unowned` on exports of objects that were saved from a real API server. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, test } from "vitest";
+import { parse, stringify } from "yaml";
+import { cli } from "../../support/cli.ts";
+import { folderWith } from "../../support/folder.ts";
+
+const sameObject = "The file still creates the same object on a new cluster";
+
+async function fixExport(name: string, flags = "") {
+  const live = readFileSync(path.resolve(import.meta.dirname, `../../data/fixes/exports/${name}.yaml`), "utf8");
+  const exported = parse(live);
+  delete exported.metadata.managedFields;
+  const { root } = folderWith({ "live.yaml": live, "export.yaml": stringify(exported) });
+  const { code, stderr } = await cli(`fix --unowned --write -f export.yaml --live live.yaml${flags}`, { cwd: root });
+  expect(code, stderr).toBe(0);
+  return { exported, stderr, manifest: parse(readFileSync(path.join(root, "export.yaml"), "utf8")) };
+}
+
+test("no content is lost while the applier is unknown, and one note names the managers", async () => {
+  const { exported, manifest, stderr } = await fixExport("twoWriters");
+  expect(manifest).toEqual({ ...exported, metadata: { name: "dns", namespace: "default" } });
+  expect(stderr.split("\n").filter((line) => line.includes("kept"))).toEqual([
+    `export.yaml: kept every manager's fields of ConfigMap default/dns: say whose to keep with --field-manager=NAME (written by "deploy@node-a" and "k3s-supervisor@node-a")`,
+  ]);
+  expect(stderr).toContain(sameObject);
+});
+
+test("naming the applier removes the other manager's key", async () => {
+  const { manifest, stderr } = await fixExport("twoWriters", " --field-manager=deploy@node-a");
+  expect(manifest.data).toEqual({ Corefile: ". { cache 60 }" });
+  expect(stderr).toContain("A new cluster would lack data.NodeHosts");
+  expect(stderr).not.toContain("kept");
+});
+
+test("an address that was last applied stays, and other assigned values are not called the same", async () => {
+  const { exported, manifest, stderr } = await fixExport("pinnedAddress");
+  expect(manifest.spec).toEqual({
+    clusterIP: exported.spec.clusterIP,
+    ports: [{ port: 443 }],
+    selector: { app: "registry" },
+  });
+  expect(stderr).toContain("On a new cluster, clusterIPs, ipFamilies and ipFamilyPolicy may differ");
+  expect(stderr).not.toContain(sameObject);
+});
+
+test.each(["adopted", "daemonSet"])("the export %s becomes the file that was last applied", async (name) => {
+  const { exported, manifest, stderr } = await fixExport(name);
+  const { metadata, ...applied } = JSON.parse(
+    exported.metadata.annotations["kubectl.kubernetes.io/last-applied-configuration"],
+  );
+  expect(manifest).toEqual({ ...applied, metadata: { name: metadata.name, namespace: "default" } });
+  expect(stderr).toContain(sameObject);
+});
