@@ -73,12 +73,16 @@ const escapableVariablePattern = /\$?\$\{\w[^{}]*\}/g;
  * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the
  * object, or in an `image` field, where it cannot be literal.
  */
-function stringHasPlaceholder(object: ManifestObject, text: string, fieldName: string | undefined): boolean {
+export function stringHasPlaceholder(object: ManifestObject, text: string, fieldName: string | undefined): boolean {
   const looksLikePlaceholder =
     wholeValuePlaceholderPattern.test(text.trim()) ||
     hasHelmExpression(text) ||
-    ((object.substituted === true || fieldName === "image") && variablePattern.test(text));
+    ((object.substituted === true || fieldName === "image") && containsVariable(text));
   return looksLikePlaceholder && !isKnownLiteral(object, text);
+}
+
+export function containsVariable(text: string): boolean {
+  return variablePattern.test(text);
 }
 
 function isKnownLiteral({ literalTexts }: ManifestObject, text: string): boolean {
@@ -132,7 +136,7 @@ function pathHasPlaceholderKey(object: ManifestObject, path: FieldPath): boolean
 }
 
 /** Whether substitution could turn the sent value into the live one. Extra live map keys may be defaults. */
-function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): boolean {
+export function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): boolean {
   if (isMap(sentValue))
     return (
       isMap(liveValue) &&
@@ -152,12 +156,12 @@ function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): bool
   return (
     !isMap(liveValue) &&
     !isList(liveValue) &&
-    matchesLiteralParts(String(liveValue), splitAroundPlaceholders(sentValue))
+    readFilledTexts(String(liveValue), splitAroundPlaceholders(sentValue)) !== undefined
   );
 }
 
 /** The literal parts around the placeholders. */
-function splitAroundPlaceholders(text: string): readonly string[] {
+export function splitAroundPlaceholders(text: string): readonly string[] {
   if (hasHelmExpression(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
   const parts = [""];
   let end = 0;
@@ -172,20 +176,26 @@ function splitAroundPlaceholders(text: string): readonly string[] {
 }
 
 /**
- * Whether a text begins with the first literal part, ends with the last, and contains the other parts between them in
- * order.
+ * Returns what a text has between the literal parts. Undefined unless it begins with the first part, ends with the
+ * last, and contains the other parts between them in order.
  */
-function matchesLiteralParts(text: string, [prefix = "", ...middleParts]: readonly string[]): boolean {
+export function readFilledTexts(
+  text: string,
+  [prefix = "", ...middleParts]: readonly string[],
+): readonly string[] | undefined {
   const suffix = middleParts.pop();
-  if (suffix === undefined) return text === prefix;
-  if (!text.startsWith(prefix) || !text.endsWith(suffix)) return false;
+  if (suffix === undefined) return text === prefix ? [] : undefined;
+  if (!text.startsWith(prefix) || !text.endsWith(suffix)) return undefined;
+  const filledTexts: string[] = [];
   let searchOffset = prefix.length;
   for (const part of middleParts) {
     const partOffset = text.indexOf(part, searchOffset);
-    if (partOffset < 0) return false;
+    if (partOffset < 0) return undefined;
+    filledTexts.push(text.slice(searchOffset, partOffset));
     searchOffset = partOffset + part.length;
   }
-  return searchOffset <= text.length - suffix.length;
+  const end = text.length - suffix.length;
+  return searchOffset <= end ? [...filledTexts, text.slice(searchOffset, end)] : undefined;
 }
 
 /**

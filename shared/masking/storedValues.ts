@@ -5,7 +5,7 @@ import { encodeBase64 } from "../util/encoding.ts";
 import { hasSecretKind } from "./maskSecret.ts";
 
 /** Shorter values are not treated as secret, since they match other text by chance. */
-const minSecretLength = 4;
+export const minSecretLength = 4;
 
 /**
  * The most characters that are searched for a release's stored values. Once this limit is exceeded, a text counts as

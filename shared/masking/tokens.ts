@@ -24,6 +24,11 @@ export function maskText(text: string, digest: KeyedHashFunction): string {
   return createMaskToken(encodeUtf8(text), digest);
 }
 
+/** Masks one line of a text. The suffix ends the token, which would otherwise take in the line break after it. */
+export function maskLine(line: string, digest: KeyedHashFunction): string {
+  return `${maskText(line, digest)}${invalidBase64Suffix}`;
+}
+
 /** Invalid base64 is masked as plain text, with a suffix that flags it. */
 export function maskBase64(text: string, digest: KeyedHashFunction): string {
   const bytes = decodeBase64Bytes(text);

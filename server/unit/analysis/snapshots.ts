@@ -5,7 +5,6 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { asMap, stringAt, type Value, valueAt, withEntry } from "../../../shared/fieldpath/value.ts";
-import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { dropUndeclaredFields } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
 import {
@@ -23,7 +22,6 @@ import { hasSameElements, isSameJson } from "../../io/caching/graph.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
-  disablesSubstitution,
   findAppliedRevisions,
   findOtherTrackingUnit,
   findUnitApplier,
@@ -46,9 +44,9 @@ import { createDryRunFactStore, type DryRunFactStore } from "./dryRunFacts.ts";
 import type { EvidentControllerStore } from "./evidentControllers.ts";
 import { createEvidentControllerStore } from "./evidentControllers.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
-import { withLiteralTexts } from "./literalTexts.ts";
 import { findLiveCrd } from "./liveCrds.ts";
 import { findOtherUnits } from "./otherUnits.ts";
+import { resolvePlaceholders } from "./placeholderFacts.ts";
 import { createPlacementResolver } from "./placements.ts";
 import { collectPodPolicies, isSamePodPolicies, type PodPolicySources } from "./podPolicies.ts";
 import { createPruneAnalyzer, type RenderWholeUnit } from "./pruning.ts";
@@ -360,16 +358,8 @@ export function buildSnapshot(
       : fitSimulatedStatus(ignoreOwnersUnlessServerSide(answer, applier), kind);
   const snapshot = withOwnMemoizedResults<Snapshot>({
     document,
-    object:
-      renderFacts?.unsetVariables !== undefined || hasDeployerVariables(sources, file, manifestObject)
-        ? { ...manifestObject, substituted: true }
-        : withLiteralTexts(
-            manifestObject,
-            effectiveAnswer,
-            rendered === "as deployed" && renderFacts?.unknownInputs === undefined,
-          ),
+    ...resolvePlaceholders(sources, file, { object: manifestObject, kind, live: effectiveAnswer }, renderFacts),
     kind,
-    live: effectiveAnswer,
     applier,
     earlier: () => history.getEarlierManifests(file, summary),
     committed: () => commits.getHistory(file, summary.id),
@@ -473,16 +463,6 @@ function fitSimulatedStatus(answer: LiveLookupResult, { type }: Snapshot["kind"]
   const declaredStatus = valueAt(dropUndeclaredFields(new Map([["status", status]]), type), "status");
   if (equalValues(status, declaredStatus ?? null)) return answer;
   return { ...answer, live: { ...answer.live, object: withEntry(asMap(object), "status", declaredStatus) } };
-}
-
-/** Whether a deployer replaces `${...}` variables in the object. An object can opt out of it. */
-function hasDeployerVariables(
-  { crds }: SnapshotDependencies,
-  { path }: OpenFile,
-  { source: { text }, range, value }: ManifestObject,
-): boolean {
-  if (path === undefined || !text.slice(range.start, range.end).includes("${")) return false;
-  return !disablesSubstitution(value) && crds.mayHaveSubstitutedVariables(path);
 }
 
 function findDuplicates(

@@ -51,6 +51,10 @@ export interface Snapshot {
    */
   readonly rendered?: "as deployed" | "alone";
   readonly renderFacts?: RenderFacts;
+  /** Set if the deployer substitutes variables in the object, whether or not the object has any now. */
+  readonly hasDeployerVariables?: true;
+  /** The live texts that were filled in for the object's placeholders. They may be secret, and are not for output. */
+  readonly filledTexts?: readonly string[];
   /** The object in known earlier versions of the file. Lazy, because it is needed only when a field is missing. */
   readonly earlier?: () => readonly Value[];
   /**

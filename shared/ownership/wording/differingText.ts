@@ -4,7 +4,7 @@
  */
 import type { Value } from "../../fieldpath/value.ts";
 import { computeSpanningEdit } from "../../manifest/applyEdits.ts";
-import { readMaskedByteLength } from "../../masking/tokens.ts";
+import { containsMaskToken } from "../../masking/tokens.ts";
 import { formatShortValue } from "./words.ts";
 
 /** Strings up to this length are shown whole. */
@@ -32,7 +32,7 @@ export function shortenDifferingValues(first: Value, second: Value, maxLength = 
         )
       : shortenedPair;
   }
-  const isMasked = readMaskedByteLength(first) !== undefined || readMaskedByteLength(second) !== undefined;
+  const isMasked = containsMaskToken(first) || containsMaskToken(second);
   const canShowWhole =
     Math.max(first.length, second.length) <= maxUnshortenedStringLength && shortenedPair[0] !== shortenedPair[1];
   return isMasked || canShowWhole ? shortenedPair : cutToDifference(first, second, maxLength, true);

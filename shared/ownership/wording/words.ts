@@ -8,7 +8,7 @@ import type { ManagerIdentity } from "../../apply/model.ts";
 import type { FieldPath, PathElement } from "../../fieldpath/pathElement.ts";
 import { printPathElement } from "../../fieldpath/printPath.ts";
 import { isCollection, isList, type Value } from "../../fieldpath/value.ts";
-import { describeHiddenValue, readMaskedByteLength } from "../../masking/tokens.ts";
+import { describeHiddenValue, describeMaskedSecrets, readMaskedByteLength } from "../../masking/tokens.ts";
 import { formatAge, formatCount, formatList, truncate } from "../../util/text.ts";
 import type { FindingStatement, FindingVerdict } from "../model/finding.ts";
 import type { LiveLookupResult, LiveSource, Snapshot } from "../model/snapshot.ts";
@@ -197,7 +197,10 @@ export function formatShortValue(value: Value, maxLength = 60): string {
 function printValueWithinLength(value: Value, lengthBudget: number): string {
   if (typeof value === "string") {
     const byteCount = readMaskedByteLength(value);
-    return byteCount === undefined ? JSON.stringify(value.slice(0, lengthBudget + 1)) : describeHiddenValue(byteCount);
+    const text = describeMaskedSecrets(value);
+    return byteCount !== undefined && !text.includes("\n")
+      ? describeHiddenValue(byteCount)
+      : JSON.stringify(text.slice(0, lengthBudget + 1));
   }
   if (!isCollection(value)) return String(value);
   let text = isList(value) ? "[" : "{";

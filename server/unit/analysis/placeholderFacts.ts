@@ -1,0 +1,56 @@
+/** Decides which of an object's texts are placeholders, and masks what was filled in for them in its live object. */
+
+import type { ManifestObject } from "../../../shared/manifest/model.ts";
+import { mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { maskFilledValues } from "../../../shared/masking/filledValues.ts";
+import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
+import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { disablesSubstitution } from "../../repository/deployers/public.ts";
+import { unknownValuePlaceholder } from "../../repository/render/public.ts";
+import type { SessionSources } from "../liveState/sources.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import { withLiteralTexts } from "./literalTexts.ts";
+
+type ComparedObject = Pick<Snapshot, "object" | "kind" | "live">;
+
+export function resolvePlaceholders(
+  { crds }: Pick<SessionSources, "crds">,
+  { path, deployers, rendered }: OpenFile,
+  { object: writtenObject, kind, live }: ComparedObject,
+  renderFacts: RenderFacts | undefined,
+): Pick<Snapshot, "object" | "live" | "filledTexts" | "hasDeployerVariables"> {
+  const isRenderedWithVariables = renderFacts?.unsetVariables !== undefined;
+  const hasVariable = containsVariableSign(writtenObject);
+  // An object can opt out of substitution.
+  const isFileSubstituted =
+    path !== undefined &&
+    (hasVariable || deployers.length > 0) &&
+    !disablesSubstitution(writtenObject.value) &&
+    crds.mayHaveSubstitutedVariables(path);
+  const isFinal = rendered === "as deployed" && renderFacts?.unknownInputs === undefined;
+  const object =
+    isRenderedWithVariables || (isFileSubstituted && hasVariable)
+      ? { ...writtenObject, substituted: true }
+      : withLiteralTexts(writtenObject, live, isFinal);
+  return {
+    object,
+    ...maskLiveObject({ object, kind, live }),
+    ...((isRenderedWithVariables || isFileSubstituted) && { hasDeployerVariables: true }),
+  };
+}
+
+function containsVariableSign({ source: { text }, range }: ManifestObject): boolean {
+  return text.slice(range.start, range.end).includes("${");
+}
+
+function maskLiveObject({ object, kind, live: answer }: ComparedObject): Pick<Snapshot, "live" | "filledTexts"> {
+  // A simulated object has the placeholders of its own revision, and nothing filled in.
+  if (!("live" in answer) || isSimulated(answer) || !mayHavePlaceholder(object)) return { live: answer };
+  const options = { object, unknownValueText: unknownValuePlaceholder, digest: hashWithProcessKey };
+  const { value, filledTexts } = maskFilledValues(answer.live.object, kind.type, options);
+  return {
+    live: value === answer.live.object ? answer : { ...answer, live: { ...answer.live, object: value } },
+    ...(filledTexts.length > 0 && { filledTexts }),
+  };
+}

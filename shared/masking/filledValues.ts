@@ -1,0 +1,212 @@
+/**
+ * Takes what a deployer has filled in for a placeholder, such as a password for `${DB_PASSWORD}`, out of the live value
+ * of a field that differs in another part. A line or an item that fits its placeholder is replaced by the file's own,
+ * so it is nobody's change. If none fits, any new line or item may hold the filled-in text, and becomes a token.
+ *
+ * Invariant: a field that may differ only by its placeholders is left as it is, so masking never makes it "unchanged".
+ */
+
+import { isSubsetOf } from "../fieldpath/compare.ts";
+import {
+  isCollection,
+  isList,
+  isMap,
+  mapChildren,
+  mapItems,
+  mapValues,
+  type Value,
+  type ValueList,
+} from "../fieldpath/value.ts";
+import { diffLines } from "../hunks/lines.ts";
+import { pairItems } from "../hunks/pairItems.ts";
+import type { ManifestObject } from "../manifest/model.ts";
+import {
+  canSubstitutionYieldLiveValue,
+  collectTexts,
+  readFilledTexts,
+  splitAroundPlaceholders,
+  stringHasPlaceholder,
+} from "../manifest/placeholders.ts";
+import type { SchemaType } from "../schema/model.ts";
+import { getFieldType } from "../schema/resolve.ts";
+import { getChildValue, listValueChildren } from "../typed/atPath.ts";
+import { minSecretLength } from "./storedValues.ts";
+import { type KeyedHashFunction, maskLine } from "./tokens.ts";
+
+export interface FilledValueOptions {
+  readonly object: ManifestObject;
+  /** The text that a renderer prints for an unknown value. It is a placeholder also inside a longer text. */
+  readonly unknownValueText: string;
+  readonly digest: KeyedHashFunction;
+}
+
+export interface MaskedLiveObject {
+  /** The given instance if nothing was masked. */
+  readonly value: Value;
+  /** What was filled in anywhere in the object, apart from short texts and those that the manifest has too. */
+  readonly filledTexts: readonly string[];
+}
+
+interface Walk extends FilledValueOptions {
+  readonly filledTexts: Set<string>;
+}
+
+/** The literal parts around the placeholders of a line or a list item, with its index. */
+interface Template {
+  readonly index: number;
+  readonly parts: readonly string[];
+}
+
+/** Limits the searches through one text or list. Beyond it, all new lines count as filled in. */
+export const maxSearches = 2_000;
+
+export function maskFilledValues(live: Value, type: SchemaType, options: FilledValueOptions): MaskedLiveObject {
+  const { object } = options;
+  const walk: Walk = { ...options, filledTexts: new Set() };
+  const value = maskFields(walk, object.value, live, type, undefined);
+  const writtenTexts = walk.filledTexts.size === 0 ? new Set() : collectTexts([object.value]);
+  return { value, filledTexts: [...walk.filledTexts].filter((text) => !writtenTexts.has(text)) };
+}
+
+/** Descends to the fields that have one owner: scalars and lists without keys. */
+function maskFields(
+  walk: Walk,
+  written: Value | undefined,
+  live: Value,
+  type: SchemaType | undefined,
+  name: string | undefined,
+): Value {
+  if (written === undefined) return live;
+  if (isMap(written) && isMap(live))
+    return mapValues(live, (child, key) =>
+      maskFields(walk, written.get(key), child, type && getFieldType(type, key), key),
+    );
+  const items = isList(written) && isList(live) ? listValueChildren(live, type) : [];
+  if (isList(live) && items.some(({ element }) => element.kind !== "index"))
+    return mapItems(live, (item, index) => {
+      const child = items[index];
+      const writtenItem = child?.element.kind === "key" ? getChildValue(written, child.element, type) : undefined;
+      return maskFields(walk, writtenItem, item, child?.type, undefined);
+    });
+  const masked = maskValue(walk, written, live, name);
+  return masked === live || canSubstitutionYieldLiveValue(written, live) || isSubsetOf(written, masked) ? live : masked;
+}
+
+function maskValue(walk: Walk, written: Value | undefined, live: Value, name: string | undefined): Value {
+  if (written === undefined || !containsTemplate(walk, written, name)) return live;
+  if (isMap(written) && isMap(live)) return maskMap(walk, written, live);
+  if (isList(written) && isList(live)) return maskList(walk, written, live);
+  if (typeof written !== "string" || isCollection(live) || live === null) return live;
+  // An image holds no password, and a finding about it is useless without its name.
+  if (typeof live !== "string" || name === "image")
+    return canSubstitutionYieldLiveValue(written, live) ? written : live;
+  return maskSequence(walk, written.split("\n"), live.split("\n")).join("\n");
+}
+
+function maskMap(walk: Walk, written: ReadonlyMap<string, Value>, live: ReadonlyMap<string, Value>): Value {
+  const lacksTemplate = [...written].some(([key, child]) => !live.has(key) && containsTemplate(walk, child, key));
+  return mapValues(live, (child, key) =>
+    lacksTemplate && !written.has(key)
+      ? hideNewTexts(walk, child, new Set())
+      : maskValue(walk, written.get(key), child, key),
+  );
+}
+
+function maskList(walk: Walk, written: ValueList, live: ValueList): Value {
+  if (written.every(isText) && live.every(isText)) return maskSequence(walk, written, live);
+  const pairs = pairItems(written, live, { fallsBackToPosition: true });
+  const writtenByLiveIndex = new Map([...pairs].map(([index, liveIndex]) => [liveIndex, written[index]]));
+  const lacksTemplate = written.some((item, index) => !pairs.has(index) && containsTemplate(walk, item, undefined));
+  const writtenTexts = collectTexts(lacksTemplate ? written : []);
+  return mapItems(live, (item, index) =>
+    lacksTemplate && !writtenByLiveIndex.has(index)
+      ? hideNewTexts(walk, item, writtenTexts)
+      : maskValue(walk, writtenByLiveIndex.get(index), item, undefined),
+  );
+}
+
+function isText(value: Value): value is string {
+  return typeof value === "string";
+}
+
+/** Masks the lines of a text, or the items of a list of strings. */
+function maskSequence(walk: Walk, written: readonly string[], live: readonly string[]): readonly string[] {
+  const liveTexts = new Set(live);
+  const writtenTexts = new Set(written);
+  const templates = written.flatMap((text, index) => {
+    const parts = liveTexts.has(text) ? undefined : splitTemplate(walk, text, undefined);
+    return parts === undefined ? [] : { index, parts };
+  });
+  if (templates.length === 0) return live;
+  const templatesByLiveIndex = matchTemplates(templates, written, live);
+  const filledTexts = [...templatesByLiveIndex]
+    .flatMap(([liveIndex, { parts }]) => readFilledTexts(live[liveIndex] ?? "", parts) ?? [])
+    .filter((text) => text.length >= minSecretLength);
+  for (const text of filledTexts) walk.filledTexts.add(text);
+  const mayBeAnywhere = templatesByLiveIndex.size < templates.length || filledTexts.length > maxSearches;
+  return live.map((text, index) => {
+    const template = templatesByLiveIndex.get(index);
+    if (template !== undefined) return written[template.index] ?? "";
+    const mayBeFilled = mayBeAnywhere || filledTexts.some((filled) => text.includes(filled));
+    return mayBeFilled ? hideText(walk, text, writtenTexts) : text;
+  });
+}
+
+/** Finds the live counterpart of each template that has only one: at the template's own place, or else anywhere. */
+function matchTemplates(
+  templates: readonly Template[],
+  written: readonly string[],
+  live: readonly string[],
+): ReadonlyMap<number, Template> {
+  const fits = ({ parts }: Template, liveIndex: number): boolean =>
+    readFilledTexts(live[liveIndex] ?? "", parts) !== undefined;
+  const printLines = (texts: readonly string[]): string => texts.map((text) => `${JSON.stringify(text)}\n`).join("");
+  const changes = diffLines(printLines(written), printLines(live));
+  const openTemplates = new Map(templates.map((template) => [template.index, template]));
+  const matches = new Map<number, Template>();
+  for (const { before, after } of changes) {
+    const run = before.lines.flatMap((_, offset) => openTemplates.get(before.start + offset) ?? []);
+    if (run.length !== before.lines.length || run.length !== after.lines.length) continue;
+    if (!run.every((template, offset) => fits(template, after.start + offset))) continue;
+    for (const [offset, template] of run.entries()) {
+      matches.set(after.start + offset, template);
+      openTemplates.delete(template.index);
+    }
+  }
+  const newIndexes = changes.flatMap(({ after }) => after.lines.map((_, offset) => after.start + offset));
+  if (openTemplates.size * newIndexes.length > maxSearches) return matches;
+  for (const template of openTemplates.values()) {
+    // A bare placeholder fits every text, so only its place can identify it.
+    if (template.parts.join("").trim() === "") continue;
+    const [liveIndex, otherIndex] = newIndexes.filter((index) => !matches.has(index) && fits(template, index));
+    if (liveIndex !== undefined && otherIndex === undefined) matches.set(liveIndex, template);
+  }
+  return matches;
+}
+
+/** The literal parts around a text's placeholders; undefined if it has none. */
+function splitTemplate(
+  { object, unknownValueText }: Walk,
+  text: string,
+  name: string | undefined,
+): readonly string[] | undefined {
+  if (text.includes(unknownValueText)) return text.split(unknownValueText);
+  if (!stringHasPlaceholder(object, text, name)) return undefined;
+  return text.includes("${") || text.includes("{{") ? splitAroundPlaceholders(text) : ["", ""];
+}
+
+function containsTemplate(walk: Walk, value: Value, name: string | undefined): boolean {
+  if (isMap(value)) return [...value].some(([key, child]) => containsTemplate(walk, child, key));
+  if (isList(value)) return value.some((item) => containsTemplate(walk, item, undefined));
+  return typeof value === "string" && splitTemplate(walk, value, name) !== undefined;
+}
+
+function hideNewTexts(walk: Walk, value: Value, writtenTexts: ReadonlySet<string>): Value {
+  return typeof value === "string"
+    ? hideText(walk, value, writtenTexts)
+    : mapChildren(value, (child) => hideNewTexts(walk, child, writtenTexts));
+}
+
+function hideText({ digest }: Walk, text: string, writtenTexts: ReadonlySet<string>): string {
+  return writtenTexts.has(text) || text.trim() === "" ? text : maskLine(text, digest);
+}
