@@ -1,13 +1,13 @@
 /**
  * Writes values into a manifest's text, in place of a scalar or a list, or as new keys and items at the end of their
  * map or list. Invariants: the result is parsed again, and offered only if it contains these values; text that an
- * anchor shares is never touched; a masked value of a Secret is never written.
+ * anchor shares is never touched.
  */
 
 import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, someString, type Value, type ValueList } from "../fieldpath/value.ts";
+import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { valueAtPath } from "../typed/atPath.ts";
 import { groupBy } from "../util/collections.ts";
@@ -53,9 +53,6 @@ function buildUnverifiedWriteEdits(
   writes: readonly FieldValueWrite[],
   type: SchemaType,
 ): readonly TextEdit[] | undefined {
-  // Mask tokens start with a control character, unlike real values.
-  if (object.hasMaskedValues && writes.some(({ value }) => someString(value, (text) => text.startsWith("\u0001"))))
-    return undefined;
   const edits: TextEdit[] = [];
   for (const write of addMissingParents(object, writes, type)) {
     const edit = buildValueWriteEdit(object, write, type);

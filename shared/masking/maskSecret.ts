@@ -7,6 +7,7 @@
  *   stays in the process (`server/io/files/processDigest.ts`). `save` writes tokens without a hash.
  * - `requests.ts` does the same for a patch that the user gives, and for the answer to a dry run.
  * - `storedValues.ts` hides the values of Helm's last release that a chart now renders outside a Secret.
+ * - `filledValues.ts` takes what was filled in for a placeholder out of a live value that differs in another part.
  * - A token is printed as "(hidden, 7 bytes)". `objectDiffs.ts` adds "changed" in a diff, and shortens ciphertext.
  *
  * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:
@@ -19,7 +20,8 @@
  * - `pluginOutput.ts`: what a kubeconfig's credential plugin prints.
  *
  * Two guards lie elsewhere: `describeSecretFailure` in `server/io/cluster` drops the server's text if a request for a
- * Secret fails, and `shared/manifest/writeValues.ts` refuses to write a token into a file.
+ * Secret fails, and `server/checks/resolutions/editGate.ts` refuses to write a secret or unknown value into a file.
+ * `privateInputs.ts` lets that gate recognize the values of an ignored file.
  * `test/server/secretValues.test.ts` plants values and searches the outputs for them.
  *
  * Invariant: only a Secret's names and identifying metadata stay readable, however it is nested or mistyped. Anything

@@ -4,8 +4,11 @@
  */
 
 import { computeRemovalEdits } from "../../../shared/manifest/dropFields.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findWriteRefusal } from "../resolutions/editGate.ts";
 import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "../resolutions/simulateEdits.ts";
-import { buildOrderedWriteEdits } from "../resolutions/writeLiveValue.ts";
+import { buildLiveValueEdits, buildOrderedWriteEdits } from "../resolutions/writeLiveValue.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
@@ -140,9 +143,9 @@ function toOffers(
   proposals: readonly IdentifiedProposal[],
 ): readonly OfferedFix[] {
   return proposals.flatMap((proposal): readonly OfferedFix[] => {
-    const { fieldRemovals, writes, preferred = false } = proposal;
+    const { fieldRemovals, preferred = false } = proposal;
     if (wantsPreferredOnly && !preferred) return [];
-    const writeEdits = writes && (buildOrderedWriteEdits(snapshot, writes) ?? []);
+    const writeEdits = buildWriteEdits(snapshot, proposal);
     if (writeEdits?.length === 0) return [];
     const removalResult = fieldRemovals && computeRemovalEdits(snapshot.object, fieldRemovals, snapshot.kind.type);
     if (fieldRemovals?.length === 0 || (removalResult !== undefined && removalResult.refused.length > 0)) return [];
@@ -158,4 +161,19 @@ function toOffers(
       },
     ];
   });
+}
+
+/** Undefined if the proposal writes no value. Empty if the gate refuses one, or the text cannot be edited that way. */
+function buildWriteEdits(
+  snapshot: Snapshot,
+  { writes, replacement }: IdentifiedProposal,
+): readonly TextEdit[] | undefined {
+  const values = replacement === undefined ? writes : [replacement];
+  if (values === undefined) return undefined;
+  if (findWriteRefusal(snapshot, values) !== undefined) return [];
+  const edits =
+    replacement === undefined
+      ? buildOrderedWriteEdits(snapshot, values)
+      : buildLiveValueEdits(snapshot, { path: replacement.path, live: replacement.value });
+  return edits ?? [];
 }

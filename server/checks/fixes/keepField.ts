@@ -14,13 +14,13 @@ import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
-/** Adds missing live fields to the file, so that they are kept and owned. Never offered for a dispute or a Secret. */
+/** Adds missing live fields to the file, so that they are kept and owned. Never offered for a dispute. */
 export const addLiveFieldsToFile: FixProvider = {
   id: "keep-field",
   findingCodes: ["ignored-field", "removes-field", "keeps-field"],
   propose(target) {
     const { snapshot, path, isDisputed, wantsPreferredOnly } = target;
-    if (wantsPreferredOnly || snapshot.object.kind === "Secret" || isDisputed) return [];
+    if (wantsPreferredOnly || isDisputed) return [];
     const missingFields = listMissingFields(target);
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
     if (writes.length === 0) return [];

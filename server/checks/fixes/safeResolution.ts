@@ -2,7 +2,7 @@
 
 import { findDispute } from "../resolutions/dispute.ts";
 import { findSafeProposal } from "../resolutions/unasked.ts";
-import { buildLiveValueEdits, toWrittenPath } from "../resolutions/writeLiveValue.ts";
+import { toWrittenPath } from "../resolutions/writeLiveValue.ts";
 import type { FindingToFix, IdentifiedProposal } from "./fix.ts";
 import { useLiveValue } from "./useLiveValue.ts";
 
@@ -15,10 +15,7 @@ export function proposeSafeResolution(target: FindingToFix): readonly Identified
   if (dispute === undefined || proposal === undefined) return [];
   const fix = { preferred: true, isSkippedOnSave: !proposal.isSafeOnSave };
   const [write] = proposal.writes ?? [];
-  if (write !== undefined) {
-    const edits = buildLiveValueEdits(snapshot, { path: write.path, live: write.value });
-    return edits?.length ? [{ ...fix, id: useLiveValue.id, title: "Use the live spelling", edits }] : [];
-  }
+  if (write !== undefined) return [{ ...fix, id: useLiveValue.id, title: "Use the live spelling", replacement: write }];
   const fieldRemovals = [{ path: toWrittenPath(snapshot, dispute.field.path) }];
   return [{ ...fix, id: leaveFieldId, title: "Leave the field to its owner", fieldRemovals }];
 }

@@ -10,7 +10,6 @@ import { compareCollections } from "../../../shared/ownership/wording/changeText
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle, fitValueIntoTitle } from "../resolutions/titles.ts";
-import { buildLiveValueEdits } from "../resolutions/writeLiveValue.ts";
 import type { FixProvider } from "./fix.ts";
 
 /**
@@ -20,7 +19,7 @@ export const useLiveValueName = "Use the live value";
 
 /**
  * Writes the live value of a field that no other manager contests: an immutable one, or an image that a pipeline set
- * under the file's own manager. Secret values are masked and never written. Preferred if the values are equivalent.
+ * under the file's own manager. Preferred if the values are equivalent.
  */
 export const useLiveValue: FixProvider = {
   id: "use-live-value",
@@ -28,13 +27,7 @@ export const useLiveValue: FixProvider = {
   propose({ snapshot, code, path, isDisputed, wantsPreferredOnly }) {
     if (isDisputed) return [];
     const change = findLiveAndSentValues(snapshot, code, path);
-    if (
-      change?.live === undefined ||
-      change.live === null ||
-      change.sent === undefined ||
-      snapshot.object.kind === "Secret"
-    )
-      return [];
+    if (change?.live === undefined || change.live === null || change.sent === undefined) return [];
     const { live, sent } = change;
     if (isFilledByClusterIfOmitted(snapshot, path, [])) return [];
     if (code === "immutable-field" && leavesMountWithoutClaim(snapshot, path)) return [];
@@ -43,14 +36,19 @@ export const useLiveValue: FixProvider = {
     // 80 and "80" are not always equivalent: in a port field, one is a number and the other a name.
     const preferred = isEquivalent && !notationCauses.includes("numberOrText");
     if (wantsPreferredOnly && !preferred) return [];
-    const edits = buildLiveValueEdits(snapshot, { path, live });
-    if (edits === undefined || edits.length === 0) return [];
     const title = composeLiveValueTitle(path, live, sent, isEquivalent);
     const bareTitle =
       isMap(live) || isList(live)
         ? fitFieldIntoTitle(path, (name) => `${useLiveValueName} of ${name}`)
         : composeLiveValueTitle(path, live, sent);
-    return { title, bareTitle, shortTitle: useLiveValueName, link: useLiveValueName, preferred, edits };
+    return {
+      title,
+      bareTitle,
+      shortTitle: useLiveValueName,
+      link: useLiveValueName,
+      preferred,
+      replacement: { path, value: live },
+    };
   },
 };
 

@@ -27,7 +27,7 @@ export const writeAsStored: FixProvider = {
     if (field === undefined || field.cause === "rewritten") return [];
     return field.cause === "dropped" || field.cause === "filled"
       ? proposeRemoval(snapshot, field)
-      : proposeStoredValues(snapshot, field);
+      : proposeStoredValues(field);
   },
 };
 
@@ -56,10 +56,7 @@ function storesSameObject(snapshot: Snapshot, edits: readonly TextEdit[]): boole
   );
 }
 
-function proposeStoredValues(
-  { object }: Snapshot,
-  { path, cause, differences }: UnsettledField,
-): FixProposal | readonly [] {
+function proposeStoredValues({ path, cause, differences }: UnsettledField): FixProposal | readonly [] {
   const writes = differences.flatMap((difference) =>
     difference.live === undefined ? [] : { path: difference.path, value: difference.live },
   );
@@ -70,7 +67,6 @@ function proposeStoredValues(
     const title = fitFieldIntoTitle(path, (name) => `Add the ${defaults} of ${name} to the file`);
     return { title, link: `Add the ${defaults}`, preferred: true, isSkippedOnSave: true, writes };
   }
-  if (object.hasMaskedValues) return [];
   const title = fitValueIntoTitle(firstWrite.value, differences[0]?.expected, (value) => `Change the file to ${value}`);
   return { title, link: title, writes, ...(cause === "kept" && { drawback: "discardsEdit" }) };
 }

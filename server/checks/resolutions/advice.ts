@@ -34,7 +34,7 @@ import { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWo
 import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
-import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
+import { explainRefusedProposal, findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { findHarmlessForce, orderIntents, recommendIntent } from "./recommendation.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
 import { describeOption, planCommands } from "./steps.ts";
@@ -310,7 +310,9 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
     return [pointToGuide("move-between-tools")];
   const narrowingAdvice = adviseNarrowingIgnoreRule(snapshot, field.path);
   if (narrowingAdvice !== undefined) return [narrowingAdvice];
-  const writingFailure = failures?.get("take-theirs");
+  // That a Secret's value is not copied needs no mention.
+  const refusal = snapshot.object.kind === "Secret" ? undefined : explainRefusedProposal(dispute, "take-theirs");
+  const writingFailure = failures?.get("take-theirs") ?? refusal;
   if (habit !== "rewrites" && writingFailure !== undefined)
     return [`No safe edit was found to keep the live value: ${writingFailure}`];
   if (habit === "controller" && !hasChildren(field.sent)) return [reconfiguration];

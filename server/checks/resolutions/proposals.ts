@@ -1,7 +1,7 @@
 /**
  * Proposes the steps for each intent. This is cheap enough for a keystroke, and rules out only what needs no
- * simulation. Invariants: no step writes a Secret's value into a file, or removes a list that holds the user's own
- * items.
+ * simulation. Invariants: no proposal is listed whose values `editGate.ts` refuses, and no step removes a list that
+ * holds the user's own items.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -49,6 +49,7 @@ import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { findChangedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites } from "./coupledFields.ts";
+import { findProposalRefusal } from "./editGate.ts";
 import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { listFellowPlaceholders } from "./secretPlaceholders.ts";
@@ -57,10 +58,27 @@ import { toWrittenPath } from "./writeLiveValue.ts";
 
 /** The proposals for one intent, best first. Memoized. */
 export function listProposals(dispute: Dispute, intent: Intent): readonly Proposal[] {
+  return judgeProposals(dispute, intent).proposals;
+}
+
+/** Why the gate leaves an intent without a proposal, phrased to end a sentence. */
+export function explainRefusedProposal(dispute: Dispute, intent: Intent): string | undefined {
+  const { proposals, refusal } = judgeProposals(dispute, intent);
+  return proposals.length === 0 ? refusal : undefined;
+}
+
+interface JudgedProposals {
+  readonly proposals: readonly Proposal[];
+  readonly refusal?: string | undefined;
+}
+
+function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
+  const { snapshot, kind, field } = dispute;
   return getOrCompute(getProposalCache(dispute), intent, () => {
-    if (editsChartValue(intent) && isHelmReleaseMetadata(dispute.snapshot, dispute.field.path)) return [];
-    const stepLists = proposersByKind[dispute.kind][intent]?.(dispute) ?? [];
-    return stepLists.map((steps) => ({ ...steps, intent }));
+    if (editsChartValue(intent) && isHelmReleaseMetadata(snapshot, field.path)) return { proposals: [] };
+    const proposals = (proposersByKind[kind][intent]?.(dispute) ?? []).map((steps) => ({ ...steps, intent }));
+    const refusals = proposals.map((proposal) => findProposalRefusal(snapshot, proposal));
+    return { proposals: proposals.filter((_, index) => refusals[index] === undefined), refusal: refusals[0] };
   });
 }
 
@@ -68,7 +86,7 @@ function editsChartValue(intent: Intent): boolean {
   return intent === "leave" || intent === "take-theirs" || intent === "merge";
 }
 
-const getProposalCache = memoize((_: Dispute) => new Map<Intent, readonly Proposal[]>());
+const getProposalCache = memoize((_: Dispute) => new Map<Intent, JudgedProposals>());
 
 type Steps = Omit<Proposal, "intent">;
 type Proposers = Readonly<Partial<Record<Intent, (dispute: Dispute) => readonly Steps[]>>>;
@@ -84,7 +102,7 @@ const valueProposers: Proposers = {
 const extraFieldProposers: Proposers = {
   "keep-mine": proposeRemovingExtraFields,
   "take-theirs": ({ snapshot, leftovers }) =>
-    snapshot.object.kind === "Secret" || leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))
+    leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))
       ? []
       : [{ writes: leftovers.map((leftover) => ({ path: leftover.path, value: getValueToKeep(snapshot, leftover) })) }],
   leave: proposeLeavingExtraFields,
@@ -192,7 +210,7 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   if (isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"))) return [];
   if (isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
-  if (live === null || sent === undefined || snapshot.object.kind === "Secret" || equalValues(live, sent)) return [];
+  if (live === null || sent === undefined || equalValues(live, sent)) return [];
   return [withCoupledWrites(dispute, "take-theirs", { path, value: live })];
 }
 
@@ -216,7 +234,7 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   const { path, live, sent, managers } = field;
   const { merged } = authorship;
   if (merged === undefined || live === undefined || sent === undefined) return [];
-  if (snapshot.object.hasMaskedValues || isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
+  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return [];
   // Skip a merge that combines nothing: the merged value equals either the live value, or the file's value plus the
   // server's defaults.
   const addsNothing = dispute.respellings.length === 0 && isStoredAs(snapshot, path, sent, merged);

@@ -8,7 +8,7 @@
  * 3. Which steps carry out each intent? `proposals.ts`.
  * 4. Does the evidence decide? `recommendation.ts`.
  * 5. Which edits of the user's files make those steps? `unit/queries/resolutions/writeChoices.ts`, which renders
- *    overlays and charts.
+ *    overlays and charts. `editGate.ts` refuses those that would write a secret or unknown value.
  * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `unit/queries/resolutions/trial.ts`
  *    for a whole apply.
  * 7. What differs afterwards? `checks/rules/consequences`.
@@ -38,6 +38,7 @@ export { summarizeConsequences } from "./consequenceText.ts";
 export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
+export { findProposalRefusal, findTextRefusal } from "./editGate.ts";
 export { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
 export {
   type FieldToLeave,
@@ -54,7 +55,7 @@ export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
-export { explainUnkeptExclusion, listProposals } from "./proposals.ts";
+export { explainRefusedProposal, explainUnkeptExclusion, listProposals } from "./proposals.ts";
 export { findHarmlessForce, orderIntents } from "./recommendation.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
@@ -68,7 +69,6 @@ export {
   buildLiveValueEdits,
   type FieldChange,
   hasLiveValue,
-  holdsMaskedValue,
   listItemKeys,
   listWrittenChanges,
   toWrittenPath,

@@ -1,8 +1,6 @@
 /**
  * Sets or removes one field of a manifest, either as text edits or in the parsed value. This also works if the manifest
- * lacks the field's parents.
- *
- * Invariant: no value of a Secret is written.
+ * lacks the field's parents. Whether a value may be written is decided before, by `editGate.ts`.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -19,7 +17,6 @@ import {
   withValueAtKeyPath,
 } from "../../../shared/manifest/setValue.ts";
 import { buildValueWriteEdits, type FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -58,8 +55,7 @@ function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): 
   const { object, kind, live } = snapshot;
   const { text, root } = object.source;
   const document = parseYamlDocumentAt(text, root.start);
-  if (document?.root === undefined || document.start + document.root.end < root.end || changes.some(holdsMaskedValue))
-    return undefined;
+  if (document?.root === undefined || document.start + document.root.end < root.end) return undefined;
   // Find the object's place in the document, since an item of a `kind: List` is not at the root. Edit the value parsed
   // from the text, because the snapshot's value may have masked Secret data.
   const keys = findKeyPathAtOffset(document.root, root.start - document.start);
@@ -71,10 +67,6 @@ function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): 
     );
   const editedText = setValueInYamlText(text, root.start, keys, editedObject);
   return editedText === undefined ? undefined : computeTextEdits(text, editedText);
-}
-
-export function holdsMaskedValue({ live }: FieldChange): boolean {
-  return live !== undefined && containsMaskToken(live);
 }
 
 /**

@@ -11,8 +11,9 @@ import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, TextEdit } from "../../../shared/manifest/model.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
+import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import { capitalize } from "../../../shared/util/text.ts";
-import { describeOptionStep, holdsMaskedValue } from "../../checks/resolutions/public.ts";
+import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { FileEdits, Preview, Resolution } from "../../unit/types/public.ts";
@@ -152,8 +153,7 @@ function toJsonConsequence(
     ...(isUncertain && { isUncertain }),
   };
   if (change === undefined) return summary;
-  const isHidden = (value: Value): boolean =>
-    equalPaths(path, lastAppliedPath) || holdsMaskedValue({ path, live: value });
+  const isHidden = (value: Value): boolean => equalPaths(path, lastAppliedPath) || containsMaskToken(value);
   const toJson = (value: Value | undefined): unknown =>
     value === undefined || isHidden(value) ? undefined : JSON.parse(printJson(value));
   return { ...summary, path: printPath(path), before: toJson(change.before), after: toJson(change.after) };

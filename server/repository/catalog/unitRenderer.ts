@@ -8,6 +8,7 @@ import type { RenderContext } from "../render/renderer.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import { confirmFailures } from "./confirmFailures.ts";
 import { createDeclaredUnitRenderer, type RenderOutcome, throwIfUnavailable } from "./declaredUnits.ts";
+import { markIgnoredInputs } from "./ignoredInputs.ts";
 import type { UnitCatalog, UnitRenderContext } from "./model.ts";
 import { createOtherUnitFinder } from "./otherUnits.ts";
 import type { RenderCaches } from "./renderCaches.ts";
@@ -81,11 +82,12 @@ export function createUnitRenderer(
       },
     });
     const recordingContext = { ...context, ...(recorder && { sources: recorder.sources }) };
-    const {
-      unit,
-      release,
-      rendering: unconfirmedRendering,
-    } = await renderUnitSource(requestedUnit, recordingContext, record).catch(refuse);
+    const outcome = await renderUnitSource(requestedUnit, recordingContext, record).catch(refuse);
+    const { unit, release } = outcome;
+    // An edit is judged by the marks of the real rendering, so a trial needs none.
+    const unconfirmedRendering = context.isTrial
+      ? outcome.rendering
+      : await markIgnoredInputs(outcome, files.getWorkspaceScope().repositoryRoots, record.revisions.isIgnored);
     record.revisions.close();
     const staleSources = recorder?.listStale() ?? [];
     const rendering = await confirmFailures(

@@ -7,6 +7,7 @@ import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
+import type { PrivateInput } from "../../../shared/masking/privateInputs.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type {
   DeployerRejection,
@@ -27,6 +28,8 @@ export interface Rendering {
    * variables, and patches of the unit's Flux or Argo CD object.
    */
   readonly outside?: ReadonlySet<string>;
+  /** The inputs whose values no edit may copy into another file. */
+  readonly privateInputs?: readonly PrivateInput[];
   /**
    * Set if source ranges were adjusted for edits made after the render. Locations that those edits removed are unknown
    * until the next render.

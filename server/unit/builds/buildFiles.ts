@@ -141,7 +141,7 @@ function collectRenderFacts(
   rendering: RenderedUnit["rendering"],
   release: RenderedUnit["release"],
 ): Readonly<Record<string, RenderFacts>> {
-  const { objects, errors, crds = [] } = rendering;
+  const { objects, errors, privateInputs, crds = [] } = rendering;
   // Search the text instead of parsing it: the CRDs of large charts take seconds to parse.
   const crdKindsAndGroups = new Set(
     crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
@@ -150,6 +150,7 @@ function collectRenderFacts(
   const entries = objects.flatMap(({ value, sources, unknownInputs, unsetVariables }, index) => {
     const facts: RenderFacts = {
       ...(unknownInputs && { unknownInputs }),
+      ...(privateInputs && { privateInputs }),
       ...(unsetVariables && { unsetVariables }),
       ...(hasGuessedValues({ release, rendering }) && { hasGuessedValues: true }),
       ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),

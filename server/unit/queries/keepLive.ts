@@ -6,6 +6,7 @@
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts, stringAt } from "../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { holdsPrivateValue } from "../../../shared/ownership/prediction/valueMarks.ts";
 import {
   formatObjectKey,
   formatOwnerNames,
@@ -119,12 +120,15 @@ function describeKept(
   if (isMoving)
     warnings.push("this pins a value that a controller keeps changing. To leave it to the controller, use --unowned");
   if (changedNames.length > 0) warnings.push(`the edit also changes ${formatList(changedNames)}`);
+  const valueText = holdsPrivateValue(snapshot, value) ? "the live value" : formatShortValue(value);
   return {
     state: "kept",
     subject: nameField(snapshot, path),
-    detail: `${formatShortValue(value)}${managers.length === 0 ? "" : `, from ${formatOwnerNames(snapshot, managers)}`}`,
+    detail: `${valueText}${managers.length === 0 ? "" : `, from ${formatOwnerNames(snapshot, managers)}`}`,
     warnings,
-    publicTexts: [sent, ...writes.map((write) => write.value)].flatMap(listScalarTexts),
+    publicTexts: [sent, ...writes.map((write) => write.value)]
+      .flatMap(listScalarTexts)
+      .filter((text) => !holdsPrivateValue(snapshot, text)),
   };
 }
 

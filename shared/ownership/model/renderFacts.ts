@@ -1,3 +1,4 @@
+import type { PrivateInput } from "../../masking/privateInputs.ts";
 import type { NextStep } from "./nextStep.ts";
 
 /** What rules need to know about how an object was rendered. */
@@ -8,6 +9,8 @@ export interface RenderFacts {
    * the object.
    */
   readonly unsetVariables?: readonly UnsetVariables[];
+  /** The inputs of the unit whose values must stay out of Git. */
+  readonly privateInputs?: readonly PrivateInput[];
   /** Why the deployer rejects the whole apply unit. Set on only one of the unit's objects. */
   readonly rejections?: readonly DeployerRejection[];
   /** What a Helm upgrade does with the object's CRD, if the CRD is in the chart's `crds/` folder. */

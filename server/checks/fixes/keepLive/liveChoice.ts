@@ -8,7 +8,7 @@ import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/e
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { createDispute, findDisputeAt, findDisputeOfField } from "../../resolutions/dispute.ts";
 import type { Dispute, Proposal } from "../../resolutions/model.ts";
-import { listProposals } from "../../resolutions/proposals.ts";
+import { explainRefusedProposal, listProposals } from "../../resolutions/proposals.ts";
 import { chooseForKeepLive } from "../../resolutions/unasked.ts";
 
 /** A field whose live value the manifest lacks. */
@@ -32,12 +32,14 @@ export function chooseLiveValue(
   snapshot: Snapshot,
   field: LiveField,
   isNamed: (field: Pick<LiveField, "path">) => boolean,
-): LiveChoice | "dropsOwnEdit" | "setByCluster" {
+): LiveChoice | { readonly refusal: string } | "dropsOwnEdit" | "setByCluster" {
   const dispute = findDisputeOfLiveValue(snapshot, field);
   const intent = isNamed(field) ? "take-theirs" : chooseForKeepLive(dispute);
   if (intent === undefined) return "dropsOwnEdit";
-  // A dispute proposes no write for a single field that the file lacks, or for a label of a Secret.
-  const isPlainWrite = field.sent === undefined || snapshot.object.kind === "Secret";
+  const refusal = explainRefusedProposal(dispute, intent);
+  if (refusal !== undefined) return { refusal };
+  // A dispute proposes no write for a single field that the file lacks.
+  const isPlainWrite = field.sent === undefined;
   const plainWrite: Proposal = { intent, writes: [{ path: field.path, value: field.live }] };
   const [proposal = isPlainWrite ? plainWrite : undefined] = listProposals(dispute, intent);
   if (proposal === undefined) return "setByCluster";

@@ -1,8 +1,8 @@
 /**
  * Chooses the live values that `fix --keep-live` copies into the manifest, and says why the other values are left out.
  *
- * Invariants: no value of a Secret is chosen. A value that a controller owns, or that would undo the user's edit, is
- * chosen only if the user passed the path of that field or of a field inside it.
+ * Invariant: a value that a controller owns, or that would undo the user's edit, is chosen only if the user passed the
+ * path of that field or of a field inside it.
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -10,9 +10,7 @@ import { type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../../.
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isMap, isTruthy, type Value, withEntry } from "../../../../shared/fieldpath/value.ts";
-import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../../../shared/manifest/placeholders.ts";
-import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
-import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
+import { mayResolveToLiveValue } from "../../../../shared/manifest/placeholders.ts";
 import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
 import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
@@ -37,6 +35,7 @@ import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/r
 import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { findWriteRefusal } from "../../resolutions/editGate.ts";
 import { chooseLiveValue, type LiveChoice, type LiveField } from "./liveChoice.ts";
 import { findNamedPaths } from "./namedPaths.ts";
 
@@ -129,6 +128,7 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
       if (choice === "dropsOwnEdit")
         omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
       else if (choice === "setByCluster") omitted.push({ path, reason: "every cluster sets it by itself", isWanted });
+      else if ("refusal" in choice) omitted.push({ path, reason: choice.refusal, isWanted });
       else chosen.push({ ...field, ...choice });
     }
   }
@@ -255,13 +255,9 @@ function toLiveField(
 
 /** Returns the reason why a live value must not be written to the file even on request; undefined if there is none. */
 function findObstacle(snapshot: Snapshot, { path, live }: LiveField): string | undefined {
-  const { object, kind } = snapshot;
-  const mayBeSecret = hasSecretValues(object) && !isAtOrBelow(path, fieldPath("metadata", "labels"));
-  if (mayBeSecret || containsMaskToken(live))
-    return "the values of a Secret are never written to files. Copy it yourself";
+  const refusal = findWriteRefusal(snapshot, [{ path, value: live }]);
+  if (refusal !== undefined) return refusal;
   if (isInjectedCertificate(snapshot, path)) return "it is an injected certificate, which fits only this cluster";
-  if (hasPlaceholderAtOrBelow(object, path, kind.type))
-    return "the file has a placeholder there. Change the value that fills it in";
   return serverWrittenPattern.test(printPath(path))
     ? "it describes this live object alone, and does not belong in a file"
     : undefined;

@@ -13,6 +13,7 @@ import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/s
 import { assumeCompleteManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import {
   type ExclusiveFieldPair,
   findExclusiveFieldPairs,
@@ -84,7 +85,7 @@ function buildExchangePatch(
   };
 }
 
-/** Undefined unless the value that the apply will send is known. */
+/** Undefined unless the value that the apply will send is known, and the live values may be written to a patch file. */
 function buildPatchOfPair(
   snapshot: Snapshot,
   liveObject: Value,
@@ -100,6 +101,7 @@ function buildPatchOfPair(
   const newKeys = [...oldKeys.slice(0, -1), element.name];
   const oldValue = valueAtPath(liveObject, stays, kind.type);
   const replacedValue = valueAtPath(liveObject, path, kind.type);
+  if ([stays, path].some((livePath) => isLiveValueMarked(snapshot, livePath))) return undefined;
   const itemTests = createMergeKeyTests(liveObject, stays.slice(0, -1), oldKeys);
   return {
     operations: [

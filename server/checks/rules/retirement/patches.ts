@@ -23,6 +23,7 @@ import { type KeyPath, valueAtKeyPath } from "../../../../shared/manifest/setVal
 import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
 import { findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
 import type { KindInfo, LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { findEntriesBlockingApply } from "../../../../shared/ownership/refusals/validation/oldVersionEntries.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
@@ -51,7 +52,6 @@ export function buildEntryPatch(
   live: LiveObject,
   changes: readonly EntryChange[],
 ): ReversiblePatch | undefined {
-  const { kind } = snapshot;
   const storedEntries = listAt(live.object, "metadata", "managedFields");
   const changedEntries = changes.filter((change) => change.kind !== "add").map(({ before }) => before);
   const newEntries = changes.filter((change) => change.kind !== "remove").map(({ after }) => after);
@@ -59,8 +59,8 @@ export function buildEntryPatch(
     ...live.managedFields.filter((entry) => !changedEntries.includes(entry)),
     ...newEntries,
   ]);
-  const tests = listUnchangedTests(kind, live, storedEntries, changedEntries);
-  const undoTests = listUnchangedTests(kind, live, entriesAfter.map(encodeEntry), newEntries);
+  const tests = listUnchangedTests(snapshot, live, storedEntries, changedEntries);
+  const undoTests = listUnchangedTests(snapshot, live, entriesAfter.map(encodeEntry), newEntries);
   if (tests === undefined || undoTests === undefined) return undefined;
   // The server converts the object to each entry's API version even if the entry is empty. So an entry at a version
   // that it cannot convert to must be removed by its index, not emptied.
@@ -99,20 +99,20 @@ function createAppendOperation(entry: ManagedFieldsEntry): Value {
  * the object's values are tested instead.
  */
 function listUnchangedTests(
-  kind: KindInfo,
+  snapshot: Snapshot,
   live: LiveObject,
   storedEntries: readonly Value[],
   entries: readonly ManagedFieldsEntry[],
 ): readonly Value[] | undefined {
   const indexes = entries.map((entry) => findStoredIndex(storedEntries, entry));
   if (indexes.includes(-1)) return undefined;
-  const firstMovable = mayHaveStatus(kind, live) ? storedEntries.findIndex(isMovedByStatusWrite) : -1;
+  const firstMovable = mayHaveStatus(snapshot.kind, live) ? storedEntries.findIndex(isMovedByStatusWrite) : -1;
   const fixedIndexes = indexes.filter((index) => firstMovable === -1 || index < firstMovable);
   return [
     ...fixedIndexes.map((index) =>
       createPatchOperation("test", ["metadata", "managedFields", index], storedEntries[index]),
     ),
-    ...(fixedIndexes.length < indexes.length ? listContentTests(kind, live) : []),
+    ...(fixedIndexes.length < indexes.length ? listContentTests(snapshot, live) : []),
   ];
 }
 
@@ -135,15 +135,19 @@ function isMovedByStatusWrite(storedEntry: Value): boolean {
   return isOfStatus || stringAt(storedEntry, "operation") !== "Apply";
 }
 
+/** The keys of `metadata` whose values no input of a rendering sets. */
+const serverMetadataKeys: readonly string[] = ["uid", "generation", "ownerReferences"];
+
 /**
  * Builds `test` operations on the object's values. They fail after any write that changes a value, except a status
- * write or a new annotation.
+ * write or a new annotation. A value that may hold a secret is not tested, since the patch is written to a file.
  */
-function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): readonly Value[] {
+function listContentTests(snapshot: Snapshot, { object }: LiveObject): readonly Value[] {
   // One test of `generation` covers everything outside `metadata`. It is usable only if `status` is a subresource,
   // since status writes increment it otherwise.
   const hasGeneration =
-    valueAt(object, "metadata", "generation") !== undefined && hasAtOrBelow(resetFields, fieldPath("status"));
+    valueAt(object, "metadata", "generation") !== undefined &&
+    hasAtOrBelow(snapshot.kind.resetFields, fieldPath("status"));
   const contentKeys = [...asMap(object).keys()].filter(
     (key) => !["apiVersion", "kind", "metadata", "status"].includes(key),
   );
@@ -156,8 +160,10 @@ function listContentTests({ resetFields }: KindInfo, { object }: LiveObject): re
     ...annotationKeys.map((key) => ["metadata", "annotations", key]),
     ...(hasGeneration ? [["metadata", "generation"]] : contentKeys.map((key) => [key])),
   ];
+  const isPublic = (keys: readonly string[]): boolean =>
+    serverMetadataKeys.includes(keys[1] ?? "") || !isLiveValueMarked(snapshot, fieldPath(...keys));
   // In a `test` operation, the server treats a missing key as null.
-  return keyPaths.map((keys) => createPatchOperation("test", keys, valueAt(object, ...keys) ?? null));
+  return keyPaths.filter(isPublic).map((keys) => createPatchOperation("test", keys, valueAt(object, ...keys) ?? null));
 }
 
 /**
@@ -197,6 +203,8 @@ export function buildRemovalPatch(
     return keys === undefined ? [] : { path, keys, value: valueAtKeyPath(live.object, keys) };
   });
   if (fields.length === 0 || fields.length < paths.length) return undefined;
+  // The patch and its undo hold the removed values, and are written to files. A Secret's values are masked.
+  if (object.kind !== "Secret" && paths.some((path) => isLiveValueMarked(snapshot, path))) return undefined;
   const tests =
     object.kind === "Secret"
       ? [

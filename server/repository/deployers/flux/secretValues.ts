@@ -3,8 +3,11 @@
  * of those values that the release does not also show without them.
  */
 
-import { asMap, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
+import { asMap, listScalarTexts, type Value, valueAt, withEntry } from "../../../../shared/fieldpath/value.ts";
+import { createCopyDetector } from "../../../../shared/masking/privateInputs.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
+import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { unknownValuePlaceholder } from "../../render/helm/values.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../../render/model.ts";
 import type { ReleaseRequest } from "../applyUnit.ts";
@@ -47,9 +50,14 @@ export async function renderWithSecretValues(
   const knownMessages = new Set(plain?.rendering.leftOut?.map(({ message }) => message));
   const newTexts = [...messages.filter((message) => !knownMessages.has(message)), ...idleHookNames];
   if (mask(newTexts).hiddenPointers.length > 0) return renderedWithout;
+  const digest = hashWithProcessKey(Buffer.from(printJson(secretValues)));
+  const isCopiedBy = createCopyDetector(
+    () => secretValues,
+    () => listScalarTexts([...publicObjects, release.name, release.namespace]),
+  );
   return {
     release: { ...release, values: [...request.values, ...sourcesWithoutSecrets] },
-    rendering: maskRendering(rendering, mask),
+    rendering: { ...maskRendering(rendering, mask), privateInputs: [{ name: "a Secret", digest, isCopiedBy }] },
   };
 }
 

@@ -4,13 +4,13 @@
  */
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import { applyEdits, computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
-import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
+import { type Range, rangesTouch, type TextEdit } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { addDrawbackToTitle, leaveFieldId } from "../../../checks/fixes/public.ts";
-import { fitFieldIntoTitle, maxTitleLength } from "../../../checks/resolutions/public.ts";
+import { findTextRefusal, fitFieldIntoTitle, maxTitleLength } from "../../../checks/resolutions/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import { findSafeFix, listFixesInRange } from "../../analysis/fileFixes.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -99,7 +99,7 @@ function buildSourceFileFix(
   path: FieldPath,
   fix: FileFix,
 ): FileFix | undefined {
-  const edits = isGeneratedFile(file.text) ? undefined : computeSourceFileEdits(renderedFix, file);
+  const edits = isGeneratedFile(file.text) ? undefined : computeAllowedEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
     ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
@@ -109,6 +109,14 @@ function buildSourceFileFix(
   // field that another manager sets on every cluster.
   if (!fix.preferred) return undefined;
   return { ...fix, edits, link: "Write null", title: fitFieldIntoTitle(path, (name) => `Write null for ${name}`) };
+}
+
+/** The edits of the source file, unless the gate refuses them. */
+function computeAllowedEdits(fix: RenderedObjectFix, file: OpenFile): readonly TextEdit[] | undefined {
+  const edits = computeSourceFileEdits(fix, file);
+  if (edits === undefined) return undefined;
+  const edited = { file: file.path ?? "", before: file.text, after: applyEdits(file.text, edits) };
+  return findTextRefusal(fix.build.rendering, [edited]) === undefined ? edits : undefined;
 }
 
 /**
@@ -121,8 +129,8 @@ export function isClusterSpecificFix({ id }: FileFix): boolean {
 
 /**
  * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Returns undefined for
- * a Secret, whose values are never copied. `texts` holds the unit's files, including the overrides that earlier fixes
- * wrote.
+ * a Secret, whose rendered values an override would repeat, and if the gate refuses the edit. `texts` holds the unit's
+ * files, including the overrides that earlier fixes wrote.
  */
 export function buildOverlayOrValuesEdit(
   fix: RenderedObjectFix,
@@ -130,7 +138,10 @@ export function buildOverlayOrValuesEdit(
 ): OverlayOrValuesEdit | undefined {
   if (fix.snapshot.object.hasMaskedValues) return undefined;
   const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
-  return isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
+  const override = isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
+  if (override === undefined) return undefined;
+  const edited = { file: override.file, before: texts.get(override.file) ?? "", after: override.text };
+  return findTextRefusal(fix.build.rendering, [edited]) === undefined ? override : undefined;
 }
 
 function overlayOrValuesEditToFix(
@@ -178,7 +189,7 @@ export function listSafeFixesForSourceFile(
       const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
       const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
       const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
-      const edits = (renderedFix && computeSourceFileEdits(renderedFix, file))?.filter(
+      const edits = (renderedFix && computeAllowedEdits(renderedFix, file))?.filter(
         (edit) => !seenEdits.has(JSON.stringify(edit)),
       );
       if (fix === undefined || edits === undefined) return [];

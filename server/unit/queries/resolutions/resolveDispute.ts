@@ -17,6 +17,7 @@ import {
   describeContestedField,
   dropsOwnEdit,
   explainMergeObstacle,
+  explainRefusedProposal,
   explainUnkeptExclusion,
   findAdoption,
   listDisputeHunks,
@@ -102,7 +103,9 @@ export async function resolveDispute(
   });
   const choice = chosen && passed.get(chosen)?.choice;
   const allFailures = new Map(failures);
-  const mergeObstacle = explainMergeObstacle(dispute);
+  const refusal = explainRefusedProposal(dispute, "take-theirs");
+  if (refusal !== undefined) allFailures.set("take-theirs", refusal);
+  const mergeObstacle = explainMergeObstacle(dispute) ?? explainRefusedProposal(dispute, "merge");
   if (mergeObstacle !== undefined) allFailures.set("merge", mergeObstacle);
   const exclusion = explainUnkeptExclusion(dispute);
   if (exclusion !== undefined) allFailures.set("keep-mine", exclusion);

@@ -14,6 +14,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { holdsPrivateValue } from "../../../../shared/ownership/prediction/valueMarks.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -278,5 +279,7 @@ function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
 
 function listPublicTexts({ dispute: { snapshot, field }, proposal: { writes = [] } }: Choice): readonly string[] {
   if (hasSecretValues(snapshot.object)) return [];
-  return [field.sent, ...writes.map(({ value }) => value)].flatMap(listScalarTexts);
+  return [field.sent, ...writes.map(({ value }) => value)]
+    .flatMap(listScalarTexts)
+    .filter((text) => !holdsPrivateValue(snapshot, text));
 }

@@ -1,6 +1,7 @@
 /**
  * Turns the chosen proposals into edits of the user's files, each on the texts that the choices before it produced.
- * Invariant: an edit of a rendered unit counts only once rendering has shown that it does what the proposal says.
+ * Invariants: every edit passes the gate of `checks/resolutions/editGate.ts`. An edit of a rendered unit counts only
+ * once rendering has shown that it does what the proposal says.
  */
 
 import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
@@ -13,6 +14,8 @@ import { formatList } from "../../../../shared/util/text.ts";
 import {
   buildLiveValueEdits,
   type FieldChange,
+  findProposalRefusal,
+  findTextRefusal,
   getIntentWords,
   type Proposal,
   type SimulationFailure,
@@ -94,7 +97,7 @@ export async function writeChoices(
   const originalTexts = new Map<string, string>();
   const writtenChoices: WrittenChoice[] = [];
   for (const choice of choices) {
-    const change = await writeChoice(withoutOtherChoices(choice, choices), texts);
+    const change = await writeThroughGate(withoutOtherChoices(choice, choices), texts);
     if ("failure" in change) return change;
     const { texts: editedTexts, textsBefore, ...written } = change;
     for (const [path, text] of editedTexts) {
@@ -118,6 +121,22 @@ function withoutOtherChoices(choice: Choice, choices: readonly Choice[]): Choice
     (path) => !others.some(({ dispute }) => equalPaths(dispute.field.path, path)),
   );
   return { ...choice, proposal: { ...proposal, coupled } };
+}
+
+async function writeThroughGate(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
+  const { proposal, dispute, object } = choice;
+  const writeRefusal = findProposalRefusal(dispute.snapshot, proposal);
+  if (writeRefusal !== undefined) return { failure: writeRefusal };
+  const change = await writeChoice(choice, texts);
+  const rendering = object.scope.build?.rendering;
+  if ("failure" in change || rendering === undefined) return change;
+  const editedFiles = [...change.texts].map(([file, after]) => ({
+    file,
+    before: change.textsBefore.get(file) ?? "",
+    after,
+  }));
+  const textRefusal = findTextRefusal(rendering, editedFiles);
+  return textRefusal === undefined ? change : { failure: textRefusal };
 }
 
 async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {

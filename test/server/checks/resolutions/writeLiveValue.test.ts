@@ -1,6 +1,7 @@
 /** Setting and removing any field of a plain manifest. test/cluster/changeFields.test.ts has overlays and charts. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { findWriteRefusal } from "../../../../server/checks/resolutions/editGate.ts";
 import {
   buildLiveValueEdits,
   computeTextEdits,
@@ -82,10 +83,11 @@ test.each([
   ]);
 });
 
-test("never writes a masked value", () => {
+test("the gate refuses a masked value, even as a label", () => {
   const snapshot = toSnapshot(`${secret}data: {password: cGxhbnRlZA==}\n`);
   const live = valueAtPath(snapshot.object.value, passwordPath, snapshot.kind.type);
-  expect(buildLiveValueEdits(snapshot, { path: fieldPath("data", "copy"), live })).toBeUndefined();
+  const write = { path: fieldPath("metadata", "labels", "copy"), value: live ?? null };
+  expect(findWriteRefusal(snapshot, [write])).toContain("never written to files");
 });
 
 test("the edits between two texts give the second", () => {

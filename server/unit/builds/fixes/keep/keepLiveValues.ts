@@ -12,7 +12,6 @@ import { formatList } from "../../../../../shared/util/text.ts";
 import {
   type FieldChange,
   hasLiveValue,
-  holdsMaskedValue,
   listWrittenChanges,
   withLiveValue,
 } from "../../../../checks/resolutions/public.ts";
@@ -92,7 +91,6 @@ async function changeField(
   texts: CandidateTexts,
 ): Promise<MadeEdits | Failure> {
   const { snapshot, field, displaced = [] } = target;
-  if (holdsMaskedValue(field)) return { reason: "the values of a Secret are never written to files. Copy it yourself" };
   // The write comes first, since a removal also takes away the parents that it empties.
   const changes = [...listWrittenChanges(snapshot, field), ...displaced.map((path) => ({ path, live: undefined }))];
   // One value of a chart often sets both sides of a replacement, and the object is invalid with only one of them.

@@ -1,0 +1,65 @@
+/**
+ * The gate that refuses to put a value into a file if it came from a secret, or is unknown. Every choice passes it in
+ * `unit/queries/resolutions/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`. Proposals that it would
+ * refuse are not offered. Each refusal is phrased to end a sentence.
+ *
+ * It judges an edit twice. `findWriteRefusal` looks at the values, before any file is chosen. `findTextRefusal` looks
+ * at the edited texts, since a patch or a chart's value may repeat much more than the value that changes.
+ */
+
+import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import type { PrivateInput } from "../../../shared/masking/privateInputs.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
+import type { Proposal } from "./model.ts";
+
+interface EditedFile {
+  readonly file: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Says why one of these values must not be written; undefined if all may be. */
+export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValueWrite[]): string | undefined {
+  for (const write of writes) {
+    const mark = isValueOfSecret(snapshot, write) ? ({ kind: "secret" } as const) : findValueMark(snapshot, write);
+    if (mark !== undefined) return describeMark(mark);
+  }
+  return undefined;
+}
+
+/** Like `findWriteRefusal`. `keep-mine` copies nothing from the cluster, so it always passes. */
+export function findProposalRefusal(snapshot: Snapshot, { intent, writes = [] }: Proposal): string | undefined {
+  return intent === "keep-mine" ? undefined : findWriteRefusal(snapshot, writes);
+}
+
+/** Says why these edits of a rendered unit's files must not be made; undefined if they may be. */
+export function findTextRefusal(
+  { privateInputs = [] }: { readonly privateInputs?: readonly PrivateInput[] },
+  changes: readonly EditedFile[],
+): string | undefined {
+  const publicChanges = changes.filter(({ file }) => !privateInputs.some((input) => input.file === file));
+  const copied = privateInputs.find((input) =>
+    publicChanges.some(({ before, after }) => input.isCopiedBy(before, after)),
+  );
+  return copied && `the edit would copy a value from ${copied.name}. Change it by hand`;
+}
+
+/** Of a Secret, only the labels are known to be public. */
+function isValueOfSecret({ object }: Snapshot, { path }: FieldValueWrite): boolean {
+  return object.kind === "Secret" && !isAtOrBelow(path, fieldPath("metadata", "labels"));
+}
+
+function describeMark(mark: ValueMark): string {
+  switch (mark.kind) {
+    case "secret":
+      return "the values of a Secret are never written to files. Copy it yourself";
+    case "placeholder":
+      return "the file has a placeholder there. Change the value that fills it in";
+    case "filled":
+      return "the live value may hold a secret that was filled in for a placeholder. Change it by hand";
+    case "unknown":
+      return `it depends on ${mark.input}, so the live value may hold a secret. Change it by hand`;
+  }
+}
