@@ -39,6 +39,7 @@ const needingKubectl = [
   "test/server/commit/placement/otherClusters.test.ts",
   "test/server/commit/selection/unappliedInputs.test.ts",
   "test/server/editor/lsp/{files,leaveToOwner,losses,preview}.test.ts",
+  "test/server/plantedPassword.test.ts",
   "test/server/unit/analysis/authorship.test.ts",
 ];
 
