@@ -19,6 +19,7 @@ import {
 import type { FieldValueWrite } from "../../manifest/writeValues.ts";
 import { maxSearches } from "../../masking/filledValues.ts";
 import { containsMaskToken } from "../../masking/tokens.ts";
+import { hasSecretValues } from "../../masking/writtenText.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { findNotationDifferences } from "../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
@@ -37,7 +38,7 @@ export type ValueMark =
 export function findValueMark(snapshot: Snapshot, write: FieldValueWrite): ValueMark | undefined {
   const input = findUnknownInputAffecting(snapshot, write.path);
   if (input !== undefined && mayHoldSecret(snapshot, write)) return { kind: "unknown", input };
-  if (containsMaskToken(write.value)) return { kind: snapshot.object.hasMaskedValues ? "secret" : "filled" };
+  if (containsMaskToken(write.value)) return { kind: hasSecretValues(snapshot.object) ? "secret" : "filled" };
   if (replacesPlaceholder(snapshot, write)) return { kind: "placeholder" };
   return mayHoldFilledText(snapshot, write) ? { kind: "filled" } : undefined;
 }
