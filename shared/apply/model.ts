@@ -111,4 +111,10 @@ export type ApplyOutcome =
    * The outcome cannot be predicted, because of managedFields entries at another API version or a live object that does
    * not fit the schema. `conflicts` lists the conflicts that are certain anyway.
    */
-  | { readonly verdict: "undecided"; readonly reasons: readonly string[]; readonly conflicts: readonly Conflict[] };
+  | {
+      readonly verdict: "undecided";
+      readonly reasons: readonly string[];
+      readonly conflicts: readonly Conflict[];
+      /** The object after the apply, if only its owners are in doubt. */
+      readonly object?: Value;
+    };

@@ -44,7 +44,10 @@ export function predictApply(request: ServerSideApplyRequest): ApplyOutcome {
   const conflicts = outcome.kind === "conflict" ? listConflicts(preparedApply, outcome.conflictsByManager) : [];
   const reasonsByUncertainManager = findUnpredictableManagers(request, preparedApply, outcome.touchedFields);
   if (reasonsByUncertainManager.size > 0) {
+    // Other managers decide only conflicts and pruning, so without either the object does not depend on them.
+    const isObjectKnown = request.force && outcome.kind === "written" && !dropsAppliedFields(preparedApply, outcome);
     return {
+      ...(isObjectKnown && { object: outcome.object }),
       verdict: "undecided",
       reasons: [...reasonsByUncertainManager.values()],
       conflicts: conflicts.filter(({ manager }) => !reasonsByUncertainManager.has(manager)),
@@ -88,6 +91,14 @@ function allowLastAppliedConflicts(
     if (!isEmpty(remainingConflicts)) conflicts.set(key, remainingConflicts);
   }
   return conflicts.size === 0 ? outcome.writeWithForce() : { ...outcome, conflictsByManager: conflicts };
+}
+
+/** Whether the manager may no longer send a field of its previous apply. */
+function dropsAppliedFields({ writeRequest }: PreparedApply, { owners }: SuccessfulWrite): boolean {
+  const before = writeRequest.owners.get(writeRequest.self);
+  const after = owners.get(writeRequest.self);
+  if (before === undefined) return false;
+  return before.apiVersion !== after?.apiVersion || !isEmpty(difference(before.set, after.set));
 }
 
 /** Lists conflicts by manager identity, then in field set order. */

@@ -54,6 +54,8 @@ export interface Prediction {
   readonly forbiddenNullPath?: FieldPath | undefined;
   /** The object and its managedFields after the apply; undefined if the apply is not accepted. */
   readonly result: { readonly object: Value; readonly managedFields: readonly ManagedFieldsEntry[] } | undefined;
+  /** The object after an undecided apply, if only its owners are in doubt. */
+  readonly undecidedObject?: Value | undefined;
   /** For a conflict, the outcome of forcing the same apply. */
   readonly predictWithForce?: () => ApplyOutcome;
   /** The reasons why the prediction is not certain; empty if it is certain. */
@@ -104,14 +106,14 @@ export const predictWithoutDeployerSteps: (snapshot: Snapshot) => Prediction = m
  * The object after the apply, ignoring conflicts and rejected fields, which do not affect what is removed or missing.
  */
 export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
-  const { verdict, predictWithForce, result } = predict(snapshot);
+  const { verdict, predictWithForce, result, undecidedObject } = predict(snapshot);
   if (verdict === "refused") {
     const retrySnapshot = dropRefusedFields(snapshot);
     return retrySnapshot === undefined || predict(retrySnapshot).verdict === "refused"
       ? undefined
       : predictObjectAfterApply(retrySnapshot);
   }
-  if (verdict !== "conflict" || predictWithForce === undefined) return result?.object;
+  if (verdict !== "conflict" || predictWithForce === undefined) return result?.object ?? undecidedObject;
   const outcome = predictWithForce();
   return outcome.verdict === "accepted" ? outcome.object : undefined;
 }
@@ -196,7 +198,10 @@ function computePrediction(
         predictWithForce: outcome.predictWithForce,
       };
     case "undecided":
-      return predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons);
+      return {
+        ...predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons),
+        undecidedObject: outcome.object && convertMaskedStringData(outcome.object),
+      };
   }
 }
 

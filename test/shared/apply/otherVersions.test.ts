@@ -1,4 +1,5 @@
-import { describe, expect, test } from "vitest";
+import { assert, describe, expect, test } from "vitest";
+import { valueAt } from "../../../shared/fieldpath/value.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { applying, live, owns, value } from "./object.ts";
 
@@ -63,6 +64,24 @@ describe("built-in kinds, by their schemas alone", () => {
     const record = owns("old@autoscaling/v1", JSON.stringify({ "f:spec": owned }));
     const held = live(autoscaler("autoscaling/v2", target), record);
     expect(applying(autoscaler("autoscaling/v2", applied), { live: held, manager: by })).toMatchObject(expected);
+  });
+
+  test("the object after a forced apply is known, unless the applier drops a field", () => {
+    const theirs = owns("old@autoscaling/v1", JSON.stringify({ "f:spec": renamed }));
+    const apply = (force: boolean, ownField: string) => {
+      const mine = owns("me@autoscaling/v2", JSON.stringify({ "f:spec": { [`f:${ownField}`]: {} } }));
+      const held = live(autoscaler("autoscaling/v2", { ...target, minReplicas: 2 }), theirs, mine);
+      const outcome = applying(autoscaler("autoscaling/v2", { ...target, behavior }), {
+        live: held,
+        manager: "me",
+        force,
+      });
+      assert(outcome.verdict === "undecided");
+      return valueAt(outcome.object, "spec", "behavior");
+    };
+    expect(apply(true, "maxReplicas")).toEqual(value(behavior));
+    expect(apply(false, "maxReplicas")).toBeUndefined();
+    expect(apply(true, "minReplicas")).toBeUndefined();
   });
 
   test("an entry at an unknown version is undecided; at a removed version it fails the apply or is dropped", () => {
