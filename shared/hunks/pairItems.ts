@@ -94,7 +94,7 @@ interface Profile {
 }
 
 function buildProfile(index: number, item: Value, mergeKeys: readonly string[]): Profile {
-  const leaves = new Set(isMultiLineText(item) ? item.split("\n").filter(Boolean) : listLeaves(item, ""));
+  const leaves = new Set(isMultiLineText(item) ? item.split("\n").filter(Boolean) : listLeaves(item));
   const keyValues = mergeKeys.map((key) => valueAt(item, key));
   if (keyValues.length > 0 && keyValues.every((value) => value !== undefined))
     return { index, item, leaves, identity: { key: "", tokens: new Set([printJson(keyValues)]) } };
@@ -103,7 +103,8 @@ function buildProfile(index: number, item: Value, mergeKeys: readonly string[]):
   return { index, item, leaves, identity: identity && { key: identity.key, tokens } };
 }
 
-function listLeaves(value: Value, place: string): readonly string[] {
+/** Each scalar of a value with the keys that lead to it, and without its positions in lists. */
+export function listLeaves(value: Value, place = ""): readonly string[] {
   if (!isCollection(value) || !hasChildren(value)) return [`${place}=${printJson(value)}`];
   if (isList(value)) return value.flatMap((item) => listLeaves(item, `${place}[]`));
   return isMap(value) ? [...value].flatMap(([key, child]) => listLeaves(child, `${place}.${key}`)) : [];

@@ -29,9 +29,10 @@ import { isAddition, isScaleToZero, listAddedKeys } from "../../../../shared/own
 import { wasInRecentCommits } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findRemoval, wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
+import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
 import type { RowOutcome } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
-import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
@@ -63,9 +64,11 @@ const severityTable: readonly SeverityLine[] = [
   },
   { outcomes: ["undone"], when: mayComeFromUnseenPatch, severity: "information" },
   { outcomes: ["undone"], severity: "warning" },
+  { outcomes: ["unattributed"], when: mayEditRemovedItem, severity: "information" },
   { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
   { outcomes: ["unattributed"], when: losesSecretValue, severity: "warning" },
   { outcomes: ["unattributed"], when: mayHaveBeenRemoved, severity: "information" },
+  { outcomes: ["unattributed"], when: restoresRemovedValue, severity: "information" },
   { outcomes: ["arrives", "unattributed"], when: replacesUncommittedValue, severity: "information" },
 ];
 
@@ -166,6 +169,12 @@ export function restartsPodsAgain(snapshot: Snapshot, row: LedgerRow): boolean {
 export function mayComeFromUnseenPatch(snapshot: Snapshot, row: LedgerRow): boolean {
   const isOwn = row.holders.length > 0 && listOtherHolders(snapshot, row).length === 0;
   return isOwn && isPartialManifest(snapshot) && !losesSecretValue(snapshot, row);
+}
+
+/** Whether the file has all changes of the live list, unless its new item is one that was removed there. */
+export function mayEditRemovedItem(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, theirs, result } = row;
+  return restoresRemovedValue(snapshot, row) && hasOnlyOwnChanges(snapshot, { path, live: theirs, sent: result });
 }
 
 function losesOthersValue(snapshot: Snapshot, row: LedgerRow): boolean {

@@ -40,7 +40,7 @@ import { simulateKeepingFields } from "../removals/keepingCures.ts";
 import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
 import { removesField } from "../removals/removesField.ts";
 import type { RowFinding, RowStatement, Rule, RuleFinding } from "../rule.ts";
-import { isLeftToServer, mayComeFromUnseenPatch, rateRow } from "./severity.ts";
+import { isLeftToServer, mayComeFromUnseenPatch, mayEditRemovedItem, rateRow } from "./severity.ts";
 export interface RowReport {
   /** The rule under whose code the finding appears, and by which the user can silence it. */
   readonly rule: Rule;
@@ -94,7 +94,9 @@ function chooseTopic(snapshot: Snapshot, row: LedgerRow): keyof typeof topics {
   const outcome = judgeRow(snapshot, row);
   if (outcome === "not-arriving") return row.written === undefined ? "stays" : "lostEdit";
   if (row.written === undefined) return row.theirs === undefined ? "defaulted" : "deleted";
-  return outcome === "unattributed" && isAddition(row) ? "possiblyRemoved" : "overwritten";
+  if (outcome !== "unattributed") return "overwritten";
+  if (isAddition(row)) return "possiblyRemoved";
+  return mayEditRemovedItem(snapshot, row) ? "possiblyRestored" : "overwritten";
 }
 
 interface Topic {
@@ -130,6 +132,15 @@ const topics = {
     rule: takesOver,
     describe: (_snapshot, [first, ...others]) =>
       first === undefined ? [] : [describePossibleRemovals([first, ...others])],
+  },
+  possiblyRestored: {
+    rule: takesOver,
+    describe: (_snapshot, fields) =>
+      fields.map((field) => ({
+        ...locateGroup([field]),
+        verdict: "changes",
+        detail: `add an item to ${formatShortFieldPath(field.path)} that resembles one that was removed in the cluster`,
+      })),
   },
   overwritten: {
     rule: takesOver,

@@ -2,9 +2,10 @@
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value, ValueMap } from "../../../fieldpath/value.ts";
-import { isMap } from "../../../fieldpath/value.ts";
+import { isCollection, isMap } from "../../../fieldpath/value.ts";
 import type { Versions } from "../../../hunks/hunks.ts";
 import { listHunks } from "../../../hunks/hunks.ts";
+import { listLeaves } from "../../../hunks/pairItems.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { getOrCompute, memoize } from "../../../util/collections.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
@@ -33,8 +34,25 @@ export type RowOutcome = "arrives" | "undone" | "not-arriving" | "unattributed" 
 export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memoizeByHistory((snapshot, row) => {
   if (row.isUnmet && losesEdit(snapshot, row) && !isRowInDoubt(snapshot, row)) return "not-arriving";
   if (!row.isChanged) return "differs";
-  return isRowInDoubt(snapshot, row) ? "unattributed" : judgeChange(snapshot, row);
+  if (isRowInDoubt(snapshot, row)) return "unattributed";
+  const outcome = judgeChange(snapshot, row);
+  return outcome === "arrives" && restoresRemovedValue(snapshot, row) ? "unattributed" : outcome;
 });
+
+/**
+ * Whether the result of an atomic list or map has a value of the base that the live one lacks. Which list items
+ * correspond is a guess, so what counts as the user's new item may be their edit of one that was removed in the cluster.
+ */
+export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result }: LedgerRow): boolean {
+  if (!isCollection(theirs) || !isCollection(result)) return false;
+  const base = findFieldBase(snapshot, path);
+  const bases = (base.kind === "proven" ? [base.value] : base.candidates).map((value) => new Set(listLeaves(value)));
+  const liveLeaves = new Set(listLeaves(theirs));
+  return (
+    bases.length > 0 &&
+    listLeaves(result).some((leaf) => !liveLeaves.has(leaf) && bases.every((baseLeaves) => baseLeaves.has(leaf)))
+  );
+}
 
 function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, ordinal, written, mine, result } = row;

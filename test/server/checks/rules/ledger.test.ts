@@ -122,6 +122,28 @@ data:\n  a: x # @kustomize-controller`;
   });
 });
 
+describe("an item that was removed in the cluster", () => {
+  const rule = (team: string, port: number) =>
+    `{ from: [{ podSelector: { matchLabels: { team: ${team} } } }], ports: [{ port: ${port}, protocol: TCP }] }`;
+  const policy = (...rules: string[]) =>
+    `apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nspec:\n  ingress: [${rules.join(", ")}]`;
+  const checkWith = (newRule: string, owner: string) => {
+    const live = `spec:\n  podSelector: {} # @ci\n  ingress: [${rule("a", 80)}] # @${owner}=Update`;
+    const manifest = (text: string) => `${text}\n  podSelector: {}`;
+    const snapshot = read("force=on", manifest(policy(rule("a", 80), newRule)), live);
+    return checkSnapshot(withCommits(snapshot, manifest(policy(rule("a", 80), rule("b", 90)))));
+  };
+
+  test.each(["kubectl-edit", "ci", "unheard-of"])("by %s is reported if the user edits what identifies it", (owner) => {
+    const findings = checkWith(rule("c", 90), owner);
+    expect(summarize(findings)).toEqual(["information takes-over .spec.ingress"]);
+    expect(findings[0]?.message).toContain("resembles one that was removed in the cluster");
+  });
+
+  test("is no reason to report an item that shares nothing with it", () =>
+    expect(checkWith(rule("c", 100), "kubectl-edit")).toEqual([]));
+});
+
 describe("a removal that does not arrive", () => {
   const taken = read("", settings("a: x"), "data:\n  a: x # @ci\n  b: z # @script=Update");
 
