@@ -7,18 +7,23 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { withoutFields } from "../../../shared/ownership/prediction/predict.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { withoutManifestFields } from "./leaveField.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { type Outcome, type SimulationFailure, simulateResolution } from "./simulation.ts";
 import { withLiveValue } from "./writeLiveValue.ts";
 
-/** `proposal` must need no command and no option. */
+/** `proposal` must need no command and no option. Memoized. */
 export function simulateOnObject(dispute: Dispute, proposal: Proposal): Outcome | SimulationFailure {
-  const prepared = prepareObject(dispute, proposal);
-  return prepared === undefined
-    ? { failure: "no ignore rule selects the field" }
-    : simulateResolution(dispute, proposal, prepared);
+  return getOrCompute(getOutcomes(dispute), proposal, () => {
+    const prepared = prepareObject(dispute, proposal);
+    return prepared === undefined
+      ? { failure: "no ignore rule selects the field" }
+      : simulateResolution(dispute, proposal, prepared);
+  });
 }
+
+const getOutcomes = memoize((_: Dispute) => new WeakMap<Proposal, Outcome | SimulationFailure>());
 
 function prepareObject({ snapshot, field }: Dispute, proposal: Proposal): Snapshot | undefined {
   const { leaving, writes = [], displaced = [] } = proposal;

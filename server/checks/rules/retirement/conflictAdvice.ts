@@ -34,9 +34,13 @@ export function planConflictRetirement(snapshot: Snapshot, { path, managers }: F
  */
 export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
   const whole = getManifestCompleteness(snapshot) === "unknown" ? assumeCompleteManifest(snapshot) : snapshot;
+  const item = findKeptItemAround(snapshot, whole, path);
   const isMissing = (state: Snapshot): boolean =>
     findInvalidFields(state).some((invalid) => invalid.problem.kind === "missing" && equalPaths(invalid.path, path));
-  if (!isMissing(snapshot) && !isMissing(whole)) return undefined;
+  return item !== undefined && (isMissing(snapshot) || isMissing(whole)) ? item : undefined;
+}
+
+function findKeptItemAround(snapshot: Snapshot, whole: Snapshot, path: FieldPath): Leftover | undefined {
   const containsPath = (item: { readonly path: FieldPath }): boolean =>
     item.path.length < path.length && isAtOrBelow(path, item.path);
   const leftover = findLeftovers(snapshot).find((candidate) => candidate.fate === "stays" && containsPath(candidate));

@@ -11,7 +11,7 @@ import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { rewordFinding } from "../../../../shared/ownership/model/finding.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
-import type { AdvisedIntents, Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type { AdvisedIntents, Dispute, Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
   adviseOnDispute,
   describeContestedField,
@@ -188,9 +188,9 @@ async function tryIntent(
   intent: Intent,
   earlier: Steps | undefined,
 ): Promise<PassedProposal | SimulationFailure> {
-  if (intent === "leave" && needsRuleElsewhere(target)) return explainRuleElsewhere(target.dispute);
   let firstFailure: SimulationFailure | undefined;
   for (const proposal of listProposals(target.dispute, intent)) {
+    if (intent === "leave" && needsRuleElsewhere(target)) return explainRuleElsewhere(target.dispute, proposal);
     const trial = await tryChoices(objects, [{ ...target, proposal }], false, earlier);
     if ("failure" in trial) firstFailure ??= trial;
     else if (trial.choices[0] !== undefined) return { choice: trial.choices[0], trial };
@@ -198,8 +198,8 @@ async function tryIntent(
   return firstFailure ?? { failure: "the result of the apply is not known" };
 }
 
-function explainRuleElsewhere(dispute: Dispute): SimulationFailure {
-  const outcome = simulateOnObject(dispute, { intent: "leave", leaving: "ignore-rule" });
+function explainRuleElsewhere(dispute: Dispute, proposal: Proposal): SimulationFailure {
+  const outcome = simulateOnObject(dispute, proposal);
   if ("failure" in outcome) return outcome;
   const advice = adviseOnIgnoreRule(dispute.snapshot, dispute.field.path);
   return { failure: `the object that deploys it is not in this repository. ${advice}` };
