@@ -5,18 +5,21 @@
 
 import { isListMergedByPatch } from "../../clientside/patching.ts";
 import { isSubsetOf } from "../../fieldpath/compare.ts";
-import { type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import {
   childAt,
   type FieldSet,
   fieldSetFromPaths,
+  hasAtOrBelow,
   hasMember,
   isEmpty,
   iteratePaths,
   leaves,
 } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import { toKeyPath } from "../../manifest/keyPaths.ts";
+import { type KeyPath, withValueAtKeyPath } from "../../manifest/setValue.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
@@ -52,8 +55,46 @@ export function findIgnoredField(snapshot: Snapshot, path: FieldPath): IgnoredFi
 
 /** The manifest as the deployer sends it, with each ignored field set to its live value. */
 export const withIgnoredFieldsFromLive: (snapshot: Snapshot) => Value = memoize((snapshot) =>
-  withLiveValues(snapshot, [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)]),
+  listMisdirectedFields(snapshot).reduce(
+    (object, { path, keys, sent }) =>
+      sent === undefined ? removeFieldsAt(object, [path], snapshot.kind.type) : withValueAtKeyPath(object, keys, sent),
+    withLiveValues(snapshot, [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)]),
+  ),
 );
+
+/** A field that an ignore rule selects by its position in a list, where the live list has another item. */
+export interface MisdirectedField {
+  readonly selector: FieldSelector;
+  readonly path: FieldPath;
+  readonly keys: KeyPath;
+  /** The field at the same position of the live object, if there is one. */
+  readonly livePath?: FieldPath;
+  /** What the deployer sends for `path`: the value at `livePath`, or nothing if another applier owns that. */
+  readonly sent?: Value | undefined;
+}
+
+/** Counterpart in Go: `computeDriftedPaths` of Flux's pkg/ssa, which reads and writes by JSON pointer. */
+export const listMisdirectedFields: (snapshot: Snapshot) => readonly MisdirectedField[] = memoize((snapshot) => {
+  const { applier, policy, live, object, kind } = snapshot;
+  if (!applier.decided || policy?.ignore?.liveValuePatchType !== "json-patch" || live.state !== "live") return [];
+  return policy.ignore.rules.flatMap(({ selectors }) =>
+    selectors.flatMap((selector): MisdirectedField | readonly never[] => {
+      const [path] = selectPaths(object.value, kind.type, selector);
+      const [livePath] = selectPaths(live.live.object, kind.type, selector);
+      const keys = path && toKeyPath(object.value, path, kind.type);
+      if (path === undefined || keys === undefined) return [];
+      if (livePath === undefined)
+        return valueAtPath(live.live.object, path, kind.type) === undefined ? [] : { selector, path, keys };
+      if (equalPaths(path, livePath)) return [];
+      const isStripped = live.live.managedFields.some(
+        ({ manager, operation, subresource, fields }) =>
+          operation === "Apply" && subresource === "" && manager !== applier.manager && hasAtOrBelow(fields, livePath),
+      );
+      const sent = isStripped ? undefined : valueAtPath(live.live.object, livePath, kind.type);
+      return { selector, path, keys, livePath, sent };
+    }),
+  );
+});
 
 function withLiveValues({ live, kind, object }: Snapshot, fields: readonly IgnoredField[]): Value {
   const paths = fields.filter(({ isApplied }) => !isApplied).map(({ path }) => path);
@@ -109,14 +150,12 @@ export function findListsWithLostEdits(
 }
 
 /** The fields that a rule selects, in the manifest and in the live object. */
-function findIgnoreRulePaths(
-  { object, live, kind }: Snapshot,
-  { selectors, managers }: IgnoredFieldsRule,
-): readonly FieldPath[] {
+function findIgnoreRulePaths(snapshot: Snapshot, { selectors, managers }: IgnoredFieldsRule): readonly FieldPath[] {
+  const { object, live, kind } = snapshot;
   if (live.state !== "live") return [];
-  const selectedPaths = selectors.flatMap((steps) =>
-    [live.live.object, object.value].flatMap((value) => [...selectPaths(value, kind.type, steps)]),
-  );
+  const selectedPaths = selectors
+    .filter((steps) => !listMisdirectedFields(snapshot).some(({ selector }) => selector === steps))
+    .flatMap((steps) => [live.live.object, object.value].flatMap((value) => [...selectPaths(value, kind.type, steps)]));
   const managerOwnedPaths = live.live.managedFields
     .filter(({ manager }) => managers.includes(manager))
     .flatMap(({ fields }) => [...iteratePaths(leaves(fields))])

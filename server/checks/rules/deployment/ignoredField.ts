@@ -1,5 +1,10 @@
 import { isList } from "../../../../shared/fieldpath/value.ts";
-import { findIgnoredField, findListsWithLostEdits } from "../../../../shared/ownership/model/ignoredFields.ts";
+import {
+  findIgnoredField,
+  findListsWithLostEdits,
+  listMisdirectedFields,
+  type MisdirectedField,
+} from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findListIgnoredForManager } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
 import {
@@ -32,6 +37,9 @@ import type { RowFinding, Rule } from "../rule.ts";
  * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an
  * atomic map, such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies
  * nothing: then this is a warning.
+ *
+ * A path of Flux holds a position, such as the first container. If you put another item there, that item gets the live
+ * value of the old one, and the old one gets your file's. Add new items after it instead.
  *
  * What to do: make your edit in the cluster too, or sync once without the rule, which also resets the ignored fields.
  * Replace a rule for a manager with `jqPathExpressions` for the fields that it sets. `RespectIgnoreDifferences=true`
@@ -68,6 +76,7 @@ export const ignoredField: Rule = {
       });
     }
     if (snapshot.policy?.ignore === undefined) return;
+    for (const field of listMisdirectedFields(snapshot)) report(describeMisdirectedField(snapshot, field));
     const reportedRows = new Set(findRowsOf(snapshot, findListsWithLostEdits(snapshot)));
     const rows = listLedgerRows(snapshot).filter(
       (row) => row.isUnmet && !reportedRows.has(row) && !dependsOnUnknownValue(snapshot, row),
@@ -79,6 +88,20 @@ export const ignoredField: Rule = {
     }
   },
 };
+
+function describeMisdirectedField(snapshot: Snapshot, { path, livePath, sent }: MisdirectedField): RowFinding {
+  const outcome =
+    sent === undefined || livePath === undefined
+      ? "is left out"
+      : `gets the live value of ${formatShortFieldPath(livePath)}`;
+  return {
+    path,
+    severity: "warning",
+    verdict: "note",
+    detail: `${formatShortFieldPath(path)} ${outcome}: an ignore rule of ${snapshot.policy?.tool} holds a position, and now points at this item`,
+    rows: findRowsOf(snapshot, [{ path }]),
+  };
+}
 
 function describeDiscardedEdit(snapshot: Snapshot, edit: FieldConflict, isProven: boolean): RowFinding {
   const { path, live, managers } = edit;
