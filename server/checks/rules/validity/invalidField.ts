@@ -1,4 +1,4 @@
-import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../../../shared/fieldpath/value.ts";
 import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -8,6 +8,7 @@ import {
   assumeCompleteManifest,
   getManifestCompleteness,
 } from "../../../../shared/ownership/prediction/completeness.ts";
+import { findContestedField, listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields, findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
@@ -68,7 +69,10 @@ export const invalidField: Rule = {
       const certaintyOverride = !isBuiltInKind(snapshot.object) && {
         certainty: getSchemaErrorCertainty(snapshot).certainty,
       };
-      const explanation = explainHalfRemovedItem(snapshot, violation) ?? explainInvalidField(snapshot, violation);
+      const explanation =
+        explainHalfRemovedItem(snapshot, violation) ??
+        explainRefusedOverwrite(snapshot, violation) ??
+        explainInvalidField(snapshot, violation);
       report({ path: violation.path, verdict: "fails", ...explanation, ...certaintyOverride });
     }
     reportItemsOfPossiblyPartialManifest(snapshot, report);
@@ -109,6 +113,29 @@ function explainHalfRemovedItem(
     detail: `the entry of ${ownerName} keeps ${itemName}, and the apply removes its required ${formatShortFieldPath(path.slice(item.path.length))}`,
     managers: [item.owner],
     rows: findRowsOf(snapshot, [item]),
+  };
+}
+
+/** A value that only the live one makes invalid is contested, if another manager has set that. */
+function explainRefusedOverwrite(
+  snapshot: Snapshot,
+  violation: InvalidField,
+): Pick<RowFinding, "detail" | "managers" | "rows"> | undefined {
+  const { path } = violation;
+  const [row] = violation.problem.kind === "notAllowed" ? findRowsOf(snapshot, [violation]) : [];
+  // A conflict has a finding of its own.
+  if (!row?.isChanged || row.written === undefined || findContestedField(snapshot, path)?.taken === false)
+    return undefined;
+  const managers = listOtherHolders(snapshot, row);
+  const { live } = snapshot;
+  if (managers.length === 0 || !equalPaths(row.path, path) || live.state !== "live") return undefined;
+  const created: Snapshot = { ...snapshot, live: { state: "absent", source: live.source } };
+  if (findInvalidFields(created).some((other) => equalPaths(other.path, path))) return undefined;
+  const { detail } = explainInvalidField(snapshot, violation);
+  return {
+    detail: `${detail}, since ${withVerbSet(formatOwnerNames(snapshot, managers))} ${formatShortValue(row.theirs ?? null)}`,
+    managers,
+    rows: [row],
   };
 }
 
@@ -194,6 +221,7 @@ function adviseOnConstraintViolation({ keyword, value, bound }: ConstraintViolat
 
 const adviceBySchemaKeyword: Readonly<Record<string, string>> = {
   minimum: "Raise it",
+  aboveCapacity: "Raise it",
   maximum: "Lower it",
   maxLength: "Shorten it",
   label: 'Use letters, digits, "-", "_" and ".", or make it an annotation',
@@ -211,6 +239,7 @@ const adviceBySchemaKeyword: Readonly<Record<string, string>> = {
 const constraintTextByKeyword: Readonly<Record<string, (bound: string) => string>> = {
   enum: (values) => `, allowed: ${values.replace(/^\[|\]$/g, "")}`,
   minimum: (min) => `, and must be at least ${min}`,
+  aboveCapacity: (capacity) => `, and must be more than the capacity, ${capacity}`,
   maximum: (max) => `, and must be at most ${max}`,
   minLength: (min) => `, which is shorter than ${min}`,
   maxLength: (max) => `, which is longer than ${max}`,

@@ -132,16 +132,15 @@ function* validatePvcResize(node: FieldUnderValidation, value: ValueMap): Iterab
   const compareRequestWith = (quantity: Value | undefined): number =>
     compareQuantities(String(requestedSize), String(quantity)) ?? 0;
   // After a failed expansion the request may shrink, as long as it stays above the capacity.
-  const minimumSize =
-    (compareQuantities(String(capacity), String(liveRequestedSize)) ?? 0) < 0 ? capacity : liveRequestedSize;
+  const isResizing = (compareQuantities(String(capacity), String(liveRequestedSize)) ?? 0) < 0;
   const sizeChange = compareRequestWith(liveRequestedSize);
   const isAllowed = isBound ? sizeChange >= 0 || compareRequestWith(capacity) > 0 : sizeChange === 0;
   if (isAllowed) return;
-  const keyword = isBound ? "minimum" : "unbound";
+  const sizeKeyword = isResizing ? "aboveCapacity" : "minimum";
   yield createNotAllowedError(node, storageRequestKeys, {
     value: requestedSize,
-    keyword,
-    bound: minimumSize ?? null,
+    keyword: isBound ? sizeKeyword : "unbound",
+    bound: (isResizing ? capacity : liveRequestedSize) ?? null,
     serverError: "",
   });
 }
