@@ -4,8 +4,9 @@
  */
 
 import { fromPlainJson, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { listItemTests } from "../../../shared/manifest/itemTests.ts";
 import { printYaml } from "../../../shared/manifest/printYaml.ts";
-import { type KeyPath, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import { createPatchOperation } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 
@@ -103,18 +104,9 @@ export function formatRuleTarget({ group, kind, name, namespace }: ObjectSelecto
     .join(", ");
 }
 
-/**
- * Builds an entry of kustomize's `patches` that removes the field. For each named list item on the way, a `test`
- * operation checks the name, so that the build fails after a reordering instead of removing another item's field.
- */
+/** Builds an entry of kustomize's `patches` that removes the field, and fails the build once its item has moved. */
 export function createRemovalPatch(object: Value, keys: KeyPath, target: ObjectSelector): Value {
-  const tests: Value[] = [];
-  for (const [depth, key] of keys.entries()) {
-    if (typeof key !== "number") continue;
-    const nameKeys = [...keys.slice(0, depth + 1), "name"];
-    const name = valueAtKeyPath(object, nameKeys);
-    if (name !== undefined) tests.push(createPatchOperation("test", nameKeys, name));
-  }
+  const tests = listItemTests(object, keys).map((test) => createPatchOperation("test", test.keys, test.value));
   return fromPlainJson({
     target,
     patch: printYaml([...tests, createPatchOperation("remove", keys)], { indent: 2, indentSeq: true }),
