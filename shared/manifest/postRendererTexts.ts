@@ -34,6 +34,9 @@ runtimeConfig:
     - command: sh
 `;
 
+/** `sh` cannot run a script that Git has checked out with CRLF line ends. */
+export const postRendererAttributes = "* text eol=lf\n";
+
 export const emptyPostRendererPatches = `# Kustomize patches that post-render.sh applies to the chart's output.
 patches:
 `;
@@ -42,17 +45,39 @@ export function listPostRendererFlags(script: string): readonly string[] {
   return [`--post-renderer=${postRendererProgram}`, `--post-renderer-args=${script}`];
 }
 
+/** The first comment of a patch. `writers` are field managers, and `time` is that of their write. */
+export function composePatchOrigin(writers: readonly string[], time: string | undefined): string {
+  const names = writers.map((name) => name.replace(/[^\w.-]/g, "_").slice(0, 60)).join(", ");
+  const date = /^\d{4}-\d\d-\d\d/.exec(time ?? "")?.[0];
+  return `# Keeps a change ${names === "" ? "made in the cluster" : `by ${names}`}${date ? `, since ${date}` : ""}.`;
+}
+
+const digestComment = "# Digest of the chart's own value:";
+const digestLinePattern = new RegExp(`^${digestComment} ([\\da-f]{8})\\r?\\n`, "m");
+
+/** The digest that a patch has recorded of the values that it overrides. */
+export function readChartDigest(patchText: string): string | undefined {
+  return digestLinePattern.exec(patchText)?.[1];
+}
+
+/** Records the digest below the comments at the start of a patch, in place of an earlier one. */
+export function withChartDigest(patchText: string, digest: string): string {
+  return patchText.replace(digestLinePattern, "").replace(/^(?:#.*\n)*/, `$&${digestComment} ${digest}\n`);
+}
+
 /**
  * Whether a line of a post-renderer, or of its setting, holds nothing of the chart's or the user's values, so that a diff may show
  * it. The values in a patch are indented further than its target and its operations.
  */
 export function isPublicPostRendererLine(content: string, line: string): boolean {
-  if (content === postRendererScript || content === postRendererPlugin) return true;
+  if ([postRendererScript, postRendererPlugin, postRendererAttributes].includes(content)) return true;
   if (/^ *(?:postRenderer: sh|postRendererArgs:|- [\w./-]{1,200}-post-renderer\/post-render\.sh)$/.test(line))
     return true;
   if (!content.startsWith(emptyPostRendererPatches)) return false;
   return (
     emptyPostRendererPatches.split("\n").includes(line) ||
+    /^ {4}# Keeps a change [\w., -]{1,300}$|^ {4}(?:apiVersion: [\w./]{1,99}|metadata:)$/.test(line) ||
+    (line.startsWith("    #") && readChartDigest(`${line.trimStart()}\n`) !== undefined) ||
     /^[ -]{0,6}(?:target:|patch: \|-?|op: \w+|path: \/\S*)$|^ {4}(?:group|kind|name|namespace): \S+$/.test(line)
   );
 }

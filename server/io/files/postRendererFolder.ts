@@ -11,6 +11,7 @@ export interface PostRendererFiles {
   readonly script: string;
   /** Helm 4 links a plugin under its folder's name. With one name for all releases, it cannot be installed twice. */
   readonly plugin: string;
+  readonly attributes: string;
 }
 
 export function getPostRendererFiles(folder: string): PostRendererFiles {
@@ -18,6 +19,7 @@ export function getPostRendererFiles(folder: string): PostRendererFiles {
     patches: path.join(folder, "patches.yaml"),
     script: path.join(folder, "post-render.sh"),
     plugin: path.join(folder, "sh-plugin", "plugin.yaml"),
+    attributes: path.join(folder, ".gitattributes"),
   };
 }
 

@@ -1,13 +1,12 @@
-/** Decides where the post-renderer of a release is, and whether the upgrade passes it. */
-import path from "node:path";
 import { listPostRendererFlags } from "../../../shared/manifest/postRendererTexts.ts";
 import { choosePostRendererFolder, getPostRendererFiles, isWithin } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, type ReleaseRequest } from "../deployers/applyUnit.ts";
 import { type FoundPostRenderer, findPostRenderer } from "../deployers/helm/postRenderer.ts";
 import { getToolProfile } from "../deployers/tools.ts";
+import type { PostRenderer } from "../render/model.ts";
 import type { RenderContext } from "../render/renderer.ts";
 
-export interface ReleasePostRenderer extends FoundPostRenderer {
+export interface ReleasePostRenderer extends FoundPostRenderer, Pick<PostRenderer, "option" | "flags"> {
   /** The repository that contains the folder. */
   readonly root: string;
   readonly notes: readonly string[];
@@ -33,10 +32,8 @@ export async function findReleasePostRenderer(
   const found = await findPostRenderer({ folder, isPassed, root, open, declaringFile: unit.declaredAt.file });
   if (found === undefined) return undefined;
   const script = getRepositoryRelativeName(files.script, [workingFolder ?? root]);
-  const option = takesFlags ? listPostRendererFlags(script).join(" ") : `postRendererArgs: [${script}]`;
-  const notes: string[] = [];
-  if (found.state === "unused")
-    notes.push(`the patches in ${path.basename(folder)} are not applied, since the upgrade lacks ${option}`);
-  else if (found.state === "used" && isPassed === undefined) notes.push(`the upgrade is assumed to pass ${option}`);
-  return { ...found, root, notes };
+  const flags = takesFlags ? listPostRendererFlags(script.replace(/^-/, "./-")) : undefined;
+  const option = flags?.join(" ") ?? `postRendererArgs: [${script}]`;
+  const notes = found.state === "used" && isPassed === undefined ? [`the upgrade is assumed to pass ${option}`] : [];
+  return { ...found, root, option, flags, notes };
 }

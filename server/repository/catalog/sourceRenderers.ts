@@ -7,6 +7,7 @@ import type { UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import { withPostRenderer } from "../deployers/helm/postRenderer.ts";
 import { getToolProfile } from "../deployers/tools.ts";
+import type { LookupRequest } from "../render/helm/lookups.ts";
 import type { Release } from "../render/helm/release.ts";
 import { type ChartRenderer, createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";
@@ -79,14 +80,15 @@ export function createSourceRenderers(
     const top = rootFolder ?? findRepositoryRoot(path.dirname(entryFile));
     const options = { ...buildRenderOptions(unit, context), top };
     const postRenderer = await findReleasePostRenderer(unit, request, options);
+    const chartOptions = {
+      ...options,
+      isHelmCommand: isHelmCliRelease && getToolProfile(unit).charts.isStandaloneRelease === true,
+      hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
+      readLookup: async (lookup: LookupRequest) => getChartTargets()?.readLookup(unit, release, lookup),
+    };
     const rendering = await helmRenderer.render(
       postRenderer?.state === "used" ? { ...release, refusesDuplicateKeys: true } : release,
-      {
-        ...options,
-        isHelmCommand: isHelmCliRelease && getToolProfile(unit).charts.isStandaloneRelease === true,
-        hasRelease: async () => getChartTargets()?.hasRelease(unit, release),
-        readLookup: async (lookup) => getChartTargets()?.readLookup(unit, release, lookup),
-      },
+      chartOptions,
     );
     if (postRenderer === undefined) return { release, rendering };
     const notes = [...(rendering.notes ?? []), ...postRenderer.notes];
@@ -94,6 +96,14 @@ export function createSourceRenderers(
       release: postRenderer.state === "used" ? { ...release, postRenderer: postRenderer.folder } : release,
       rendering: await withPostRenderer({ ...rendering, ...(notes.length > 0 && { notes }) }, postRenderer, {
         repository: { top: postRenderer.root },
+        async renderDefaults() {
+          if (context.isTrial) return undefined;
+          const defaults = await helmRenderer.render(
+            { ...release, values: [], flags: [], valuesPolicy: "reset" },
+            { ...chartOptions, trace: "objects", isTrial: true },
+          );
+          return defaults.refusal === undefined ? defaults.objects.map(({ value }) => value) : undefined;
+        },
         buildKustomization: async (source, overrides, generated) => {
           const built = await buildKustomization(unit, context, source, overrides, generated);
           return built.refusal === undefined ? built : throwRenderError(built.refusal);

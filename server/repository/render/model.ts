@@ -30,6 +30,12 @@ export interface Rendering {
   readonly outside?: ReadonlySet<string>;
   /** The inputs whose values no edit may copy into another file. */
   readonly privateInputs?: readonly PrivateInput[];
+  /** Recognizes the values of `--set` flags and of the last release, which no edit may copy into a file either. */
+  readonly passedValues?: Pick<PrivateInput, "name" | "isCopiedBy">;
+  /** For a trial: the flags that the real upgrade needs to render the same. */
+  readonly neededFlags?: NeededFlags;
+  /** For a chart: how many keys its templates print twice in one map. Helm keeps the last. */
+  readonly duplicateKeyCount?: number;
   /**
    * Set if source ranges were adjusted for edits made after the render. Locations that those edits removed are unknown
    * until the next render.
@@ -94,13 +100,77 @@ export interface Rendering {
   readonly droppedValues?: readonly string[];
   /** Set if the release does not fit into the Secret in which Helm stores it. */
   readonly oversizedRelease?: OversizedRelease;
-  /**
-   * The folder for the post-renderer that `resolve` writes. `absent`: it has none yet. `used`: its patches are applied to
-   * `objects`. `unused`: it has one, which the upgrade does not pass.
-   */
-  readonly postRenderer?: { readonly folder: string; readonly state: "absent" | "used" | "unused" };
+  readonly postRenderer?: PostRenderer;
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number;
+}
+
+/** The post-renderer that `resolve` writes for a release. */
+export interface PostRenderer {
+  readonly folder: string;
+  /** `absent`: there is none yet. `used`: its patches are applied to the objects. `unused`: the upgrade does not pass it. */
+  readonly state: "absent" | "used" | "unused";
+  /** What passes it: Helm's flags, or helmfile's setting. */
+  readonly option: string;
+  /** The flags that pass it, if the tool takes flags. */
+  readonly flags?: readonly string[] | undefined;
+  readonly entries?: readonly PatchEntry[];
+  /** The objects as the chart renders them without any values. Set only if an entry has no digest. */
+  readonly defaultObjects?: readonly Value[] | undefined;
+}
+
+/** An entry of a post-renderer's `patches`. */
+export interface PatchEntry {
+  readonly index: number;
+  readonly range: Range;
+  readonly target: Value | undefined;
+  /** A list of operations, or a strategic merge patch. */
+  readonly patch: Value;
+  /** Of the chart's values that the patch overrode when it was written. */
+  readonly recordedDigest: string | undefined;
+  readonly objects: readonly PatchedChartObject[];
+}
+
+/** What one patch does to one of the chart's objects. */
+export interface PatchedChartObject {
+  readonly object: RenderedObject;
+  /** The object with the earlier patches. */
+  readonly before: Value;
+  readonly after: Value;
+  readonly fields: readonly OverriddenField[];
+  /** The index of the operation that cannot be applied. */
+  readonly failedOperation?: number;
+}
+
+export interface OverriddenField {
+  /** The index of its operation in a JSON patch. */
+  readonly operation?: number;
+  readonly keys: KeyPath;
+  /** Whether the patch adds an item to a list, and so overrides nothing. */
+  readonly isInsertion: boolean;
+  /** Undefined if the chart or the patch leaves the field unset. */
+  readonly chartValue: Value | undefined;
+  readonly patchValue: Value | undefined;
+}
+
+/** An unquoted scalar, and what kustomize makes of it. */
+export interface RereadScalar {
+  readonly keys: KeyPath;
+  readonly value: string;
+}
+
+export interface NeededFlags {
+  readonly values: readonly ValueFlag[];
+  /** Set if the upgrade must be told to keep its stored values, since it had no values of its own so far. */
+  readonly keepsStoredValues: boolean;
+}
+
+/** A flag such as `--set` that sets one value. */
+export interface ValueFlag {
+  readonly flag: string;
+  readonly assignment: string;
+  /** The dotted key, if one of the user's own flags sets it too. */
+  readonly replacedKey: string | undefined;
 }
 
 /** A Helm hook that the current operation does not run. `file` and `range` locate the hook annotation. */
@@ -134,6 +204,8 @@ export interface GivenValue extends FileRange {
 export interface ValuesProbe {
   /** The user's values at all depths, each map before its children. */
   readonly given: readonly GivenValue[];
+  /** The scalars of `--set` flags, and of the stored values that the upgrade reuses. */
+  readonly passed: readonly Pick<GivenValue, "keys" | "value">[];
   /** The chart's defaults at all depths, by their keys joined with line breaks. */
   readonly defaults: ReadonlyMap<string, GivenValue>;
   /** The keys that the chart's values.yaml has only as a comment, or also as one. */
@@ -169,6 +241,8 @@ export interface RenderedObject {
    * the upgrade has a post-renderer.
    */
   readonly unterminatedText?: KeyPath;
+  /** The scalars that change if the upgrade has a post-renderer. */
+  readonly rereadScalars?: readonly RereadScalar[];
   /**
    * The variables that have no value. Present, even if empty, whenever the deployer substitutes variables in the
    * object.

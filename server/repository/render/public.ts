@@ -17,6 +17,7 @@ export { plansHooks } from "./helm/hooks.ts";
 export { type LookupRequest, unservedApiAnswer } from "./helm/lookups.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
+export { findFlagAssignment, listFlagAssignments } from "./helm/valueFlags.ts";
 export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";
 export { createSharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 export {
@@ -38,6 +39,10 @@ export {
   type GivenValue,
   gapCauseByRefusalCode,
   hasFieldSetInFile,
+  type NeededFlags,
+  type OverriddenField,
+  type PatchEntry,
+  type PatchedChartObject,
   type RenderedObject,
   type Rendering,
   type RenderProblem,
@@ -45,5 +50,5 @@ export {
   type ValuesProbe,
 } from "./model.ts";
 export { addRenderOmissions, describeUnexpectedError, withoutCertainty } from "./refusals.ts";
-export type { RenderContext } from "./renderer.ts";
+export { flagValuesName, type RenderContext } from "./renderer.ts";
 export { applyEditToRendering, mapRangeThroughEdit } from "./typing.ts";

@@ -8,6 +8,12 @@ import type { SharedHelmRuns } from "./helm/sharedRuns.ts";
 import type { SharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 import type { Rendering } from "./model.ts";
 
+/**
+ * The name under which a trial's `open` texts hold values that are to be passed as `--set` flags. It is no file, but an
+ * edit can treat it as a values file.
+ */
+export const flagValuesName = "--set";
+
 export interface Renderer<Source, Options extends RenderContext> {
   /** Reads the source's files on each call, and reuses the last result while they are unchanged. Runs offline. */
   render(source: Source, options: Options): Promise<Rendering>;
@@ -27,6 +33,8 @@ export interface RenderContext {
   readonly gitSource?: GitSource | undefined;
   /** Set if `open` holds an edit that is only being tried. */
   readonly isTrial?: true;
+  /** Set for the trials of an upgrade that reuses its stored values, so that an edit's first value does not drop them. */
+  readonly keepsStoredValues?: true;
   /** Aborting stops the child processes. */
   readonly signal?: AbortSignal;
   /** Resolves remote charts and bases. If absent, they are not checked. */

@@ -14,6 +14,7 @@ import { postRendererPlugin, postRendererScript } from "../../../../shared/manif
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import {
   findReadRefusal,
+  formatKindAndName,
   getPostRendererFiles,
   isNoFileError,
   type PostRendererFiles,
@@ -21,12 +22,21 @@ import {
   readTextFile,
 } from "../../../io/files/public.ts";
 import { describeReadError } from "../../render/kustomize/inputFiles.ts";
-import { getFields, type LocatedValue } from "../../render/locatedValues.ts";
-import { RenderError, type RenderedObject, type Rendering } from "../../render/model.ts";
+import { getFields, type LocatedValue, parseIfValid } from "../../render/locatedValues.ts";
+import {
+  type OverriddenField,
+  type PatchEntry,
+  type PostRenderer,
+  RenderError,
+  type RenderedObject,
+  type Rendering,
+  type RenderProblem,
+} from "../../render/model.ts";
 import { throwRenderError, throwRenderErrorAt, toReadProblem, toRenderProblem } from "../../render/refusals.ts";
 import { parseLocatedObjects } from "../locatedFields.ts";
 import { type PostRenderWorkspace, runPostRenderer } from "../postRender.ts";
 import { patchAffectedObjects } from "./affectedObjects.ts";
+import { readPatchEntries } from "./patchEntries.ts";
 
 export const otherPostRendererAdvice = "Pipe the output of helm template into check -f -";
 
@@ -41,7 +51,7 @@ export interface PostRendererQuery {
   readonly declaringFile: string;
 }
 
-export interface FoundPostRenderer extends NonNullable<Rendering["postRenderer"]> {
+export interface FoundPostRenderer extends Pick<PostRenderer, "folder" | "state"> {
   /** The files of a post-renderer that is in use. */
   readonly texts: ReadonlyMap<string, string>;
   readonly patches?: LocatedValue | undefined;
@@ -64,8 +74,11 @@ export async function findPostRenderer(query: PostRendererQuery): Promise<FoundP
   if (script === "" || (script === undefined && !isPassed))
     return texts.size === 0 ? { folder, state: "absent", texts } : undefined;
   const editedFile = findEditedFile(files, texts);
-  if (isPassed === false) return editedFile === undefined ? { folder, state: "unused", texts: new Map() } : undefined;
   const patchesText = texts.get(files.patches);
+  if (isPassed === false) {
+    const patches = parseIfValid(() => parsePatches(files.patches, patchesText ?? ""));
+    return editedFile === undefined ? { folder, state: "unused", texts: new Map(), patches } : undefined;
+  }
   if (script === undefined || patchesText === undefined) {
     const missingPath = script === undefined ? files.script : files.patches;
     throw new RenderError("broken", `the post-renderer's ${path.basename(missingPath)} is not there`, declaringFile, {
@@ -124,29 +137,82 @@ function parsePatches(file: string, text: string): LocatedValue | undefined {
   return document;
 }
 
+interface PostRendererWorkspace extends PostRenderWorkspace {
+  /** Renders the chart without any values. Undefined if that fails, or if nobody needs the result. */
+  renderDefaults(): Promise<readonly Value[] | undefined>;
+}
+
 /** Adds the post-renderer to a chart's rendering, and applies its patches if it is in use. */
 export async function withPostRenderer(
   chartRendering: Rendering,
-  { folder, state, texts, patches }: FoundPostRenderer,
-  workspace: PostRenderWorkspace,
+  { folder, state, option, flags, texts, patches }: FoundPostRenderer & Pick<PostRenderer, "option" | "flags">,
+  workspace: PostRendererWorkspace,
 ): Promise<Rendering> {
   const files = new Map([...chartRendering.files, ...texts]);
-  const rendering: Rendering = { ...chartRendering, files, postRenderer: { folder, state } };
+  const rendering: Rendering = { ...chartRendering, files, postRenderer: { folder, state, option, flags } };
   if (patches === undefined || rendering.refusal !== undefined) return rendering;
   // Helm 3 keeps hooks from a post-renderer. Helm 4 sends all of them, also those that this operation does not run.
   const sendsHooks = rendering.helmMajor !== 3;
   const isSent = ({ value }: RenderedObject): boolean => sendsHooks || readHookEvents(value) === undefined;
-  const sentObjects = sendsHooks ? rendering.objects.map(withoutAddedLineBreak) : rendering.objects.filter(isSent);
+  const sentObjects = rendering.objects
+    .filter(isSent)
+    .map((object) => withRereadScalars(sendsHooks ? withoutAddedLineBreak(object) : object));
+  const entries = readPatchEntries(patches, sentObjects);
+  const postRenderer = { folder, state, option, flags, entries };
+  if (state === "unused") return { ...rendering, postRenderer };
   try {
     if (sendsHooks) refuseUnbuildableHooks(rendering, patches);
     const patch = async (objects: readonly RenderedObject[]): Promise<readonly RenderedObject[]> =>
       (await runPostRenderer({ ...rendering, objects }, patches, workspace)).objects;
     const hooks = rendering.objects.filter((object) => !isSent(object));
-    const objects = await patchAffectedObjects(sentObjects, patches.value, patch);
-    return { ...rendering, objects: sortAsBefore([...objects, ...hooks], rendering.objects) };
+    const [objects, defaultObjects] = await Promise.all([
+      patchAffectedObjects(sentObjects, patches.value, patch),
+      entries.some(pinsWithoutDigest) ? workspace.renderDefaults() : undefined,
+    ]);
+    return {
+      ...rendering,
+      postRenderer: { ...postRenderer, defaultObjects },
+      objects: sortAsBefore([...objects, ...hooks], rendering.objects),
+    };
   } catch (error) {
-    return { objects: [], files, refusal: toRenderProblem(error) };
+    const problem = toRenderProblem(error);
+    const refusal = (problem.code === "failed" ? blameFailingPatch(rendering, postRenderer) : undefined) ?? problem;
+    return { objects: [], files, postRenderer, refusal };
   }
+}
+
+function pinsWithoutDigest({ recordedDigest, objects }: PatchEntry): boolean {
+  const pins = ({ isInsertion, patchValue }: OverriddenField): boolean => !isInsertion && patchValue !== undefined;
+  return recordedDigest === undefined && objects.some(({ fields }) => fields.some(pins));
+}
+
+/** Kustomize's error names neither the patch nor its object, and Helm 4 does not show it at all. */
+function blameFailingPatch(
+  { storedValues }: Rendering,
+  { folder, entries = [] }: PostRenderer,
+): RenderProblem | undefined {
+  for (const { objects, range } of entries) {
+    const failing = objects.find(({ failedOperation }) => failedOperation !== undefined);
+    if (failing === undefined) continue;
+    const isCertain =
+      storedValues !== "unread" &&
+      failing.object.unknownInputs?.some(({ incomplete }) => incomplete.length > 0) !== true;
+    return {
+      code: "failed",
+      message: `the patch for ${formatKindAndName(failing.before)} no longer finds its place`,
+      shortMessage: "a patch fails",
+      file: getPostRendererFiles(folder).patches,
+      range,
+      ...(isCertain && { failure: {} }),
+    };
+  }
+  return undefined;
+}
+
+function withRereadScalars(object: RenderedObject): RenderedObject {
+  const { rereadScalars = [] } = object;
+  const value = rereadScalars.reduce((all, scalar) => withValueAtKeyPath(all, scalar.keys, scalar.value), object.value);
+  return value === object.value ? object : { ...object, value };
 }
 
 /** Helm 4 parses each document for a post-renderer before it appends its own line break. */

@@ -13,6 +13,7 @@ import { getChartFileText, isInChartFile } from "./chartFiles.ts";
 import type { ReleaseManifest } from "./manifest.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { disableFailCalls } from "./unknownInputs.ts";
+import { composeValueFlags, joinValueFlag } from "./valueFlags.ts";
 import { parseHelmOutput } from "./yaml.ts";
 
 const crdKind = "CustomResourceDefinition";
@@ -50,7 +51,11 @@ export async function runDraft(
     ...disableFailCalls(inputs),
     ...manifest.edits,
   ];
-  const result = await run({ edits, extraValues });
+  // A values file does not override the user's flags.
+  const extraFlags = composeValueFlags(values, inputs.release.flags)
+    .filter(({ replacedKey }) => replacedKey !== undefined)
+    .map(joinValueFlag);
+  const result = await run({ edits, extraValues, extraFlags });
   if ("stderr" in result && result.notRunReason !== undefined) return undefined;
   const objects = "output" in result ? parseDraft(result.output, manifest) : undefined;
   getDrafts(manifest).set(key, { objects });

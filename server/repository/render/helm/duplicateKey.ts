@@ -12,12 +12,10 @@ export interface DuplicateKey extends Pick<HelmObject, "template"> {
   readonly name: string;
 }
 
-export function findDuplicateKey(objects: readonly HelmObject[]): DuplicateKey | undefined {
-  for (const { locatedValue, template } of objects) {
-    const [duplicate] = evaluateYaml(locatedValue.node).overriddenKeys;
-    if (duplicate !== undefined) return { name: duplicate.name, template };
-  }
-  return undefined;
+export function listRepeatedKeys(objects: readonly HelmObject[]): readonly DuplicateKey[] {
+  return objects.flatMap(({ locatedValue, template }) =>
+    evaluateYaml(locatedValue.node).overriddenKeys.map(({ name }) => ({ name, template })),
+  );
 }
 
 export function throwDuplicateKeyError({ name, template }: DuplicateKey, inputs: HelmInputs): never {

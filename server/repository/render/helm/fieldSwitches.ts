@@ -59,7 +59,9 @@ export function listFieldSwitches(inputs: ChartInputs, key: string, source?: Fie
     });
   return [...new Map(keyPaths.map((keys) => [JSON.stringify(keys), keys])).values()].flatMap((keys) => {
     const value = findEffectiveChartValue(layers, keys)?.locatedValue.value;
-    return keys.length === 0 || isMap(value) ? [] : [{ keys, value: invertCondition(value) }];
+    // A null for any other map would switch much more off than the field.
+    const isOwnMap = isMap(value) && value.size > 0 && key.toLowerCase().includes(String(keys.at(-1)).toLowerCase());
+    return keys.length === 0 || (isMap(value) && !isOwnMap) ? [] : [{ keys, value: invertCondition(value) }];
   });
 }
 

@@ -19,13 +19,14 @@ import {
   listChartFilesInFolder,
 } from "./chart.ts";
 import { type ChartFile, getChartFileText } from "./chartFiles.ts";
-import { type DuplicateKey, findDuplicateKey } from "./duplicateKey.ts";
+import { type DuplicateKey, listRepeatedKeys } from "./duplicateKey.ts";
 import { explainHelmFailure, toHelmRenderError } from "./failures.ts";
 import { outlineIdleHooks } from "./hookOutlines.ts";
 import { selectHooks } from "./hooks.ts";
 import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
+import { listRereadScalars } from "./rereadScalars.ts";
 import { maskSecretStoredValues } from "./storedValues.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import {
@@ -48,8 +49,8 @@ import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
   readonly objects: readonly ObjectWithUnknownInputs[];
-  /** The first key that a map of the output has twice. */
-  readonly duplicateKey: DuplicateKey | undefined;
+  /** The keys that a map of the output has twice. */
+  readonly duplicateKeys: readonly DuplicateKey[];
   readonly idleHooks: readonly IdleHook[];
   readonly hookOutlines: NonNullable<Rendering["hookOutlines"]>;
 }
@@ -101,9 +102,14 @@ export async function renderManifest(
     ...renderedOutput,
     objects: probedObjects.map((object, index) => {
       const unterminatedText = unterminatedTexts[index];
-      return unterminatedText === undefined ? object : { ...object, unterminatedText };
+      const rereadScalars = objects[index] ? listRereadScalars(objects[index]) : [];
+      return {
+        ...object,
+        ...(unterminatedText && { unterminatedText }),
+        ...(rereadScalars.length > 0 && { rereadScalars }),
+      };
     }),
-    duplicateKey: findDuplicateKey(objects),
+    duplicateKeys: listRepeatedKeys(objects),
     hookOutlines: outlineIdleHooks(printedHooks, inputs.chart, probe),
     leftOut: [
       ...renderedOutput.leftOut,

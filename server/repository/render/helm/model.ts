@@ -48,6 +48,8 @@ export interface HelmRunChanges {
   readonly values?: ReadonlyMap<string, string>;
   /** The text of a further values file, which takes precedence over the release's. */
   readonly extraValues?: string;
+  /** Further flags such as `--set`, which follow the release's. */
+  readonly extraFlags?: readonly string[];
   /** Whether Helm checks the values against the charts' schemas. */
   readonly validatesSchema?: boolean;
   /** Whether Helm also prints `crds/` and hooks. They can be megabytes, so only the first run asks for them. */

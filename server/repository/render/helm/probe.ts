@@ -24,7 +24,10 @@ import {
 import { unknownValuePlaceholder } from "./values.ts";
 import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput, readRestOfFieldLine } from "./yaml.ts";
 
-export type ObjectWithUnknownInputs = Pick<RenderedObject, "value" | "unknownInputs" | "unterminatedText"> &
+export type ObjectWithUnknownInputs = Pick<
+  RenderedObject,
+  "value" | "unknownInputs" | "unterminatedText" | "rereadScalars"
+> &
   Pick<HelmObject, "template">;
 
 const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;

@@ -4,11 +4,12 @@
  */
 
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
+import { parseYamlDocumentAt } from "../../../../shared/manifest/setValue.ts";
 import { LRUCache } from "../../../io/caching/lruCache.ts";
 import { refuseLockedFile } from "../locatedValues.ts";
 import { RenderError, type RenderedObject, type Rendering } from "../model.ts";
 import { toRenderProblem, withoutCertainty } from "../refusals.ts";
-import type { RenderContext, Renderer } from "../renderer.ts";
+import { flagValuesName, type RenderContext, type Renderer } from "../renderer.ts";
 import type { IsolationOptions } from "../runIsolated.ts";
 import { resolveCapabilities } from "./capabilities.ts";
 import { type ChartLoadOptions, findChartScopesOfFile, listChartFilesInFolder, loadChart } from "./chart.ts";
@@ -24,6 +25,7 @@ import { type LookupReader, resolveLookups } from "./lookups.ts";
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner } from "./model.ts";
 import { markNullDependentFields } from "./nullDefaults.ts";
+import { markPassedValues } from "./passedValues.ts";
 import { isRepeatable } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { findOversizedRelease } from "./releaseSize.ts";
@@ -31,6 +33,7 @@ import { createCacheSelector } from "./resultCaches.ts";
 import { runHelm } from "./runHelm.ts";
 import { addStoredValues } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
+import { composeValueFlags, joinValueFlag } from "./valueFlags.ts";
 import { readValuesLayers } from "./values.ts";
 import { createValuesProbe } from "./valuesProbe.ts";
 
@@ -80,8 +83,8 @@ export function createChartRenderer(): ChartRenderer {
         markNullDependentFields(await renderManifest(inputs, run, resolved?.firstResult), inputs, options),
       )
       .then((manifest) =>
-        release.refusesDuplicateKeys && manifest.duplicateKey
-          ? throwDuplicateKeyError(manifest.duplicateKey, inputs)
+        release.refusesDuplicateKeys && manifest.duplicateKeys[0]
+          ? throwDuplicateKeyError(manifest.duplicateKeys[0], inputs)
           : manifest,
       );
     const traceObjects = async (): Promise<readonly RenderedObject[]> => {
@@ -96,7 +99,7 @@ export function createChartRenderer(): ChartRenderer {
         ? manifestPromise.then((manifest) => locateObjects(manifest, inputs, []))
         : caches.getTracedObjects(inputs, traceObjects);
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
-    const { errors, idleHooks, hookOutlines, crds = [] } = manifest;
+    const { errors, idleHooks, hookOutlines, duplicateKeys, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
     const oversizedRelease =
       isInSecret && (await caches.getOversizedRelease(inputs, () => findOversizedRelease(inputs, manifest.output)));
@@ -114,6 +117,7 @@ export function createChartRenderer(): ChartRenderer {
       ...(hookOutlines.length > 0 && { hookOutlines }),
       ...(idleHooks.length > 0 && { idleHooks }),
       ...(oversizedRelease && { oversizedRelease }),
+      ...(duplicateKeys.length > 0 && { duplicateKeyCount: duplicateKeys.length }),
     };
   }
 
@@ -144,10 +148,21 @@ export function createChartRenderer(): ChartRenderer {
           [...templates.values()].some((file) => isInChartFile(file, hookAnnotation));
         const hasRelease = mayBeInstall || hasHooks ? await options.hasRelease?.().catch(() => undefined) : undefined;
         const isInstall = hasRelease === false;
-        const release: Release = isInstall ? { ...requestedRelease, operation: "install" } : requestedRelease;
-        const { layers, ...storedValuesFacts } = await addStoredValues(release, givenLayers, options.readLastRelease);
+        const flagValues = options.isTrial ? options.open?.get(flagValuesName) : undefined;
+        const valueFlags = composeValueFlags(parseYamlDocumentAt(flagValues ?? "", 0)?.value, requestedRelease.flags);
+        const release: Release = {
+          ...requestedRelease,
+          flags: [...requestedRelease.flags, ...valueFlags.map(joinValueFlag)],
+          ...(isInstall && { operation: "install" }),
+        };
+        const {
+          layers,
+          needsReuseFlag = false,
+          ...storedValuesFacts
+        } = await addStoredValues(release, givenLayers, options);
         const loadedInputs = { release, chart, templates, layers };
         files = collectSourceFileTexts(loadedInputs);
+        if (flagValues !== undefined) files = new Map(files).set(flagValuesName, flagValues);
         for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
         hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
         // Only the plain helm command reuses stored values: helmfile passes --reset-values.
@@ -170,9 +185,13 @@ export function createChartRenderer(): ChartRenderer {
           renderLoadedChart(inputs, options),
           release.operation === "template" || helm !== undefined ? undefined : findHelmMajor(options),
         ]);
+        const passedValues = markPassedValues(inputs, rendering.objects);
+        const needsFlags = needsReuseFlag || valueFlags.length > 0;
         return {
           ...rendering,
           files,
+          ...(passedValues && { passedValues }),
+          ...(needsFlags && { neededFlags: { values: valueFlags, keepsStoredValues: needsReuseFlag } }),
           ...storedValuesFacts,
           listFieldSwitches: (key, source) => listFieldSwitches(loadedInputs, key, source),
           probeValues: () => createValuesProbe(inputs, (changes) => runHelm(inputs, changes, options)),

@@ -55,7 +55,7 @@ export async function runHelm(
 const extraValuesName = "extra-values.yaml";
 
 function createArguments(inputs: HelmInputs, changes: HelmRunChanges): readonly string[] {
-  const { validatesSchema, listsExtras, extraValues } = changes;
+  const { validatesSchema, listsExtras, extraValues, extraFlags = [] } = changes;
   const { operation = "upgrade", includeCrds, includeHooks, namespace, flags, name } = inputs.release;
   const args = ["template"];
   if (operation === "upgrade") args.push("--is-upgrade");
@@ -65,7 +65,7 @@ function createArguments(inputs: HelmInputs, changes: HelmRunChanges): readonly 
   args.push(`--namespace=${namespace}`, ...createCapabilityFlags(inputs));
   for (const layer of inputs.layers) if (!layer.name.startsWith("chart/")) args.push(`--values=${layer.name}`);
   if (extraValues !== undefined) args.push(`--values=${extraValuesName}`);
-  return [...args, ...flags, "--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"];
+  return [...args, ...flags, ...extraFlags, "--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"];
 }
 
 function createHelmInputFiles(

@@ -13,18 +13,25 @@ import type { Rendering } from "../model.ts";
 import type { RenderContext } from "../renderer.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
+import { listFlagAssignments } from "./valueFlags.ts";
 import { findEffectiveChartValue, startsWithKeys, unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
 import { parseChartYamlFile, parseHelmOutput } from "./yaml.ts";
 
 /** The name of the values layer that is passed on stdin, as in `--values=-`. */
 export const stdinLayerName = "-";
 
+interface LayersWithStoredValues extends Pick<Rendering, "storedValues" | "droppedValues"> {
+  readonly layers: readonly ValuesLayer[];
+  /** Set if the stored values were kept for a trial whose own values make Helm drop them, unless a flag says otherwise. */
+  readonly needsReuseFlag?: boolean;
+}
+
 /** Adds the stored values between the charts' defaults and the user's values, if the upgrade reuses them. */
 export async function addStoredValues(
   release: Release,
   layers: readonly ValuesLayer[],
-  readLastRelease: RenderContext["readLastRelease"],
-): Promise<{ readonly layers: readonly ValuesLayer[] } & Pick<Rendering, "storedValues" | "droppedValues">> {
+  { readLastRelease, keepsStoredValues }: Pick<RenderContext, "readLastRelease" | "keepsStoredValues">,
+): Promise<LayersWithStoredValues> {
   const { valuesPolicy: policy, flags } = release;
   const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
   const userLayers = layers.slice(defaultLayers.length);
@@ -37,7 +44,8 @@ export async function addStoredValues(
     return { layers };
 
   const lastRelease = await readLastRelease?.(release);
-  if (policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty))) {
+  const needsReuseFlag = policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty));
+  if (needsReuseFlag && !keepsStoredValues) {
     if (lastRelease?.values === undefined)
       return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
     return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
@@ -45,7 +53,9 @@ export async function addStoredValues(
   if (lastRelease?.values === undefined) {
     // `null` is what "helm get values" prints for a release that has no values.
     if (policy === undefined)
-      return userLayers.some(({ text }) => text.trim() === "null") ? { layers } : { layers, storedValues: "unread" };
+      return userLayers.some(({ text }) => text.trim() === "null")
+        ? { layers }
+        : { layers, storedValues: "unread", needsReuseFlag };
     const unknownValues = {
       unknown: "the last release",
       nextStep: { text: "Read them with --read-release", flag: "read-release" },
@@ -64,7 +74,7 @@ export async function addStoredValues(
   const keptDefaultLayers = defaultLayers.map((layer) =>
     policy === "reuse" && layer.scope?.folder === "" ? createLayer(layer.name, new Map()) : layer,
   );
-  return { layers: [...keptDefaultLayers, storedLayer, ...userLayers], storedValues: "read" };
+  return { layers: [...keptDefaultLayers, storedLayer, ...userLayers], storedValues: "read", needsReuseFlag };
 }
 
 function createLayer(name: string, values: Value): ValuesLayer {
@@ -97,7 +107,7 @@ export function maskSecretStoredValues(
  */
 function listDroppedValues(storedValues: Value, { flags }: Release, layers: readonly ValuesLayer[]): readonly string[] {
   const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
-  const flagPaths = flags.flatMap(listKeyPathsOfFlag);
+  const flagPaths = listFlagAssignments(flags).map(({ keys }) => keys);
 
   function visit(storedValue: Value, keys: readonly string[]): readonly (readonly string[])[] {
     const givenValue = findEffectiveChartValue(userLayers, keys)?.locatedValue.value;
@@ -113,15 +123,4 @@ function listDroppedValues(storedValues: Value, { flags }: Release, layers: read
     return droppedPaths.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet ? [keys] : droppedPaths;
   }
   return visit(storedValues, []).map((keys) => keys.join("."));
-}
-
-/** The key paths that `--set` or one of its variants assigns. A path ends at its first list index. */
-function listKeyPathsOfFlag(flag: string): readonly (readonly string[])[] {
-  const argument = flag.slice(flag.indexOf("=") + 1);
-  // Helm 4 also takes a whole JSON object. It is not parsed, so it may set anything.
-  if (argument.trimStart().startsWith("{")) return [[]];
-  return (flag.startsWith("--set-literal") ? [argument] : argument.split(/(?<!\\),/)).flatMap((assignment) => {
-    const [dottedKeys = ""] = assignment.split(/[=[]/, 1);
-    return assignment.includes("=") ? [dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))] : [];
-  });
 }

@@ -11,6 +11,7 @@ import type { GivenValue, ValuesProbe } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import type { HelmInputs, HelmRunner } from "./model.ts";
 import { listCommentedKeys, listReferencedKeys } from "./undeclaredKeys.ts";
+import { listFlagAssignments } from "./valueFlags.ts";
 import {
   type ChartValueNode,
   getChildValuesByKey,
@@ -78,6 +79,10 @@ export function createValuesProbe({ release, chart, templates, layers }: HelmInp
 
   return {
     given: listValues(userLayers).filter(({ keys }) => !mayBeSetByFlag(release, keys)),
+    passed: [
+      ...listValues(layers.filter(({ storedRelease }) => storedRelease !== undefined)),
+      ...listFlagAssignments(release.flags),
+    ].flatMap(({ keys, value }) => (value === undefined || isCollection(value) ? [] : { keys, value })),
     defaults: new Map(defaults.map((value) => [value.keys.join("\n"), value])),
     listCommentedKeys: () => listCommentedKeys({ layers }),
     listReferencedKeys: () => listReferencedKeys({ chart, templates }),
