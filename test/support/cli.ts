@@ -7,7 +7,7 @@ import { createFakeCluster } from "./cluster.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 
-interface Answer {
+export interface Answer {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;

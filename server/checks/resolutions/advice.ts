@@ -228,6 +228,8 @@ function remarkOnDroppedEdit({ dispute, isRecommended }: Speech, intent: Intent)
 function describeTakingTheirs(speech: Speech, proposal: Proposal): string {
   const { dispute, writing, removal, isRecommended } = speech;
   const { snapshot, field } = dispute;
+  const wholeAdvice = getIntentWords(dispute, proposal).long.advice?.(nameOptions(speech, proposal));
+  if (wholeAdvice !== undefined) return wholeAdvice;
   const equivalence = explainEquivalentValues(snapshot, field)?.advice;
   if (equivalence !== undefined) return equivalence;
   const remark = remarkOnDroppedEdit(speech, proposal.intent);

@@ -20,6 +20,12 @@ interface EditedFile {
   readonly after: string;
 }
 
+/** The inputs of a rendering whose values are in no file that Git tracks. */
+interface UnpublishedValues {
+  readonly privateInputs?: readonly PrivateInput[];
+  readonly passedValues?: Pick<PrivateInput, "name" | "isCopiedBy">;
+}
+
 /** Says why one of these values must not be written; undefined if all may be. */
 export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValueWrite[]): string | undefined {
   for (const write of writes) {
@@ -36,12 +42,12 @@ export function findProposalRefusal(snapshot: Snapshot, { intent, writes = [] }:
 
 /** Says why these edits of a rendered unit's files must not be made; undefined if they may be. */
 export function findTextRefusal(
-  { privateInputs = [] }: { readonly privateInputs?: readonly PrivateInput[] },
+  { privateInputs = [], passedValues }: UnpublishedValues,
   changes: readonly EditedFile[],
 ): string | undefined {
   const publicChanges = changes.filter(({ file }) => !privateInputs.some((input) => input.file === file));
-  const copied = privateInputs.find((input) =>
-    publicChanges.some(({ before, after }) => input.isCopiedBy(before, after)),
+  const copied = [...privateInputs, passedValues].find((input) =>
+    publicChanges.some(({ before, after }) => input?.isCopiedBy(before, after)),
   );
   return copied && `the edit would copy a value from ${copied.name}. Change it by hand`;
 }

@@ -141,6 +141,13 @@ const wordsByAction = {
     short: { action: (name) => `add ${name} to the file` },
     long: { effect: `Copies ${fields} into your files`, ...describeAddingFields(dispute), edit: describeCopy },
   }),
+  "take-theirs: post-renderer": () => ({
+    short: { action: () => "pass the post-renderer" },
+    long: {
+      effect: "Applies the patch that keeps it",
+      advice: (option) => `A patch keeps the live value. Pass ${option}`,
+    },
+  }),
   "take-theirs: unset": ({ values }) => ({
     short: {
       action: describeOmission,
@@ -271,6 +278,7 @@ function findAction(
       if (options.some((option) => option.kind === "field-manager")) return "keep-mine: former name";
       return findHarmlessForce(dispute) === "includesTheirs" ? "keep-mine: already merged" : "keep-mine: overwrite";
     case "take-theirs":
+      if (options.some((option) => option.kind === "post-renderer")) return "take-theirs: post-renderer";
       if (kind === "extra") return "take-theirs: add";
       return leaving === undefined ? "take-theirs: copy" : "take-theirs: unset";
     case "leave":
@@ -382,9 +390,11 @@ export const droppedEditWords = {
 /** Words the step of passing an option to the apply: "apply once with --force-conflicts". */
 export function describeOptionStep({
   text,
+  remark,
   isPermanent,
   unitName,
-}: Pick<OptionText, "text" | "isPermanent" | "unitName">): string {
+}: Pick<OptionText, "text" | "remark" | "isPermanent" | "unitName">): string {
   const apply = unitName === undefined ? "apply" : `apply ${unitName}`;
-  return isPermanent ? `${apply} with ${text} from now on` : `${apply} once with ${text}`;
+  const step = isPermanent ? `${apply} with ${text} from now on` : `${apply} once with ${text}`;
+  return remark === undefined ? step : `${step}, ${remark}`;
 }

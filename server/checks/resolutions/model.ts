@@ -95,6 +95,8 @@ export type ApplyOption =
   | { readonly kind: "server-side" }
   /** Runs the apply although the files have not changed. */
   | { readonly kind: "undo-drift" }
+  /** Passes the release's post-renderer, which the upgrade lacks. */
+  | { readonly kind: "post-renderer" }
   | { readonly kind: "field-manager"; readonly manager: string };
 
 /**

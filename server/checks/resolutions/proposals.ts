@@ -27,6 +27,7 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import {
@@ -76,7 +77,14 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
   const { snapshot, kind, field } = dispute;
   return getOrCompute(getProposalCache(dispute), intent, () => {
     if (editsChartValue(intent) && isHelmReleaseMetadata(snapshot, field.path)) return { proposals: [] };
+    if (hasUnpassedPatch(snapshot, field.path))
+      return { proposals: intent === "take-theirs" ? [{ intent, options: [{ kind: "post-renderer" }] }] : [] };
     const proposals = (proposersByKind[kind][intent]?.(dispute) ?? []).map((steps) => ({ ...steps, intent }));
+    if (snapshot.renderFacts?.unpassedPatches && proposals.some(({ options }) => options?.includes(force)))
+      return {
+        proposals: [],
+        refusal: "force would also undo the post-renderer's patches, whose flags the upgrade lacks",
+      };
     const refusals = proposals.map((proposal) => findProposalRefusal(snapshot, proposal));
     return { proposals: proposals.filter((_, index) => refusals[index] === undefined), refusal: refusals[0] };
   });
@@ -150,8 +158,9 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
  * it cannot be combined with a live field that the apply does not remove.
  */
 export function findForceObstacle({ snapshot, kind, field }: Dispute): "invalid" | "excluded" | undefined {
-  if (kind !== "conflict") return undefined;
+  if (kind !== "conflict" && kind !== "overwrite") return undefined;
   if (findInvalidFields(snapshot).some(({ path }) => isAtOrBelow(path, field.path))) return "invalid";
+  if (kind === "overwrite") return undefined;
   return findExclusiveFieldPairs(snapshot).some(({ path }) => isAtOrBelow(path, field.path)) ? "excluded" : undefined;
 }
 

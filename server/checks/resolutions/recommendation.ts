@@ -18,6 +18,7 @@ import { isInjectedCertificate } from "../../../shared/ownership/prediction/fiel
 import { isCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { hasUnpassedPatch, hasUntestedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { areChartCrdInstallers } from "../rules/advice/chartCrds.ts";
@@ -50,7 +51,9 @@ const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
  * evidence does not decide, so that the user must choose.
  */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
-  if (findAdoption(dispute)?.isCertain) return undefined;
+  const { snapshot, field } = dispute;
+  if (findAdoption(dispute)?.isCertain || hasUntestedPatch(snapshot, field.path)) return undefined;
+  if (hasUnpassedPatch(snapshot, field.path)) return isAvailable("take-theirs") ? "take-theirs" : undefined;
   return listDecidedIntents(dispute).find(
     (intent) => !vetoes.some((veto) => veto(dispute, intent)) && isAvailable(intent),
   );

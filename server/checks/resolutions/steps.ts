@@ -74,12 +74,14 @@ export function withApplyOptions(snapshot: Snapshot, options: readonly ApplyOpti
 export interface OptionText {
   /** The option in the words of the deployer. */
   readonly text: string;
+  /** Follows the step that names the option, such as "in place of your value for tag". */
+  readonly remark?: string | undefined;
   /** What to add to the command line. Empty if the tool takes the option elsewhere. */
   readonly arguments: readonly string[];
   /** Whether every later apply needs it too. */
   readonly isPermanent: boolean;
-  /** Set if the edits have no effect without it. It forces nothing, and so need not wait for open conflicts. */
-  readonly enablesEdits?: boolean;
+  /** Set if the edits do not work without it. It forces nothing, and so need not wait for open conflicts. */
+  readonly enablesEdits?: "postRenderer" | "values";
   /** Set if the option is listed beside the applies of other units, which must not get it. */
   readonly unitName?: string;
 }
@@ -103,6 +105,10 @@ export function describeOption(snapshot: Snapshot, option: ApplyOption, options:
     }
     case "undo-drift":
       return { text: snapshot.policy?.advice?.undoDrift?.command ?? "", arguments: [], isPermanent: false };
+    case "post-renderer": {
+      const flags = snapshot.renderFacts?.unpassedPatches?.flags ?? [];
+      return { text: flags.join(" "), arguments: flags, isPermanent: true, enablesEdits: "postRenderer" };
+    }
     case "field-manager": {
       const flag = `--field-manager=${option.manager}`;
       return { text: flag, arguments: [flag], isPermanent: true };

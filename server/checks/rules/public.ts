@@ -48,6 +48,7 @@ export { brokenReference, consequenceByUser, describeTarget, predecessorCollisio
 export { releaseOwnership } from "./deployment/releaseOwnership.ts";
 export { listRefusedRedefinitions, sameObjectTwice } from "./deployment/sameObjectTwice.ts";
 export { describeDoublyAppliedObject, sharedObject } from "./deployment/sharedObject.ts";
+export { stalePatch } from "./deployment/stalePatch.ts";
 export { findDryRunOption, isSettledByDryRun, staysOutOfSync } from "./deployment/staysOutOfSync.ts";
 export { findUndeployedReason, undeployedFile } from "./deployment/undeployedFile.ts";
 export { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";

@@ -11,6 +11,7 @@ import {
 } from "./deployment/helmRelease.ts";
 import { projectRefuses } from "./deployment/projectRefuses.ts";
 import { brokenReference, predecessorCollision } from "./deployment/references.ts";
+import { stalePatch } from "./deployment/stalePatch.ts";
 import { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 import { unusedFile } from "./deployment/unusedFile.ts";
 import { unusedValue } from "./deployment/unusedValue.ts";
@@ -33,4 +34,5 @@ export const unitRules: readonly UnitRule[] = [
   unusedFile,
   unusedValue,
   unmatchedIgnoreRule,
+  stalePatch,
 ];

@@ -12,6 +12,7 @@ import type { DisputedField } from "./choices.ts";
 import type { ResolveTextOptions } from "./resolutionText.ts";
 
 const indent = "      ";
+const pinningRemark = "its patch overrides the chart and your values from now on";
 
 /** Returns printable lines. Many fields with the same choice and the same caveats take one entry. */
 export function describeChosenFields(
@@ -22,7 +23,8 @@ export function describeChosenFields(
     const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
     if (resolution === undefined) return [];
     const { intent } = resolution;
-    const caveatLines = describeCaveats(resolution).map((caveat) => sanitizeLine(indent + caveat));
+    const caveats = [...(resolution.pinsValue ? [pinningRemark] : []), ...describeCaveats(resolution)];
+    const caveatLines = caveats.map((caveat) => sanitizeLine(indent + caveat));
     const objectName = formatObjectKey(finding.object);
     return { objectName, fieldName: dispute.subject, diff: finding.diff, intent, caveatLines };
   });

@@ -7,11 +7,12 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import { summarizeEffects } from "../../unit/queries/public.ts";
-import type { Plan, Preview } from "../../unit/types/public.ts";
+import type { Plan, PlannedObject, Preview } from "../../unit/types/public.ts";
 import { printFileRewrite } from "../fix/rewrites.ts";
 import type { PlanRun } from "../model.ts";
 import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
@@ -119,13 +120,24 @@ export function printCombinedResult(
         ...effectLines,
       ]),
     );
+  const deletions = listDeletions(run.plans).map(({ object, findings }) => {
+    const isCertain = findings.every(({ verdict }) => verdict !== "possiblyChanges" && verdict !== "mayLoseData");
+    return sanitizeLine(`  ${formatObjectKey(object)}${isCertain ? "" : " (possibly)"}`);
+  });
+  if (fields.length > 0 && deletions.length > 0)
+    blocks.push(printBlock(["The apply deletes, whatever you choose:", ...deletions]));
   blocks.push(...describeOpenFields(openFields, fields, options).map(printBlock));
   for (const field of verdict.leftOutFields) blocks.push(printBlock(describeLeftOutField(field, options)));
   return blocks.map((block) => `${block}\n`).join("");
 }
 
+/** No choice deletes an object, but the apply that `resolve` sends the user to may. */
+function listDeletions(plans: readonly Plan[]): readonly PlannedObject[] {
+  return plans.flatMap(({ objects }) => objects.filter(({ action }) => action === "delete"));
+}
+
 export function buildResultJson(
-  { getFileName }: PlanRun,
+  { plans, getFileName }: PlanRun,
   result: CombinedResult,
   writtenFiles: readonly string[],
 ): object {
@@ -147,6 +159,7 @@ export function buildResultJson(
       resolutions: dispute.resolutions.map((resolution) => toJsonResolution(resolution, getFileName)),
     })),
     ...toJsonPreview(preview, getFileName),
+    deletions: listDeletions(plans).map(({ object }) => toJsonKey(object)),
     succeeds: verdict.succeeds,
     resolved: verdict.isResolved,
     open: openFields.length,

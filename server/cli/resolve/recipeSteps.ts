@@ -95,7 +95,7 @@ function listSteps(fields: readonly DisputedField[], getFileName: PlanRun["getFi
   const fileNames = [...new Set(recipes.flatMap(({ files }) => files.map(({ path }) => getFileName(path))))];
   const purposes = [...new Set(recipes.flatMap(({ commands }) => commands.map(({ purpose }) => purpose)))];
   const steps: string[] = [];
-  if (editTexts.length > 0) steps.push(`Edit ${formatList(fileNames)}: ${formatList(editTexts, 5)}`);
+  if (fileNames.length > 0) steps.push(`Edit ${formatList(fileNames)}: ${formatList(editTexts, 5)}`);
   steps.push(...listStepsBeforeCommands(recipes.flatMap(({ commands }) => commands)));
   if (purposes.length > 0)
     steps.push(

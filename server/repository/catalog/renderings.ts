@@ -130,10 +130,8 @@ export function hasGuessedValues({
 }
 
 export interface UnitEdits extends Required<Pick<RenderContext, "trace">> {
-  /** The new texts of the edited files, by path. */
+  /** The new texts of the edited files, by path. Under `flagValuesName`, the values that flags are to pass. */
   readonly texts: ReadonlyMap<string, string>;
-  /** A further flag for a release of the helm command. */
-  readonly helmFlag?: string | undefined;
 }
 
 /** Lists a kustomization's file and all files that it references, or returns why it can't be read. */

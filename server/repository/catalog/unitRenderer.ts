@@ -2,6 +2,7 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { createLocalRevisions, recordStaleSources } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import { RenderError } from "../render/model.ts";
 import { describeUnexpectedError } from "../render/refusals.ts";
 import type { RenderContext } from "../render/renderer.ts";
@@ -105,6 +106,9 @@ export function createUnitRenderer(
     // values. That file is where the user edits the field.
     if (release !== undefined)
       for (const { sources } of rendering.objects) for (const { file } of sources.values()) outsideFiles.delete(file);
+    const reusesValues =
+      getToolProfile(unit).charts.reusesStoredValues && ["read", "unread"].includes(rendering.storedValues ?? "");
+    const editContext: UnitRenderContext = reusesValues ? { ...context, keepsStoredValues: true } : context;
     return {
       unit:
         release === undefined
@@ -132,7 +136,7 @@ export function createUnitRenderer(
       isUsedByUndeployedOverlay: (file) =>
         unit.declaration !== undefined &&
         files.listAppliedFolders(file).some(({ declaration }) => declaration === undefined),
-      renderEdited: (edits) => renderEdited(requestedUnit, context, edits),
+      renderEdited: (edits) => renderEdited(requestedUnit, editContext, edits),
       folders: [],
     };
   }
@@ -140,19 +144,11 @@ export function createUnitRenderer(
   function renderEdited(
     unit: ApplyUnit,
     context: UnitRenderContext,
-    { texts, trace, helmFlag }: UnitEdits,
+    { texts, trace }: UnitEdits,
   ): Promise<RenderedUnit> {
-    if (texts.size === 0 && helmFlag === undefined) return render(unit, { ...context, trace });
-    const { source } = unit;
-    const editedSource =
-      helmFlag !== undefined && source.kind === "chart"
-        ? { ...source, release: { ...source.release, flags: [...source.release.flags, helmFlag] } }
-        : source;
+    if (texts.size === 0) return render(unit, { ...context, trace });
     const open = new Map([...(context.open ?? []), ...texts]);
-    return renderUnit(
-      { ...unit, source: editedSource },
-      { ...context, trace, open, parents: undefined, isTrial: true },
-    );
+    return renderUnit(unit, { ...context, trace, open, parents: undefined, isTrial: true });
   }
 
   function renderAncestors({ parent }: ApplyUnit, context: UnitRenderContext): Promise<readonly RenderedUnit[]> {

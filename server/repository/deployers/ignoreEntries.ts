@@ -2,8 +2,12 @@
  * The entries of a deployer object's ignore list: where they are written, and which of them match none of the unit's
  * objects.
  */
+
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import { findKeyPathAtOffset, removeValueFromYamlText } from "../../../shared/manifest/keyPaths.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { parseYamlDocumentAt, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { unmatchedIgnoreRule } from "../../checks/rules/public.ts";
@@ -19,7 +23,7 @@ import {
 } from "./deployer.ts";
 import { maxFieldSelectors } from "./fieldSelectors.ts";
 import { itemsAt } from "./locatedFields.ts";
-import type { UnitFindingDraft } from "./unitRuleFinding.ts";
+import { type TextFix, toTextFix, type UnitFindingDraft } from "./unitRuleFinding.ts";
 
 /**
  * Names the controller object, with the lines of the entries that `matches` accepts: "Application shop,
@@ -101,10 +105,37 @@ export function checkIgnoreEntries(
       verdict: "note",
       detail: `This ignore rule matches nothing: ${reason}`,
       advice: intended === undefined ? "Correct it, or remove it" : `Write ${intended.text}`,
+      fixes: isShared ? [] : dropIgnoreEntry(written, files.get(file) ?? ""),
       file,
       range: { start: value.start, end: value.start + lineLength },
     };
   });
+}
+
+/** Whether a path of an ignore rule may select a list item by its position. */
+export function holdsPosition(pointer: Value): boolean {
+  return /\/\d/.test(String(pointer));
+}
+
+/** Whether one of Flux's ignore rules selects a list item of this object by its position. */
+export function isIgnoredByPosition(list: IgnoreList, controller: ControllerObject, manifest: Value): boolean {
+  return listAt(controller.value, ...list.keys).some(
+    (entry) =>
+      listAt(entry, "paths").some(holdsPosition) &&
+      list.listMismatches(entry, { controller, manifest, live: undefined }).length === 0,
+  );
+}
+
+/** The fix that removes an entry, or one of its paths, from the text of its file. */
+export function dropIgnoreEntry(entry: LocatedValue, text: string): readonly TextFix[] {
+  const { start } = locateValue(entry).value;
+  const document = parseYamlDocumentAt(text, start);
+  const keys = document?.root === undefined ? [] : findKeyPathAtOffset(document.root, start - document.start);
+  const depth = keys.findLastIndex((_, index) =>
+    equalValues(valueAtKeyPath(document?.value, keys.slice(0, index + 1)) ?? null, entry.value),
+  );
+  const edited = depth < 0 ? undefined : removeValueFromYamlText(text, start, keys.slice(0, depth + 1));
+  return toTextFix("drop-ignore-rule", "Drop the ignore rule", text, edited);
 }
 
 /**

@@ -50,13 +50,13 @@ export {
   toObjectSelector,
 } from "./fieldHandover.ts";
 export { parsePathGlob, parseSlashMatchingGlob } from "./globs.ts";
-export { mayPatchSelect } from "./helm/affectedObjects.ts";
 export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
+export { digestChartValues, hasUntestedPosition, readPatchEffect, readPointer } from "./helm/patchEntries.ts";
 export { helmfileDiscovery } from "./helmfile/discovery.ts";
 export { findDeployersHelm } from "./helmMajor.ts";
-export { readIgnoring } from "./ignoreEntries.ts";
+export { dropIgnoreEntry, holdsPosition, readIgnoring } from "./ignoreEntries.ts";
 export {
   diffInventory,
   getIdentityWithoutHash,
@@ -100,5 +100,6 @@ export { hasKustomization } from "./sourceFolders.ts";
 export { getToolProfile, isSyncHook } from "./tools.ts";
 export type { UnitGeneration } from "./unitGeneration.ts";
 export type { UnitFindingDraft } from "./unitRuleFinding.ts";
+export { type TextFix, toTextFix } from "./unitRuleFinding.ts";
 export { type ApplyStep, type ComparisonFacts, type Fate, isChange, stopByFailure, type UnitSteps } from "./unitRun.ts";
 export { leaveUnstarted } from "./unstartedUnit.ts";

@@ -2,6 +2,8 @@
  * The raw findings of a deployer or of a check of a whole unit. Each becomes a `Finding` once the user's severities and
  * suppressions are applied.
  */
+import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { FindingStatement, Severity } from "../../../shared/ownership/model/finding.ts";
 import type { UnitRule } from "../../checks/rules/public.ts";
 import type { SourceLocation } from "./applyUnit.ts";
@@ -11,6 +13,21 @@ export interface UnitRuleFinding extends FindingStatement, Partial<SourceLocatio
   readonly rule: UnitRule;
   /** Overrides the rule's default severity. */
   readonly severity?: Severity;
+  readonly fixes?: readonly TextFix[];
+}
+
+/** A quick fix that edits the finding's own file. */
+export interface TextFix {
+  readonly id: string;
+  readonly title: string;
+  readonly edits: readonly TextEdit[];
+}
+
+/** Empty if the edit could not be made. */
+export function toTextFix(id: string, title: string, text: string, editedText: string | undefined): readonly TextFix[] {
+  return editedText === undefined || editedText === text
+    ? []
+    : [{ id, title, edits: [computeSpanningEdit(text, editedText)] }];
 }
 
 /** A `UnitRuleFinding` whose location is settled. */

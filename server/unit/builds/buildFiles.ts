@@ -2,6 +2,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isMap, stringAt, type Value, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDirectiveComments } from "../../../shared/manifest/parseDocument.ts";
@@ -10,7 +11,7 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
 import { hasGuessedValues, type RenderedUnit } from "../../repository/catalog/public.ts";
-import { getObjectId } from "../../repository/deployers/public.ts";
+import { getObjectId, hasUntestedPosition } from "../../repository/deployers/public.ts";
 import { installsCrds, type RenderedObject, type Rendering } from "../../repository/render/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../openFiles/openFiles.ts";
@@ -154,6 +155,7 @@ function collectRenderFacts(
       ...(unsetVariables && { unsetVariables }),
       ...(hasGuessedValues({ release, rendering }) && { hasGuessedValues: true }),
       ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),
+      ...collectPatchFacts(rendering, value),
       ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
       ...(crdKindsAndGroups.has(stringAt(value, "kind")) &&
         crdKindsAndGroups.has(stringAt(value, "apiVersion")?.split("/")[0]) && {
@@ -164,4 +166,21 @@ function collectRenderFacts(
     return Object.keys(facts).length === 0 ? [] : [[getObjectId(readObjectKey(value)), facts] as const];
   });
   return Object.fromEntries(entries);
+}
+
+function collectPatchFacts({ postRenderer }: RenderedUnit["rendering"], object: Value): RenderFacts {
+  const { state, flags, entries = [] } = postRenderer ?? {};
+  if (entries.every(({ objects }) => objects.length === 0)) return {};
+  const id = getObjectId(readObjectKey(object));
+  const listPointers = (isWanted: typeof hasUntestedPosition): readonly string[] =>
+    entries.flatMap((entry) =>
+      entry.objects
+        .filter(({ before }) => getObjectId(readObjectKey(before)) === id)
+        .flatMap(({ fields }) => fields.filter((field) => isWanted(entry, field)))
+        .map(({ keys, isInsertion }) => toJsonPointer(isInsertion ? keys.slice(0, -1) : keys)),
+    );
+  if (state === "unused")
+    return flags === undefined ? {} : { unpassedPatches: { flags, pointers: listPointers(() => true) } };
+  const untestedPatchPointers = listPointers(hasUntestedPosition);
+  return untestedPatchPointers.length === 0 ? {} : { untestedPatchPointers };
 }

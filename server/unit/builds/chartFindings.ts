@@ -4,12 +4,13 @@
  */
 
 import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
-import { isCollection, listAt, stringAt, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
+import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import { type FieldConflict, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
@@ -30,17 +31,11 @@ import {
   takesOver,
   unknownField,
 } from "../../checks/rules/public.ts";
-import { getPostRendererFiles } from "../../io/files/public.ts";
-import {
-  findDeployer,
-  getToolProfile,
-  mayPatchSelect,
-  parseLocatedObjects,
-} from "../../repository/deployers/public.ts";
+import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
-import { parseIfValid } from "../../repository/render/public.ts";
 import type { UnitBuild } from "./builds.ts";
 import { canPatchAfterRendering, namePatchesFile } from "./fixes/postRendererEdits.ts";
+import { findSameValue } from "./fixes/sameObject.ts";
 import { toTargetObject } from "./fixes/targets.ts";
 
 /** A finding of a rendered object, with the source of its field. */
@@ -102,13 +97,10 @@ export function isChartNoise(traced: TracedFinding): boolean {
 function isEmptiedByPostRenderer({ build: { rendering }, object, snapshot, finding }: TracedFinding): boolean {
   const keys = toKeyPath(object.value, finding.path, snapshot.kind.type);
   if (keys === undefined || rendering.postRenderer?.state !== "used") return false;
-  const patches = rendering.files.get(getPostRendererFiles(rendering.postRenderer.folder).patches);
-  const [document] = parseIfValid(() => parseLocatedObjects("", patches ?? "")) ?? [];
-  return listAt(document?.value, "patches").some(
-    (entry) =>
-      mayPatchSelect(valueAt(entry, "target"), object.value) &&
-      stringAt(entry, "patch")?.includes(`path: ${toJsonPointer(keys)}/`),
-  );
+  return (rendering.postRenderer.entries ?? [])
+    .flatMap((entry) => entry.objects)
+    .filter(({ before }) => findSameValue([before], object.value) !== undefined)
+    .some(({ fields }) => fields.some((field) => toJsonPointer(field.keys).startsWith(`${toJsonPointer(keys)}/`)));
 }
 
 function keepsChartVersion({ object, live }: Snapshot): boolean {
@@ -143,7 +135,7 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
  */
 export function describeChartEdits(traced: TracedFinding): AdviceContext {
   const { snapshot, finding } = traced;
-  if (!isSetByRemoteOrPackedChart(traced)) return {};
+  if (!isSetByRemoteOrPackedChart(traced) || hasUnpassedPatch(snapshot, finding.path)) return {};
   const patchMethod = describeHowToResolveByPatch(traced);
   const valuesText = "set it in your values";
   if (!isHardCodedInChart(traced)) return { writing: valuesText };
@@ -154,7 +146,9 @@ export function describeChartEdits(traced: TracedFinding): AdviceContext {
     return {
       writing: `${valuesText} if the chart allows it${patchMethod === undefined ? "" : `, or else ${patchMethod}`}`,
     };
-  if (patchMethod !== undefined) return { writing: `set it ${patchMethod}` };
+  const pinsValue = traced.build.rendering.postRenderer !== undefined;
+  if (patchMethod !== undefined)
+    return { writing: `set it ${patchMethod}`, ...(pinsValue && { risky: ["take-theirs", "merge"] }) };
   const reason = "the chart sets it, and no chart value is known to change it";
   return {
     failures: new Map([

@@ -58,6 +58,8 @@ export interface Resolution extends Preview {
   readonly isRecommended: boolean;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
+  /** Whether a patch overrides the chart's value from then on. */
+  readonly pinsValue: boolean;
   /** The object's other contested fields that it decides too, since their values are valid only together. */
   readonly coupledPaths: readonly FieldPath[];
   /** The paths of the object's other findings whose fields its take-over deletes, so that they need no question. */

@@ -24,6 +24,13 @@ export interface RenderFacts {
   readonly hasGuessedValues?: true;
   /** Set if the user can edit the object's template, and the deployer answers a `lookup` in it. */
   readonly mayUseLookup?: true;
+  /**
+   * Set on all objects of a release whose upgrade lacks the flags of its post-renderer. `pointers` are the JSON pointers
+   * that its patches change in this object.
+   */
+  readonly unpassedPatches?: { readonly flags: readonly string[]; readonly pointers: readonly string[] };
+  /** The JSON pointers that a patch changes by position alone, so that it may have changed another item. */
+  readonly untestedPatchPointers?: readonly string[];
 }
 
 /** The `UnknownTemplateInput.name` of the values that a chart generates. */

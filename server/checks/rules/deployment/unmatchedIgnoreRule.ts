@@ -8,6 +8,9 @@ import type { UnitRule } from "../rule.ts";
  * An entry that a template or patch gives to many units is reported only if its group or kind is misspelled. Nothing is
  * reported for a unit that is rendered only in part.
  *
- * What to do: correct the entry, or remove it.
+ * A path of Flux such as `/spec/template/spec/containers/0/image` holds a position. It is reported once another item has
+ * taken that position, since the rule then protects the wrong item.
+ *
+ * What to do: correct the entry, or drop it with the quick fix. Add new items after the one that a path means.
  */
 export const unmatchedIgnoreRule: UnitRule = { code: "unmatched-ignore-rule", severity: "warning" };

@@ -54,7 +54,7 @@ export async function patchAffectedObjects(
 }
 
 /** Kustomize reads the fields of a target as regular expressions, so only a plain kind or name rules an object out. */
-export function mayPatchSelect(target: Value | undefined, object: Value): boolean {
+function mayPatchSelect(target: Value | undefined, object: Value): boolean {
   const mayMatch = (pattern: string | undefined, text: string | undefined): boolean =>
     !/^[\w-]+$/.test(pattern ?? "") || pattern === text;
   return (

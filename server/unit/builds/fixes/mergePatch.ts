@@ -17,6 +17,7 @@ import {
   valueAt,
 } from "../../../../shared/fieldpath/value.ts";
 import { pairItems } from "../../../../shared/hunks/pairItems.ts";
+import { mergedApiVersions, mergeKeysByList } from "../../../../shared/manifest/kustomizeMergeKeys.ts";
 import { type KeyPath, valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { ValueChange } from "./renderedFix.ts";
@@ -29,22 +30,8 @@ export interface PatchedObject {
   isSetEarlier(source: FieldSource): boolean;
 }
 
-/**
- * The lists that every version of kustomize merges, with their merge keys. kustomize has a schema of its own, which is
- * older than the cluster's, and replaces each list that this schema does not know.
- */
-const mergeKeysByList: ReadonlyMap<string, string> = new Map([
-  ["containers", "name"],
-  ["initContainers", "name"],
-  ["env", "name"],
-  ["volumes", "name"],
-  ["volumeMounts", "mountPath"],
-  ["webhooks", "name"],
-]);
-const knownApiVersions: readonly string[] = ["v1", "apps/v1", "batch/v1", "admissionregistration.k8s.io/v1"];
-
 /** The most unchanged items that a patch names only to keep their place. */
-const maxPlaceholders = 10;
+export const maxPlaceholders = 10;
 
 const directiveKey = "$patch";
 
@@ -93,7 +80,7 @@ function mergeMap(target: PatchedObject, keys: KeyPath, patch: ValueMap, wanted:
 }
 
 function findMergeKey({ object, hasBuiltInSchema }: PatchedObject, keys: KeyPath): string | undefined {
-  if (!hasBuiltInSchema || !knownApiVersions.includes(stringAt(object.value, "apiVersion") ?? "")) return undefined;
+  if (!hasBuiltInSchema || !mergedApiVersions.includes(stringAt(object.value, "apiVersion") ?? "")) return undefined;
   if (keys.at(-1) !== "ports") return mergeKeysByList.get(String(keys.at(-1)));
   // kustomize pairs ports by number and protocol, and loses some if only a part of them has a protocol.
   const ports = valueAtKeyPath(object.value, keys);
@@ -172,6 +159,13 @@ function canReplaceList(target: PatchedObject, keys: KeyPath, patch: Value | und
   if (!isList(rendered) || keys.includes("metadata") || !target.hasBuiltInSchema) return false;
   if (patch !== undefined && equalValues(patch, rendered) && !rendered.some(isCollection)) return true;
   return rendered.every((item, index) => !isCollection(item) && canCopy(target, [...keys, index]));
+}
+
+/** Like `canCopy`, for a list or map too. */
+export function canCopyAll(target: PatchedObject, keys: KeyPath): boolean {
+  const value = valueAtKeyPath(target.object.value, keys);
+  if (!isCollection(value)) return canCopy(target, keys);
+  return [...value.keys()].every((key) => canCopyAll(target, [...keys, key]));
 }
 
 /** Whether a rendered scalar has the same value when the patch runs. A variable or a later transformer may change it. */

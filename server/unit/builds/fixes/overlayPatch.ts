@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import {
   fromPlainJson,
   isCollection,
@@ -15,6 +16,7 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { listItemTests } from "../../../../shared/manifest/itemTests.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { printYaml } from "../../../../shared/manifest/printYaml.ts";
 import {
@@ -32,7 +34,7 @@ import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { type ObjectSelector, readIdentity } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
-import { extendMergePatch, type PatchedObject } from "./mergePatch.ts";
+import { canCopyAll, extendMergePatch, type PatchedObject } from "./mergePatch.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "./renderedFix.ts";
 import {
   findOverlayDocument,
@@ -41,6 +43,7 @@ import {
   readYamlDocuments,
   toPatchTarget,
 } from "./targets.ts";
+import type { YamlLocation } from "./valuesLocation.ts";
 
 type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
 export type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
@@ -91,19 +94,6 @@ export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts
   if (overlay === undefined) return undefined;
   const { target } = selectObject(fix, overlay);
   return appendPatch(overlay, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts);
-}
-
-/** Writes the changes into the one JSON patch that a post-renderer's kustomization has for the object. */
-export function writeJsonPatch(
-  fix: OverlayChanges,
-  kustomization: LocatedYamlValue,
-  texts: CandidateTexts,
-): PatchedFile | undefined {
-  const target = toPatchTarget(fix.build, fix.object, fix.snapshot, undefined);
-  return (
-    extendJsonPatch(fix, kustomization, { header: fix.object.value, target, needsTarget: true }, texts) ??
-    appendPatch(kustomization, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts)
-  );
 }
 
 /** How a patch selects the object. */
@@ -312,8 +302,8 @@ function listPatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly
 }
 
 /** Edits the text of a patch until it has the value, so that its comments stay. */
-function rewritePatch(
-  { file, offset, keys }: OverlayPatch,
+export function rewritePatch(
+  { file, offset, keys }: YamlLocation,
   value: Value,
   texts: CandidateTexts,
 ): PatchedFile | undefined {
@@ -328,13 +318,17 @@ function rewritePatch(
   return text === undefined ? undefined : { file, text };
 }
 
-function appendPatch(overlay: LocatedYamlValue, patchEntry: object, texts: CandidateTexts): PatchedFile | undefined {
+export function appendPatch(
+  overlay: LocatedYamlValue,
+  patchEntry: object,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
   const entryKeys = ["patches", listAt(overlay.value, "patches").length];
   const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
   return text === undefined ? undefined : { file: overlay.file, text };
 }
 
-function printPatch(patch: Value): string {
+export function printPatch(patch: Value): string {
   const text = printYaml(patch, { indent: 2, indentSeq: true });
   return endsWithLineBreak(patch) ? keepLastLineBreak(text, patch) : text.trimEnd();
 }
@@ -354,46 +348,44 @@ function endsWithLineBreak(patch: Value): boolean {
   return String(listScalars(patch).at(-1)).endsWith("\n");
 }
 
-function listJsonPatchOperations(fix: OverlayChanges): readonly Value[] {
-  return fix.changes.flatMap((change) => toJsonPatchOperations(fix, change));
+/**
+ * Converts the changes to JSON patch operations. These address list items by position, so `test` operations fail the
+ * build if another item is there later. All tests come first, since they describe the object before the changes.
+ */
+export function listJsonPatchOperations({ build, object, changes }: OverlayChanges): readonly Value[] {
+  // A post-renderer runs last, whereas an overlay's transformers may change a value after its patches.
+  const isStable = (keys: KeyPath): boolean =>
+    build.release !== undefined || canCopyAll({ object, hasBuiltInSchema: true, isSetEarlier: () => true }, keys);
+  const steps = changes.flatMap((change) => toPatchSteps(object.value, change));
+  const tests = steps.flatMap(({ testedKeys }) => listItemTests(object.value, testedKeys, isStable));
+  const uniqueTests = new Map(tests.map((test) => [toJsonPointer(test.keys), test]));
+  return [
+    ...[...uniqueTests.values()].map(({ keys, value }) => createPatchOperation("test", keys, value)),
+    ...steps.map(({ operation }) => operation),
+  ];
 }
 
-/**
- * Converts a change to JSON patch operations. These address list items by index, so `test` operations fail the build if
- * the base later has a different item there.
- */
-function toJsonPatchOperations({ object }: OverlayChanges, { keys, value }: ValueChange): readonly Value[] {
-  const testItem = (itemKeys: KeyPath, item: Value | undefined): readonly Value[] => {
-    const name = valueAt(item, "name");
-    if (name !== undefined) return [createPatchOperation("test", [...itemKeys, "name"], name)];
-    return item === undefined ? [] : [createPatchOperation("test", itemKeys, item)];
-  };
-  const testOperations = keys.flatMap((key, depth) => {
-    const itemKeys = keys.slice(0, depth + 1);
-    const item = typeof key === "number" ? valueAtKeyPath(object.value, itemKeys) : undefined;
-    // Add no `test` for an enclosing list item that has no name. The test would have to compare the whole item, which
-    // an earlier operation may have changed.
-    return isMap(item) && !item.has("name") && depth < keys.length - 1 ? [] : testItem(itemKeys, item);
-  });
-  const oldValue = valueAtKeyPath(object.value, keys);
+interface PatchStep {
+  readonly operation: Value;
+  /** The place that the operation means, in the object before all operations. */
+  readonly testedKeys: KeyPath;
+}
+
+function toPatchSteps(object: Value, { keys, value }: ValueChange): readonly PatchStep[] {
+  const oldValue = valueAtKeyPath(object, keys);
   // Add and remove single items instead of replacing the list, so that the other items still come from the base.
   if (isList(oldValue) && isList(value)) {
-    const additions = findExtraItems(value, oldValue)?.flatMap((index, addedCount) => {
-      const [nextItem] = oldValue.slice(index - addedCount);
-      const addition = createPatchOperation("add", [...keys, nextItem === undefined ? "-" : index], value[index]);
-      return [...testItem([...keys, index], nextItem), addition];
+    const additions = findExtraItems(value, oldValue)?.map((index, addedCount) => {
+      const nextIndex = index - addedCount;
+      const operation = createPatchOperation("add", [...keys, nextIndex < oldValue.length ? index : "-"], value[index]);
+      return { operation, testedKeys: [...keys, nextIndex] };
     });
     const removals = findExtraItems(oldValue, value)
       ?.toReversed()
-      .flatMap((index) => [
-        ...testItem([...keys, index], oldValue[index]),
-        createPatchOperation("remove", [...keys, index]),
-      ]);
-    const itemOperations = additions ?? removals;
-    if (itemOperations !== undefined) return [...testOperations, ...itemOperations];
+      .map((index) => ({ operation: createPatchOperation("remove", [...keys, index]), testedKeys: [...keys, index] }));
+    const itemSteps = additions ?? removals;
+    if (itemSteps !== undefined) return itemSteps;
   }
-  return [
-    ...testOperations,
-    createPatchOperation(value === undefined ? "remove" : oldValue === undefined ? "add" : "replace", keys, value),
-  ];
+  const name = value === undefined ? "remove" : oldValue === undefined ? "add" : "replace";
+  return [{ operation: createPatchOperation(name, keys, value), testedKeys: keys }];
 }

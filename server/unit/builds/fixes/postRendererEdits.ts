@@ -4,29 +4,33 @@
  */
 
 import path from "node:path";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson, listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import {
+  composePatchOrigin,
   emptyPostRendererPatches,
+  postRendererAttributes,
   postRendererPlugin,
   postRendererProgram,
   postRendererScript,
+  withChartDigest,
 } from "../../../../shared/manifest/postRendererTexts.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { formatList } from "../../../../shared/util/text.ts";
 import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { getToolProfile } from "../../../repository/deployers/public.ts";
-import type { RenderedObject, Rendering } from "../../../repository/render/public.ts";
+import { digestChartValues, getToolProfile, readPatchEffect } from "../../../repository/deployers/public.ts";
+import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../repository/render/public.ts";
+import { nameNotableEffects, type SideEffect } from "./chartSideEffects.ts";
+import { composeKeyedPatch } from "./keyedPatch.ts";
 import type { CandidateTexts } from "./leave/candidate.ts";
-import { type OverlayChanges, writeJsonPatch } from "./overlayPatch.ts";
-import { readYamlDocuments } from "./targets.ts";
-
-export interface PostRendererEdit {
-  readonly texts: CandidateTexts;
-  /** The file with the patch, as users are told it: "queue-post-renderer/patches.yaml". */
-  readonly name: string;
-}
+import { appendPatch, listJsonPatchOperations, type OverlayChanges, printPatch } from "./overlayPatch.ts";
+import { readYamlDocuments, toPatchTarget } from "./targets.ts";
 
 /** Whether the release has a post-renderer of ours, or can get one. */
 export function canPatchAfterRendering({ unit, rendering: { postRenderer } }: RenderedUnit): boolean {
@@ -38,22 +42,24 @@ export function namePatchesFile({ folder }: NonNullable<Rendering["postRenderer"
   return toSlashes(path.relative(path.dirname(folder), getPostRendererFiles(folder).patches));
 }
 
-/** Completes the description of an edit that writes a value, if that goes into the post-renderer. */
-export function describePatchPlace(
-  unit: RenderedUnit | undefined,
-  object: RenderedObject | undefined,
-  texts: CandidateTexts,
-): string {
+/** Whether these edits change the release's patches. */
+export function editsPatches(unit: RenderedUnit | undefined, texts: CandidateTexts): boolean {
   const postRenderer = unit?.rendering.postRenderer;
-  return unit !== undefined &&
-    postRenderer !== undefined &&
-    texts.has(getPostRendererFiles(postRenderer.folder).patches)
-    ? ` with a patch in ${namePatchesFile(postRenderer)}, which overrides your values and later chart versions${mentionGeneratedTemplate(unit, object)}`
-    : "";
+  return postRenderer !== undefined && texts.has(getPostRendererFiles(postRenderer.folder).patches);
+}
+
+/** Words an edit that pins a value with a patch. What that costs comes first. */
+export function describePinning(edit: string): string {
+  return `override the chart and your values from now on: ${edit}`;
+}
+
+export function describePatchPlace(unit: RenderedUnit, object: RenderedObject | undefined): string {
+  const { postRenderer } = unit.rendering;
+  return `with a patch in ${postRenderer && namePatchesFile(postRenderer)}${mentionGeneratedTemplate(unit, object)}`;
 }
 
 /** Says why an object of the user's own chart gets a patch, if that is because its template is generated. */
-export function mentionGeneratedTemplate({ rendering }: RenderedUnit, object: RenderedObject | undefined): string {
+function mentionGeneratedTemplate({ rendering }: RenderedUnit, object: RenderedObject | undefined): string {
   const origin = object?.sources.get("");
   return origin !== undefined && !origin.isDeclaration && isGeneratedFile(rendering.files.get(origin.file))
     ? ` (${explainGeneratedFile(origin.file)}: to need no patch, make this change in its source)`
@@ -74,29 +80,52 @@ export function explainFailedPatch({ rendering: { refusal } }: RenderedUnit): st
     : `a post-renderer fails: ${refusal.message}`;
 }
 
-/** Undefined if the release cannot be patched. The edit has yet to be tried by rendering it. */
-export function writePostRendererPatch(fix: OverlayChanges): PostRendererEdit | undefined {
-  const { postRenderer, files } = fix.build.rendering;
-  if (postRenderer === undefined || !canPatchAfterRendering(fix.build) || overridesFlag(fix)) return undefined;
+/**
+ * Lists the edited texts of the patches that make the changes at `fieldPath`, best first. Empty if the release cannot be patched. Each has
+ * yet to be tried by rendering it.
+ */
+export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPath): readonly CandidateTexts[] {
+  const { build, object, snapshot, changes } = fix;
+  const { postRenderer, files } = build.rendering;
+  if (postRenderer === undefined || !canPatchAfterRendering(build) || overridesFlag(fix)) return [];
   const { patches } = getPostRendererFiles(postRenderer.folder);
-  const newTexts = postRenderer.state === "absent" ? createPostRenderer(fix.build, postRenderer.folder) : new Map();
-  if (newTexts === undefined) return undefined;
+  const newTexts = postRenderer.state === "absent" ? createPostRenderer(build, postRenderer.folder) : new Map();
+  if (newTexts === undefined) return [];
   const texts = new Map([...files, ...newTexts]);
   const document = readYamlDocuments(patches, texts).at(-1);
-  const patched = document && !isGeneratedFile(texts.get(patches)) && writeJsonPatch(fix, document, texts);
-  if (!patched) return undefined;
-  return {
-    texts: new Map([[patches, patched.text], ...newTexts]).set(patches, patched.text),
-    name: namePatchesFile(postRenderer),
-  };
+  if (document === undefined || isGeneratedFile(texts.get(patches))) return [];
+  const [change, otherChange] = changes;
+  const keyedPatch = change && otherChange === undefined ? composeKeyedPatch(object.value, change) : undefined;
+  const target = toPatchTarget(build, object, snapshot, undefined);
+  return [...(keyedPatch === undefined ? [] : [keyedPatch]), listJsonPatchOperations(fix)].flatMap((patch) => {
+    const digest = digestChartValues(readPatchEffect(object.value, patch).fields);
+    const text = withChartDigest(`${describeOrigin(snapshot, fieldPath)}\n${printPatch(patch)}`, digest);
+    const patched = appendPatch(document, { target, patch: text }, texts);
+    return patched === undefined ? [] : new Map([[patches, patched.text], ...newTexts]).set(patches, patched.text);
+  });
+}
+
+/** A removal in the cluster leaves no manager, and so dates from today at the latest. */
+function describeOrigin(snapshot: Snapshot, fieldPath: FieldPath): string {
+  const { live, kind, now } = snapshot;
+  const holders = live.state === "live" ? listOwnersAtOrBelow(live.live, fieldPath, kind.type) : [];
+  const writers = listOtherHolders(snapshot, { holders });
+  const times = writers.flatMap(({ time }) => time ?? []);
+  const time = times.sort().at(-1) ?? (now === undefined ? undefined : new Date(now).toISOString());
+  return composePatchOrigin([...new Set(writers.map(({ manager }) => manager))], time);
+}
+
+/** Why a patch that changes more than its field is not offered, phrased to end a sentence. Undefined if it does not. */
+export function explainPatchSideEffects(sideEffects: readonly SideEffect[]): string | undefined {
+  const names = nameNotableEffects(sideEffects);
+  return names.length === 0 ? undefined : `a post-renderer would also change ${formatList(names)}`;
 }
 
 /** Whether the patch may replace what `--set` gives, such as a pipeline's image tag. No later deploy would arrive. */
 function overridesFlag({ build, object, changes }: OverlayChanges): boolean {
-  const flagValues = (build.release?.flags ?? [])
-    .filter((flag) => flag.startsWith("--set"))
-    .flatMap((flag) => flag.slice(flag.indexOf("=") + 1).split(","))
-    .map((assignment) => assignment.slice(assignment.indexOf("=") + 1).replace(/^["[{]+|["\]}]$/g, ""))
+  const flagValues = listFlagAssignments(build.release?.flags ?? [])
+    .flatMap(({ text }) => text.split(","))
+    .map((text) => text.replace(/^["[{]+|["\]}]$/g, ""))
     .filter((value) => value !== "");
   return changes
     .flatMap(({ keys, value }) => (value === undefined ? [] : listScalarTexts(valueAtKeyPath(object.value, keys))))
@@ -104,11 +133,12 @@ function overridesFlag({ build, object, changes }: OverlayChanges): boolean {
 }
 
 function createPostRenderer(unit: RenderedUnit, folder: string): CandidateTexts | undefined {
-  const { patches, script, plugin } = getPostRendererFiles(folder);
+  const { patches, script, plugin, attributes } = getPostRendererFiles(folder);
   const texts = new Map([
     [patches, emptyPostRendererPatches],
     [script, postRendererScript],
     [plugin, postRendererPlugin],
+    [attributes, postRendererAttributes],
   ]);
   if (getToolProfile(unit.unit).charts.postRendererOption === "flags") return texts;
   const declaration = addPostRendererSetting(unit, script);

@@ -6,8 +6,10 @@ import { splitDocuments } from "../../../../shared/manifest/documents.ts";
 import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { findDeployer, toControllerObject } from "../../../repository/deployers/public.ts";
+import { findDeployer, getToolProfile, toControllerObject } from "../../../repository/deployers/public.ts";
 import {
+  findFlagAssignment,
+  flagValuesName,
   locateValue,
   type Release,
   type RenderedObject,
@@ -65,6 +67,31 @@ export function locateReleaseValues(build: RenderedUnit, release: Release): Yaml
   if (userValuesLocation !== undefined || release.deployer !== undefined)
     return userValuesLocation ?? locateValuesInDeployer(build);
   return release.remote === undefined ? locate(path.join(release.chart, "values.yaml")) : undefined;
+}
+
+const flagsLocation: YamlLocation = { file: flagValuesName, offset: 0, keys: [] };
+
+/**
+ * Lists the places where these values may be set, best first. Flags override every file, and stored values override the
+ * chart's own. So those, and a release without a values file, need a flag.
+ */
+export function listValuesLocations(
+  unit: RenderedUnit,
+  keyPaths: readonly (readonly string[])[],
+): readonly YamlLocation[] {
+  const { release, rendering } = unit;
+  const file = release && locateReleaseValues(unit, release);
+  const fileLocations = file === undefined ? [] : [file];
+  if (release === undefined || !getToolProfile(unit.unit).charts.isStandaloneRelease || unit.deployer !== undefined)
+    return fileLocations;
+  if (file === undefined || keyPaths.some((keys) => findFlagAssignment(release.flags, keys) !== undefined))
+    return [flagsLocation];
+  return rendering.storedValues === "read" && !release.values.includes(file.file) ? [file, flagsLocation] : [file];
+}
+
+/** The text at a location. No flag has been added until a trial adds one. */
+export function readValuesText({ rendering }: RenderedUnit, { file }: YamlLocation): string | undefined {
+  return rendering.files.get(file) ?? (file === flagValuesName ? "" : undefined);
 }
 
 function locateValuesSource(values: ValuesSource, files: ReadonlyMap<string, string>): YamlLocation | undefined {

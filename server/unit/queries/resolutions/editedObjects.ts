@@ -11,6 +11,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
 import { doesAnyRuleReportFailure } from "../../../checks/rules/public.ts";
+import type { NeededFlags } from "../../../repository/render/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
 import { findSameObject } from "../../builds/fixes/leave/search.ts";
@@ -35,6 +36,7 @@ export interface EditedObjects {
   readonly snapshots: ReadonlyMap<UnitObject, EditedSnapshot>;
   /** The objects that only the edited unit has. */
   readonly created: readonly ObjectEffects[];
+  readonly neededFlags?: NeededFlags | undefined;
 }
 
 export async function readEditedObjects(
@@ -44,6 +46,7 @@ export async function readEditedObjects(
 ): Promise<EditedObjects | SimulationFailure> {
   const snapshots = new Map<UnitObject, EditedSnapshot>();
   const created: ObjectEffects[] = [];
+  let neededFlags: NeededFlags | undefined;
   const texts = listEditedTexts(files);
   const objectsByScope = texts.size === 0 ? [] : [...groupBy(objects, ({ scope }) => scope)];
   const plainPaths = new Set(
@@ -60,8 +63,9 @@ export async function readEditedObjects(
     if ("failure" in edited) return edited;
     for (const [object, snapshot] of edited.snapshots) snapshots.set(object, snapshot);
     created.push(...edited.created);
+    neededFlags ??= edited.neededFlags;
   }
-  return { snapshots, created };
+  return { snapshots, created, neededFlags };
 }
 
 function readPlainScope(
@@ -123,7 +127,8 @@ async function readRenderedScope(
     if (refused !== undefined)
       return { failure: `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail` };
     const newObjects = [...unmatched].filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
-    return { snapshots, created: newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] })) };
+    const created = newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] }));
+    return { snapshots, created, neededFlags: unit.rendering.neededFlags };
   });
 }
 

@@ -31,16 +31,20 @@ export function composeHelmLine(
   const { kubeconfig, context: kubeContext } = getCommandContext(live?.source);
   if (kubeContext === undefined) return undefined;
   const { postRenderer } = rendering;
-  const hasPostRenderer = postRenderer?.state === "used" || options.some(({ enablesEdits }) => enablesEdits);
+  const hasPostRenderer = postRenderer?.state === "used" || options.some(isPostRenderer);
   return composeCommandLine([
     ...["helm", "upgrade", release.name, ...chart],
     ...valuesFiles.map((valuesFile) => `--values=${valuesFile}`),
-    ...options.flatMap((option) => (option.enablesEdits ? [] : option.arguments)),
+    ...options.flatMap((option) => (isPostRenderer(option) ? [] : option.arguments)),
     ...(postRenderer && hasPostRenderer ? listPostRendererFlags(getPostRendererFiles(postRenderer.folder).script) : []),
     ...(kubeconfig === undefined ? [] : [`--kubeconfig=${kubeconfig}`]),
     `--kube-context=${kubeContext}`,
     `--namespace=${release.namespace}`,
   ]);
+}
+
+function isPostRenderer({ enablesEdits }: OptionText): boolean {
+  return enablesEdits === "postRenderer";
 }
 
 /** Undefined for a remote chart without an exact version, and where Helm would read a name as a flag. */

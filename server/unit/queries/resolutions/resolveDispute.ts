@@ -2,7 +2,7 @@
  * Simulates the possible resolutions of one disputed field. Invariants: a resolution that fails its simulation is
  * neither listed nor mentioned in the advice. Advice that points to a chart's values, or to an ignore rule in another
  * repository, is simulated on the object alone. A resolution is not recommended if it destroys another manager's data,
- * or if its edit changes more than the disputed field.
+ * if its edit changes more than the disputed field, or if it pins a value with a patch.
  */
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
@@ -177,7 +177,8 @@ function needsRuleElsewhere({ object: { scope }, dispute }: UnitDispute): boolea
 function needsReview({ choice, trial: { preview } }: PassedProposal): boolean {
   if (preview.files.length === 0 || preview.commands.length + preview.options.length > 0) return true;
   const { resetsOnce, coupled } = choice.proposal;
-  if (choice.hasSideEffects || choice.hasDrawback || resetsOnce || coupled !== undefined) return true;
+  if (choice.hasSideEffects || choice.hasDrawback || choice.pinsValue || resetsOnce || coupled !== undefined)
+    return true;
   return preview.effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive));
 }
 
@@ -206,7 +207,7 @@ function explainRuleElsewhere(dispute: Dispute, proposal: Proposal): SimulationF
 }
 
 function isSafeToRecommend(result: PassedProposal): boolean {
-  if (result.choice.failsLedger) return false;
+  if (result.choice.failsLedger || result.choice.pinsValue) return false;
   if (result.trial.destroysOthersData || result.choice.hasSideEffects || result.choice.mayLoseValue) return false;
   // Do not recommend a take-over that removes fields for data, permissions or traffic. The evidence shows that the old
   // deployer is gone, but not that the fields that it left behind are unwanted.
@@ -236,6 +237,7 @@ function toResolution(
     intent,
     isRecommended,
     dropsEdit,
+    pinsValue: choice.pinsValue === true,
     coupledPaths,
     deletedPaths,
     nextApply,

@@ -34,6 +34,8 @@ import {
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
 import { findCommandHarm } from "../../../checks/rules/public.ts";
+import { flagValuesName } from "../../../repository/render/public.ts";
+import { describeNeededFlags, explainNeededFlags } from "../../builds/fixes/neededFlags.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import type { EditedObjects } from "./editedObjects.ts";
@@ -93,6 +95,9 @@ export async function tryChoices(
   );
   const edited = await readEditedObjects(objects, written.files, givenUp);
   if ("failure" in edited) return edited;
+  const { neededFlags } = edited;
+  if (neededFlags !== undefined && choices.some(({ isUnasked }) => isUnasked))
+    return { failure: explainNeededFlags(neededFlags) };
   const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);
   const options = [...new Map(allOptions.map((option) => [option.kind, option])).values()];
   const choicesByObject = groupBy(written.choices, ({ object }) => object);
@@ -120,18 +125,21 @@ export async function tryChoices(
     ? objects.filter((object) => !isReached(object)).flatMap(listPossibleEffects)
     : [];
   const preview: Preview = {
-    files: written.files,
+    files: written.files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0),
     editTexts: [...new Set(written.choices.flatMap(({ editText }) => editText ?? []))],
     lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
     publicTexts: written.choices.flatMap((choice) => [...listPublicTexts(choice), ...(choice.addedTexts ?? [])]),
     commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
-    options: snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options)),
+    options: [
+      ...(snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options))),
+      ...(neededFlags === undefined ? [] : [describeNeededFlags(neededFlags)]),
+    ],
     effects: [...results.map(({ effects }) => effects), ...possibleEffects, ...edited.created].filter(
       ({ consequences }) => consequences.length > 0,
     ),
   };
   return {
-    preview: addPostRendererSteps(preview, unitObjects),
+    preview: addPostRendererSteps(preview, written.files, unitObjects),
     choices: results.flatMap((result) => result.choices),
     isAccepted: results.every(({ isAccepted }) => isAccepted),
     destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),
@@ -227,7 +235,7 @@ function tryObject(
   for (const choice of choices) {
     const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
     if ("failure" in outcome) return outcome;
-    triedChoices.push({ ...choice, ...outcome });
+    triedChoices.push({ ...choice, ...outcome, ...(choice.pinsValue && { laterEdit: "ignored" }) });
   }
   const applied = setConflictsAside(prepared);
   if (choices.length === 0 && causesNewFailure(snapshot, applied))

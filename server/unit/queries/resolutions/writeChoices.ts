@@ -8,6 +8,7 @@ import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { shiftEdits } from "../../../../shared/manifest/model.ts";
+import { postRendererScript } from "../../../../shared/manifest/postRendererTexts.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
@@ -20,7 +21,9 @@ import {
   type Proposal,
   type SimulationFailure,
 } from "../../../checks/resolutions/public.ts";
+import { getPostRendererFiles } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { flagValuesName } from "../../../repository/render/public.ts";
 import { listBuildSnapshots, nameNotableEffects } from "../../builds/fixes/chartSideEffects.ts";
 import { keepLiveValues } from "../../builds/fixes/keep/keepLiveValues.ts";
 import type { CandidateTexts } from "../../builds/fixes/leave/candidate.ts";
@@ -31,7 +34,7 @@ import {
   leaveKeysAfterInstall,
   leaveWholeObject,
 } from "../../builds/fixes/leave/leaveField.ts";
-import { describePatchPlace } from "../../builds/fixes/postRendererEdits.ts";
+import { describePatchPlace, describePinning, editsPatches } from "../../builds/fixes/postRendererEdits.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
@@ -69,6 +72,8 @@ export interface WrittenChoice extends Choice {
    * user's.
    */
   readonly hasSideEffects?: true;
+  /** Set if a post-renderer's patch overrides the chart's value from then on. */
+  readonly pinsValue?: true;
   /** The texts of the rules and patches that it adds to a deployer's object. They name objects and fields, and no value. */
   readonly addedTexts?: readonly string[];
   /** The files in which it adds a `lookup`. */
@@ -104,7 +109,10 @@ export async function writeChoices(
       if (!originalTexts.has(path)) originalTexts.set(path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "");
       texts.set(path, text);
     }
-    writtenChoices.push({ ...choice, ...written, editedPaths: [...editedTexts.keys()] });
+    const editedPaths = [...editedTexts.keys()].filter(
+      (path) => path !== flagValuesName && editedTexts.get(path) !== textsBefore.get(path),
+    );
+    writtenChoices.push({ ...choice, ...written, editedPaths });
   }
   const context = choices[0]?.object.scope.context;
   for (const [path, text] of originalTexts)
@@ -130,23 +138,30 @@ async function writeThroughGate(choice: Choice, texts: CandidateTexts): Promise<
   const change = await writeChoice(choice, texts);
   const rendering = object.scope.build?.rendering;
   if ("failure" in change || rendering === undefined) return change;
-  const editedFiles = [...change.texts].map(([file, after]) => ({
-    file,
-    before: change.textsBefore.get(file) ?? "",
-    after,
-  }));
+  const editedFiles = [...change.texts]
+    .filter(([file]) => file !== flagValuesName)
+    .map(([file, after]) => ({ file, before: change.textsBefore.get(file) ?? "", after }));
   const textRefusal = findTextRefusal(rendering, editedFiles);
   return textRefusal === undefined ? change : { failure: textRefusal };
 }
 
 async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, object } = choice;
-  if (proposal.writes === undefined && proposal.leaving === undefined)
-    return { proposal, texts: new Map(), textsBefore: new Map() };
+  if (proposal.writes === undefined && proposal.leaving === undefined) {
+    const unchangedTexts = listTextsThatPassPostRenderer(choice);
+    return { proposal, texts: unchangedTexts, textsBefore: unchangedTexts };
+  }
   const isInPlace = isEditedInPlace(object.scope);
   if (isInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
   if (!isInPlace && !hasUnitToEdit(object.scope)) return { failure: explainUnpatchedManifest(object.scope.file) };
   return proposal.leaving === undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
+}
+
+/** A trial passes the release's post-renderer if it has its script among its texts. */
+function listTextsThatPassPostRenderer({ proposal, object }: Choice): CandidateTexts {
+  const folder = object.scope.build?.rendering.postRenderer?.folder;
+  const passes = folder !== undefined && proposal.options?.some(({ kind }) => kind === "post-renderer");
+  return new Map(passes ? [[getPostRendererFiles(folder).script, postRendererScript]] : []);
 }
 
 /** The writes come first, since a removal also takes away the parents that it empties. */
@@ -216,17 +231,19 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const refusal = results.find((result) => "reason" in result);
   if (refusal !== undefined) return { failure: refusal.reason };
   const sideEffects = nameNotableEffects(results.flatMap((result) => ("reason" in result ? [] : result.sideEffects)));
-  const description = describeEdit(choice) + describePatchPlace(build, build?.rendering.objects[objectIndex], texts);
-  if (sideEffects.length === 0) return { proposal, editText: description, texts, textsBefore };
-  const editText = `${description} (the edit also changes ${formatList(sideEffects)})`;
+  const pinsValue = build !== undefined && editsPatches(build, texts);
+  const description = pinsValue
+    ? describePinning(`${describeEdit(choice)} ${describePatchPlace(build, build.rendering.objects[objectIndex])}`)
+    : describeEdit(choice) + (texts.has(flagValuesName) ? " with a flag" : "");
+  const change = { proposal, editText: description, texts, textsBefore, ...(pinsValue && { pinsValue }) };
+  if (sideEffects.length === 0) return change;
   const movesFlags = results.some((result) => "movesFlags" in result);
   return {
+    ...change,
     proposal: movesFlags ? withMovedFlags(choice) : proposal,
-    editText,
+    editText: `${description} (the edit also changes ${formatList(sideEffects)})`,
     hasSideEffects: true,
     otherChanges: sideEffects,
-    texts,
-    textsBefore,
   };
 }
 
@@ -253,9 +270,13 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const fellows = isJointEdit || removalPlace !== undefined ? (proposal.coupled ?? []) : [];
   const name = formatList([field.path, ...fellows].map(formatShortFieldPath).sort());
   const remark = drawback === undefined ? "" : ` (${drawback})`;
+  const edit = (removalPlace === undefined ? `for ${name}, ${instruction}` : `remove ${name} ${removalPlace}`) + remark;
+  // Taking a removal over pins the field's absence, whereas `leave` hands the field to its owner.
+  const pinsValue = proposal.intent === "take-theirs" && editsPatches(unit, texts);
   return {
     proposal: written,
-    editText: (removalPlace === undefined ? `for ${name}, ${instruction}` : `remove ${name} ${removalPlace}`) + remark,
+    editText: pinsValue ? describePinning(edit) : edit,
+    ...(pinsValue && { pinsValue }),
     instruction: instruction + remark,
     addedTexts: (result.additions ?? []).flatMap(({ item }) => listScalarTexts(item)),
     ...(written.leaving === "lookup" && { lookupFiles: [...texts.keys()] }),

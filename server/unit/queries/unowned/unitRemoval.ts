@@ -157,13 +157,13 @@ async function combineSteps(
   // Force waits for the open conflicts. A post-renderer's flags must not, or forcing those would undo its patch.
   const options = trial.preview.options
     .filter(({ enablesEdits }) => !trial.hasOpenConflict || enablesEdits)
-    .map((option) => (option.enablesEdits ? { ...option, text: "the post-renderer" } : option));
+    .map((option) => (option.enablesEdits === "postRenderer" ? { ...option, text: "the post-renderer" } : option));
   const preview = { ...trial.preview, options };
   const verdict =
     (isReviewed ? askForChoices(resolved) : undefined) ??
     (await judgeApply(scope, extent, steps, preview.options, preview.effects));
   return {
-    files: steps.files,
+    files: preview.files,
     preview,
     applyLine:
       composeApplyLine([scope, ...extent.siblings], steps.options) ??

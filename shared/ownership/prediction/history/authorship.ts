@@ -10,6 +10,7 @@ import type { Snapshot } from "../../model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../owners/owners.ts";
 import { getManagerRole } from "../../owners/roles.ts";
 import type { FieldValueChange } from "../../wording/changeText.ts";
+import { hasUnpassedPatch } from "../patchedFields.ts";
 import { readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue } from "./fieldBase.ts";
 import { isFilledInLater } from "./lastWrite.ts";
@@ -45,6 +46,9 @@ export const findAuthorship: (snapshot: Snapshot, change: FieldValueChange) => A
 
 function computeAuthorship(snapshot: Snapshot, change: FieldValueChange): Authorship {
   const { path } = change;
+  // The last release has the patched value, so the chart's own would look like an edit.
+  if (hasUnpassedPatch(snapshot, path))
+    return { changedBy: "them", evidence: "the post-renderer's patch", hasOwnEdit: false, merged: undefined };
   const merge = mergeChange(snapshot, change);
   const known = { hasOwnEdit: isEditedByUser(snapshot, path), merged: merge?.obstacle ? undefined : merge?.value };
   const fieldBase = findFieldBase(snapshot, path);

@@ -1,10 +1,10 @@
 /**
  * Guesses the edits of a release's values that give a field a wanted value: first through the values that were traced
- * to the field, then through those that are named like it and are seen to reach it.
+ * to the field or appear in its text, then through those that are named like it and are seen to reach it.
  */
 import { equalValues } from "../../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../../shared/fieldpath/jsonPointer.ts";
-import type { FieldPath } from "../../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, getFieldName } from "../../../../../shared/fieldpath/pathElement.ts";
 import {
   asMap,
   hasChildren,
@@ -32,10 +32,11 @@ import {
   type ValueSlot,
   type ValueWrite,
 } from "../valueSlots.ts";
-import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
+import { listValuesLocations, readValuesText, type YamlLocation } from "../valuesLocation.ts";
 import { listImageGuesses, listTagKeys } from "./imageValues.ts";
 import { deriveValue, indexKnownValues, type KnownValues } from "./knownValues.ts";
 import { listItemWrites, nameItem, replacePart, subtractItems } from "./listValues.ts";
+import { guessWritesIntoText } from "./textValues.ts";
 
 interface ChartField extends ChartObject {
   /** The object as the chart is to render it. */
@@ -64,22 +65,22 @@ const structuralFields: readonly string[] = ["metadata", "spec", "template", "jo
 
 export async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
   const { unit, object } = chartField;
-  const location = unit.release && locateReleaseValues(unit, unit.release);
   const probe = unit.rendering.probeValues?.();
-  if (location === undefined || probe === undefined) return;
+  if (probe === undefined || listValuesLocations(unit, []).length === 0) return;
   const field = { ...chartField, known: indexKnownValues(probe, stringAt(object.value, "metadata", "name") ?? "") };
-  // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
-  const losesNull = unit.deployer !== undefined && location.keys.length > 0;
-  const triedTexts = new Set([unit.rendering.files.get(location.file)]);
+  const triedTexts = new Set<string>();
   for await (const writes of withPublicKeysFirst(listGuesses(field))) {
-    if (losesNull && writes.some(({ value }) => value === null)) continue;
-    const text = writeGuess(field, location, writes);
-    if (text === undefined || triedTexts.has(text)) continue;
-    // The first guess is usually right, and is verified at once.
-    const isPlausible = triedTexts.size === 1 || (await passesDraft(field, writes));
-    triedTexts.add(text);
-    if (isPlausible) yield { file: location.file, text };
-    if (triedTexts.size > maxGuesses) return;
+    const keyPaths = writes.map(({ keys }) => keys);
+    for (const location of listValuesLocations(unit, keyPaths)) {
+      const text = writeGuess(field, location, writes);
+      const id = `${location.file}\n${text}`;
+      if (text === undefined || text === readValuesText(unit, location) || triedTexts.has(id)) continue;
+      // The first guess is usually right, and is verified at once.
+      const isPlausible = triedTexts.size === 0 || (await passesDraft(field, writes));
+      triedTexts.add(id);
+      if (isPlausible) yield { file: location.file, text };
+      if (triedTexts.size >= maxGuesses) return;
+    }
   }
 }
 
@@ -110,16 +111,22 @@ async function* listGuesses(field: KnownField): AsyncGenerator<Guess> {
   yield* listTracedWrites(field);
   yield* listWritesIntoFilledLists(field);
   yield* listWritesIntoEqualTexts(field);
+  // An image has guesses of its own, which know its parts.
+  if (getFieldName(field.change.path.at(-1)) !== "image") yield* guessWritesIntoText(field);
   const slots = [...listImageSlots(field), ...listTextSlots(field), ...listSlotsByName(field)];
   // Each rank is probed alone, so that no value hides a better one. The best adds to the chart's own content.
   const getRank = ({ keys }: ValueSlot): number =>
     field.known.isPreferred(keys) ? Number(!/extra|additional/i.test(keys.join())) : 2;
   const groups = [0, 1, 2].map((rank) => slots.filter((slot) => getRank(slot) === rank));
   for await (const { guesses } of selectSlots(field, groups)) yield* guesses;
+  if (getFieldName(field.change.path.at(-1)) === "image") yield* guessWritesIntoText(field);
 }
 
 function writeGuess({ unit, known }: KnownField, location: YamlLocation, writes: Guess): string | undefined {
-  let text = unit.rendering.files.get(location.file);
+  // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
+  const losesNull = unit.deployer !== undefined && location.keys.length > 0;
+  if (losesNull && writes.some(({ value }) => value === null)) return undefined;
+  let text = readValuesText(unit, location);
   for (const { keys, value } of writes) {
     if (text === undefined) break;
     const keysInFile = [...location.keys, ...keys];

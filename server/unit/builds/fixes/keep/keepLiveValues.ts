@@ -15,12 +15,15 @@ import {
   listWrittenChanges,
   withLiveValue,
 } from "../../../../checks/resolutions/public.ts";
-import { findFieldSource } from "../../../../repository/render/public.ts";
 import type { SideEffect } from "../chartSideEffects.ts";
 import type { CandidateTexts } from "../leave/candidate.ts";
-import { explainFailedPatch, mentionUnusedPostRenderer, writePostRendererPatch } from "../postRendererEdits.ts";
+import {
+  explainFailedPatch,
+  explainPatchSideEffects,
+  listPostRendererPatches,
+  mentionUnusedPostRenderer,
+} from "../postRendererEdits.ts";
 import { listValueChanges } from "../renderedFix.ts";
-import { locateReleaseValues } from "../valuesLocation.ts";
 import { listCandidates, listExactRemoval } from "./candidates.ts";
 import {
   type Candidate,
@@ -203,19 +206,21 @@ async function searchPatch(
 ): Promise<VerifiedEdit | Failure> {
   const { unit, object, snapshot, field, fixedObject } = change;
   const isRemoval = field.live === undefined;
-  // A patch would hide a value that the user can set, once the release has a values file.
-  const needsValuesFile =
-    unit.release !== undefined &&
-    locateReleaseValues(unit, unit.release) === undefined &&
-    findFieldSource(object, field.path, snapshot.kind.type)?.chartValue !== undefined;
-  if (needsValuesFile || (snapshot.object.hasMaskedValues && !isRemoval)) return failure;
+  if (snapshot.object.hasMaskedValues && !isRemoval) return failure;
   const changes = isRemoval ? listExactRemoval(change) : listValueChanges(object.value, fixedObject, []);
-  const patch = writePostRendererPatch({ build: unit, object, snapshot, fixedObject, changes });
-  if (patch === undefined) return { reason: mentionUnusedPostRenderer(unit, failure.reason) };
-  const edit = await searchEdit(scope, change, texts, [{ texts: patch.texts, isGuess: false }]);
-  if (!("reason" in edit)) return edit;
-  const patched = await renderWithEdits(scope, texts, patch.texts);
-  return { reason: `${edit.wasRuledOut ? edit.reason : explainFailedPatch(patched)}, and ${failure.reason}` };
+  let reason: string | undefined;
+  for (const patch of listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes }, field.path)) {
+    const edit = await searchEdit(scope, change, texts, [{ texts: patch, isGuess: false }]);
+    if ("reason" in edit)
+      reason = edit.wasRuledOut ? edit.reason : explainFailedPatch(await renderWithEdits(scope, texts, patch));
+    else {
+      reason = explainPatchSideEffects(edit.sideEffects);
+      if (reason === undefined) return edit;
+    }
+  }
+  return {
+    reason: reason === undefined ? mentionUnusedPostRenderer(unit, failure.reason) : `${reason}, and ${failure.reason}`,
+  };
 }
 
 /** Names the other units that use a file which the edit changes. */

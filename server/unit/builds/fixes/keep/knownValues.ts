@@ -6,6 +6,8 @@ import type { ValueKeys } from "../valueSlots.ts";
 export interface KnownValues {
   /** The effective value. Null for a key that the chart accepts and nothing sets, and undefined for an unknown key. */
   get(keys: ValueKeys): Value | undefined;
+  /** Whether the user sets the key, in a file or with a flag. */
+  isGiven(keys: ValueKeys): boolean;
   /** Whether the chart documents the key, outside the values that all its parts share. */
   isPreferred(keys: ValueKeys): boolean;
   /**
@@ -28,10 +30,12 @@ interface KnownValue {
 const maxKeys = 200;
 
 export function indexKnownValues(probe: ValuesProbe, objectName: string): KnownValues {
+  const given = [...probe.passed, ...probe.given];
+  const givenKeys = new Set(given.map(({ keys }) => keys.join("\n")));
   const knownValues: readonly KnownValue[] = [
     ...probe.listReferencedKeys().map((keys) => ({ keys, value: null, isDocumented: false })),
     ...probe.listCommentedKeys().map((keys) => ({ keys, value: null, isDocumented: true })),
-    ...[...probe.defaults.values(), ...probe.given].map(({ keys, value }) => ({ keys, value, isDocumented: true })),
+    ...[...probe.defaults.values(), ...given].map(({ keys, value }) => ({ keys, value, isDocumented: true })),
   ];
   const valuesByKey = new Map(knownValues.map((known) => [known.keys.join("\n"), known]));
   // A chart with several workloads has a section for each, which is usually named like the object.
@@ -47,6 +51,7 @@ export function indexKnownValues(probe: ValuesProbe, objectName: string): KnownV
     String(a.keys.at(-1)).length - String(b.keys.at(-1)).length;
   return {
     get: (keys) => valuesByKey.get(keys.join("\n"))?.value,
+    isGiven: (keys) => givenKeys.has(keys.join("\n")),
     isPreferred(keys) {
       const known = valuesByKey.get(keys.join("\n"));
       return known?.isDocumented === true && !isGlobal(known);

@@ -10,7 +10,7 @@ import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../../repository/render/public.ts";
 import type { CandidateTexts } from "../leave/candidate.ts";
 import { hasNewProblem } from "../leave/search.ts";
-import { locateReleaseValues } from "../valuesLocation.ts";
+import { listValuesLocations } from "../valuesLocation.ts";
 import {
   type Candidate,
   findCounterpart,
@@ -134,10 +134,8 @@ function describeMissingEdit(
   const verb = live === undefined ? "removes" : "sets";
   if (release === undefined && chartEntry === undefined)
     return `no edit of the kustomization was found that ${verb} it. Add a patch yourself`;
-  if (release !== undefined && locateReleaseValues(unit, release) === undefined)
-    return unit.unit.declaration === undefined
-      ? "the release has no values file to write it to. Add one with --values"
-      : "the release has no values of its own that can be edited";
+  if (release !== undefined && listValuesLocations(unit, []).length === 0)
+    return "the release has no values of its own that can be edited";
   const places = [
     ...(sources.get("")?.isDeclaration ? [] : ["the template"]),
     ...(release?.flags.some((flag) => flag.startsWith("--set")) ? ["your --set flags"] : []),

@@ -47,8 +47,6 @@ export interface CandidateEdit {
   readonly chartValue?: string;
   /** That value, if it is only guessed to switch the field off. */
   readonly switchWrite?: ValueWrite;
-  /** Used instead of `texts` if the release has no values file to write to. */
-  readonly helmFlag?: string;
 }
 
 /** Adds the edit of one file to earlier edits; undefined if that edit cannot be made, or the file is generated. */

@@ -7,44 +7,33 @@ import { endOfLine, findNextLineStart, startOfLine } from "../../../../../shared
 import type { Range } from "../../../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../../shared/manifest/writeValues.ts";
-import type { ChartSwitch, Release } from "../../../../repository/render/public.ts";
+import { type ChartSwitch, flagValuesName, type Release } from "../../../../repository/render/public.ts";
 import { findOwnTemplateLine } from "../templateLine.ts";
-import { locateReleaseValues, type YamlLocation } from "../valuesLocation.ts";
+import { listValuesLocations, locateReleaseValues, readValuesText, type YamlLocation } from "../valuesLocation.ts";
 import { findAutoscalingSwitch } from "./autoscalingSwitch.ts";
 import { type CandidateEdit, type CandidateTexts, describeRemoval, editFile, type RenderedField } from "./candidate.ts";
 
 /** Limits the chart values that are tried for turning a field off, since each trial runs Helm. */
 const maxSwitches = 8;
 
-export function listValueEdits(field: RenderedField, release: Release): readonly CandidateEdit[] {
+export function listValueEdits(field: RenderedField): readonly CandidateEdit[] {
   const { unit } = field;
-  const location = locateReleaseValues(unit, release);
   return listSwitches(field)
     .slice(0, maxSwitches)
-    .flatMap(({ keys, value: switchValue }): readonly CandidateEdit[] => {
-      // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
-      const value =
-        switchValue === null && unit.deployer !== undefined && (location?.keys.length ?? 0) > 0 ? "" : switchValue;
-      const key = keys.join(".");
-      const valueText = JSON.stringify(value);
-      const chartValue = `${key}: ${valueText}`;
-      if (location === undefined) {
-        const instruction = `set ${chartValue} in your values`;
-        const helmFlag = `--set-json=${key}=${valueText}`;
-        return unit.deployer === undefined ? [{ chartValue, instruction, texts: new Map(), helmFlag }] : [];
-      }
-      const texts = setChartValue(field, new Map(), location, keys, value);
-      return texts === undefined
-        ? []
-        : [
-            {
-              chartValue,
-              instruction: `set ${chartValue} in ${path.basename(location.file)}`,
-              texts,
-              switchWrite: { keys, value },
-            },
-          ];
-    });
+    .flatMap(({ keys, value: switchValue }) =>
+      listValuesLocations(unit, [keys]).flatMap((location): CandidateEdit | readonly never[] => {
+        // kubectl and kustomize may drop a null from a HelmRelease or an Application before Helm sees it.
+        const value =
+          switchValue === null && unit.deployer !== undefined && location.keys.length > 0 ? "" : switchValue;
+        const chartValue = `${keys.join(".")}: ${JSON.stringify(value)}`;
+        const place = location.file === flagValuesName ? "with a flag" : `in ${path.basename(location.file)}`;
+        const original = readValuesText(unit, location);
+        const earlierTexts = new Map(original === undefined ? [] : [[location.file, original]]);
+        const texts = setChartValue(field, earlierTexts, location, keys, value);
+        const instruction = `set ${chartValue} ${place}`;
+        return texts === undefined ? [] : { chartValue, instruction, texts, switchWrite: { keys, value } };
+      }),
+    );
 }
 
 /**

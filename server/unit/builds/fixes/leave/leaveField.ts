@@ -9,7 +9,7 @@ import { explainGeneratedFile, isGeneratedFile } from "../../../../../shared/man
 import { areControllers } from "../../../../../shared/ownership/consequences/controllers.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField } from "../../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../../shared/ownership/model/snapshot.ts";
 import { includesKnownInjector } from "../../../../../shared/ownership/owners/managers.ts";
 import { findContestedField } from "../../../../../shared/ownership/prediction/contestedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../../../shared/ownership/prediction/fields/injectedFields.ts";
@@ -36,6 +36,7 @@ import {
 } from "../../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../../repository/render/public.ts";
+import { explainNeededFlags } from "../neededFlags.ts";
 import type { CandidateTexts } from "./candidate.ts";
 import { searchLookupEdit } from "./lookupEdits.ts";
 import { type PlaceholderRequest, searchDisablingValue, searchInstallOnlyEdit } from "./requiredKeys.ts";
@@ -50,11 +51,8 @@ export interface FieldLeaving extends FoundEdit {
   readonly mayLoseValue?: boolean;
 }
 
-/**
- * `reason` says why no file is changed, phrased to end a sentence. `instruction` is an edit that the user can make by
- * hand.
- */
-export type LeavingResult = FieldLeaving | { readonly reason: string; readonly instruction?: string };
+/** `reason` says why no file is changed, phrased to end a sentence. */
+export type LeavingResult = FieldLeaving | { readonly reason: string };
 
 /**
  * Caches searches: editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times.
@@ -94,8 +92,7 @@ export async function leaveFieldToOwner(
   if ("reason" in edit) return { reason: mentionGeneratedFiles(unit, snapshot, edit.reason) };
   const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
   if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
-  if (edit.helmFlag !== undefined)
-    return { reason: `the release has no values file: ${edit.instruction}`, instruction: edit.instruction };
+  if (edit.neededFlags !== undefined && !mayPostRender) return { reason: explainNeededFlags(edit.neededFlags) };
 
   const { keepsField } = edit;
   const conflict = findContestedField(snapshot, path)?.conflict;
@@ -193,6 +190,8 @@ function predictRemoval(snapshot: Snapshot, field: FieldToLeave): RemovalPredict
   const withoutField = withoutManifestFields(snapshot, [toWrittenPath(snapshot, field.path)]);
   if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
     return { reasonToKeep: "the object cannot be created without it" };
+  // The field was removed in the cluster, so there is no live value to lose.
+  if (valueAtPath(getUpToDateLiveObject(snapshot.live), field.path, snapshot.kind.type) === undefined) return {};
   if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
   if (applier.decided && applier.with === "helm3") return predictRemovalByHelm3(snapshot, field);
   if (keepsLiveValue(withoutField, field.path)) return {};

@@ -53,8 +53,7 @@ export async function searchDisablingValue(
   if (field === undefined) return reportEarlierEdit(knownUnit, unit);
   const otherObjects = unit.rendering.objects.filter((object) => object !== field.object);
   const expected = { ...unit, rendering: { ...unit.rendering, objects: otherObjects } };
-  const candidates = unit.release === undefined ? [] : listValueEdits(field, unit.release);
-  for (const candidate of candidates.filter(({ texts }) => texts.size > 0)) {
+  for (const candidate of listValueEdits(field)) {
     const edited = await renderCandidate(knownUnit, earlierTexts, candidate);
     if (findSameObject(edited, field.object.value) === undefined && !changesMore(expected, edited, unitSnapshots))
       return toFoundEdit(knownUnit, unit, candidate);

@@ -19,7 +19,7 @@ import { isWebhookFailurePolicy } from "../../../../checks/rules/public.ts";
 import { formatKindAndName } from "../../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../../repository/deployers/public.ts";
-import { findFieldSource, type RenderedObject } from "../../../../repository/render/public.ts";
+import { findFieldSource, type NeededFlags, type RenderedObject } from "../../../../repository/render/public.ts";
 import {
   type AffectedField,
   findChartSideEffects,
@@ -27,10 +27,11 @@ import {
   nameNotableEffects,
 } from "../chartSideEffects.ts";
 import {
+  describePatchPlace,
   explainFailedPatch,
-  mentionGeneratedTemplate,
+  explainPatchSideEffects,
+  listPostRendererPatches,
   mentionUnusedPostRenderer,
-  writePostRendererPatch,
 } from "../postRendererEdits.ts";
 import { findSameValue, printObjectIdentity } from "../sameObject.ts";
 import { renderDraft } from "../valueSlots.ts";
@@ -72,6 +73,7 @@ export interface FoundEdit extends CandidateEdit {
   readonly otherUnitNames: readonly string[];
   /** What else the edit changes in this unit. */
   readonly sideEffects: readonly string[];
+  readonly neededFlags?: NeededFlags | undefined;
 }
 
 /** `reason` is phrased to end a sentence. */
@@ -125,15 +127,11 @@ export async function searchLeavingEdit(
   let editWithSideEffects: FoundEdit | undefined;
   let generatedFileEdit: FoundEdit | undefined;
   for (const candidate of candidates.slice(0, maxTrials)) {
-    const { texts, helmFlag, keepsField, additions = [] } = candidate;
+    const { texts, keepsField, additions = [] } = candidate;
     const draftVerdict = await judgeDraft(field, candidate);
     if (draftVerdict?.obstacle !== undefined) sideEffectReason ??= describeObstacle(candidate, draftVerdict.obstacle);
     if (draftVerdict !== undefined) continue;
-    const edited = await knownUnit.renderEdited({
-      texts: new Map([...earlierTexts, ...texts]),
-      trace: "objects",
-      helmFlag,
-    });
+    const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects" });
     if (hasNewProblem(unit, edited) || !hasAdditions(unit, edited, additions)) continue;
     if (keepsField ? !isIgnoredByDeployer(field, edited) : !lacksField(field, edited)) continue;
     const hasOtherChange = changesMoreThanField(field, edited, keepsField === true, request.samePaths);
@@ -141,11 +139,12 @@ export async function searchLeavingEdit(
     const { sideEffects = [], obstacle } = hasOtherChange ? judgeChartEdit(field, candidate, edited, request) : {};
     if (obstacle !== undefined) sideEffectReason ??= describeObstacle(candidate, obstacle);
     else if (findGeneratedFile(unit, candidate) !== undefined) generatedFileEdit ??= candidate;
-    else if (sideEffects.length > 0) editWithSideEffects ??= { ...candidate, sideEffects };
-    else
-      return keepsField || helmFlag !== undefined
-        ? candidate
-        : withoutDeadValues(knownUnit, field, candidate, edited, earlierTexts);
+    else {
+      const found = { ...candidate, sideEffects, neededFlags: edited.rendering.neededFlags };
+      if (sideEffects.length > 0) editWithSideEffects ??= found;
+      else if (keepsField || found.neededFlags !== undefined) return found;
+      else return withoutDeadValues(knownUnit, field, found, edited, earlierTexts);
+    }
   }
   if (editWithSideEffects !== undefined) return editWithSideEffects;
   const mayPostRender = request.mayPostRender === true && request.reasonToKeep === undefined;
@@ -173,15 +172,28 @@ async function tryPostRendererPatch(
   earlierTexts: CandidateTexts,
 ): Promise<SearchResult | undefined> {
   const { unit, object, snapshot, keys, path } = field;
-  const patch = writePostRendererPatch({
+  const fix = {
     build: unit,
     object,
     snapshot,
     fixedObject: withoutFields(object.value, [path], snapshot.kind.type),
     changes: [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }],
-  });
-  if (patch === undefined) return undefined;
-  const { texts, name } = patch;
+  };
+  let result: SearchResult | undefined;
+  for (const patch of listPostRendererPatches(fix, path)) {
+    result = await tryPatch(knownUnit, field, patch, earlierTexts);
+    if (!("reason" in result)) break;
+  }
+  return result;
+}
+
+async function tryPatch(
+  knownUnit: RenderedUnit,
+  field: RenderedField,
+  texts: CandidateTexts,
+  earlierTexts: CandidateTexts,
+): Promise<SearchResult> {
+  const { unit, object, snapshot, path } = field;
   const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects" });
   if (hasNewProblem(unit, edited) || !lacksField(field, edited)) return { reason: explainFailedPatch(edited) };
   const { sideEffects, obstacle } = findChartSideEffects(
@@ -191,13 +203,15 @@ async function tryPostRendererPatch(
     (changed) => changed.object === object && pathsOverlap(changed.path, path),
   );
   if (obstacle !== undefined) return { reason: `a post-renderer would also ${obstacle}` };
+  const reason = explainPatchSideEffects(sideEffects);
+  if (reason !== undefined) return { reason };
   const otherUnitNames = knownUnit.listOtherUnitNamesUsing([...texts.keys()][0] ?? "");
   return {
-    ...describeRemoval(`with a patch in ${name}${mentionGeneratedTemplate(unit, object)}`),
+    ...describeRemoval(describePatchPlace(unit, object)),
     texts,
     textsBefore: unit.rendering.files,
     otherUnitNames,
-    sideEffects: nameNotableEffects(sideEffects),
+    sideEffects: [],
   };
 }
 
@@ -315,8 +329,12 @@ async function listCandidates(
 ): Promise<readonly CandidateEdit[]> {
   const { release } = field.unit;
   const { patch, withRemoval = [], ignore } = findFieldHandover(field);
+  const holdsPosition =
+    field.snapshot.policy?.ignore?.liveValuePatchType === "json-patch" &&
+    field.keys.some((key) => typeof key === "number");
+  const ruleName = holdsPosition ? "an ignore rule for its position in the list" : "an ignore rule";
   const ignoreEdits = ignore
-    ? listControllerEdits(field, "an ignore rule", ignore).map((edit) => ({ ...edit, keepsField: true }))
+    ? listControllerEdits(field, ruleName, ignore).map((edit) => ({ ...edit, keepsField: true }))
     : [];
   if (reasonToKeep !== undefined) return ignoreEdits;
   const patchEdits = patch ? listControllerEdits(field, patch.name, patch.additions) : [];
@@ -328,7 +346,7 @@ async function listCandidates(
       : [
           ...installOnlyEdits,
           ...listValueRemovals(field, release),
-          ...listValueEdits(field, release),
+          ...listValueEdits(field),
           ...patchEdits,
           ...(await listTemplateEdits(field, release)),
         ];
@@ -339,8 +357,8 @@ async function listCandidates(
 }
 
 export function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
-  const countProblems = ({ errors = [], leftOut = [] }: RenderedUnit["rendering"]): number =>
-    errors.length + leftOut.length;
+  const countProblems = ({ errors = [], leftOut = [], duplicateKeyCount = 0 }: RenderedUnit["rendering"]): number =>
+    errors.length + leftOut.length + duplicateKeyCount;
   return after.refusal !== undefined || countProblems(after) > countProblems(before);
 }
 
