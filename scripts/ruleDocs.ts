@@ -88,7 +88,8 @@ function paragraphs(code: string): readonly string[] {
   if (comment === undefined)
     throw new Error(`no doc comment right above the rule with code "${code}" in server/checks/rules`);
   const text = comment.replace(/^\s*\* ?/gm, "").trim();
-  return text.split(/\n\s*\n/).map((paragraph) => paragraph.replace(/\s*\n\s*/g, " "));
+  // The items of a list keep their own lines.
+  return text.split(/\n\s*\n/).map((paragraph) => paragraph.replace(/\s*\n(?!- )\s*/g, " "));
 }
 
 function comments(): ReadonlyMap<string, string> {

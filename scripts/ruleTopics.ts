@@ -60,6 +60,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
       "ignored-field",
       "ignored-edit",
       "unmatched-ignore-rule",
+      "stale-patch",
       "project-refuses",
       "deployer-option",
       "stays-out-of-sync",

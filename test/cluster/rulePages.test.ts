@@ -7,6 +7,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { test } from "vitest";
 import { readSections } from "../../scripts/ruleDocs.ts";
+import { getPostRendererFiles } from "../../server/io/files/public.ts";
+import { postRendererScript } from "../../shared/manifest/postRendererTexts.ts";
 import { createHelmProject } from "./helmProject.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -23,6 +25,9 @@ test.for(readdirSync(folder))("%s", async (name, { expect }) => {
   for (const { name: kind, options, lines } of sections) {
     const text = `${lines.join("\n")}\n`;
     if (kind === "file") project.write(options.join(" "), text);
+    // The script is the same for every release, so an example shows only its patches.
+    if (kind === "file" && options[0]?.endsWith("/patches.yaml"))
+      project.write(getPostRendererFiles(path.dirname(options[0])).script, postRendererScript);
     if (kind === "do" || kind === "given")
       await project.runCommand(`set -e\n${text.replace(/\b(?:helm|kubectl)(?= )/g, `$& -n ${namespace}`)}`);
   }

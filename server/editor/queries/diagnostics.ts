@@ -1,10 +1,15 @@
 /** The findings shown in an open file. */
 
-import { listBuilds, listDocumentsFromFile, listUnitFindings, type UnitBuild } from "../../unit/builds/public.ts";
+import { listBuilds, listDocumentsFromFile, type UnitBuild } from "../../unit/builds/public.ts";
 import type { OpenFile } from "../../unit/openFiles/public.ts";
-import { isDecidedByComparison, planRenderProblems } from "../../unit/plan/public.ts";
-import { listShownFindings, outlineFileUnits, type QueryContext } from "../../unit/queries/public.ts";
-import type { FileFinding, Plan, UnitFinding } from "../../unit/types/public.ts";
+import { isDecidedByComparison } from "../../unit/plan/public.ts";
+import {
+  listShownFindings,
+  listUnitFindingsIn,
+  outlineFileUnits,
+  type QueryContext,
+} from "../../unit/queries/public.ts";
+import type { FileFinding, Plan } from "../../unit/types/public.ts";
 
 /**
  * The most objects that a file may have for its diagnostics to be computed ahead of the rest of its overlay. A larger
@@ -65,19 +70,4 @@ function outlineDecidedPlans(context: QueryContext, file: OpenFile): ReadonlyMap
     if (build && isDecidedByComparison(build.file)) plansByBuild.set(build, plan);
   }
   return plansByBuild;
-}
-
-/** Lists the findings about whole units that are located in a file. */
-function listUnitFindingsIn(
-  { builds, sources }: QueryContext,
-  file: OpenFile,
-  decidedPlans: ReadonlyMap<UnitBuild, Plan>,
-): readonly UnitFinding[] {
-  return builds
-    .listUnits(file)
-    .flatMap(({ build, failed }) => {
-      if (build !== undefined) return decidedPlans.get(build)?.findings ?? listUnitFindings(sources, build);
-      return failed === undefined ? [] : planRenderProblems(failed, file).findings;
-    })
-    .filter((finding) => finding.file === file.path);
 }

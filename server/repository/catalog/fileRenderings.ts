@@ -10,6 +10,7 @@ import { formatList } from "../../../shared/util/text.ts";
 import { formatKindAndName, type WorkspaceFiles } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
+import { isIgnoredByPosition } from "../deployers/ignoreEntries.ts";
 import { findDeployer } from "../deployers/registry.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
@@ -197,8 +198,14 @@ export function createOpenFileUnitQueries(
       for (const [file, text] of texts) {
         for (const unit of await findUnitsConfiguredByFile(file, text, texts)) {
           const { rendering, ...renderedUnit } = await render(unit, texts);
+          const { release, deployer: controller } = renderedUnit;
+          const ignoreList = unit.declaredAt.file === file ? findDeployer({ controller })?.ignoreList : undefined;
           const objects = rendering.objects.filter(
-            (object) => renderedUnit.release !== undefined || hasContentFromFile(object, file),
+            (object) =>
+              release !== undefined ||
+              hasContentFromFile(object, file) ||
+              // Only the live object shows whether the rule still means its item.
+              (ignoreList && controller && isIgnoredByPosition(ignoreList, controller, object.value)),
           );
           const omittedObjectCount = rendering.objects.length - objects.length;
           getOrCompute(unitsByFile, file, () => []).push({

@@ -12,6 +12,7 @@ import {
   type UnitFindingDraft,
 } from "../../repository/deployers/public.ts";
 import type { RenderProblem } from "../../repository/render/public.ts";
+import { explainPatchFailure } from "./patches/stalePatches.ts";
 
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
   const { refusal, leftOut = [] } = rendering;
@@ -36,7 +37,8 @@ export function listBuildFailures(
   const condition = findFailureCondition(unit, isNamed, decision);
   return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
     if (problem.failure === undefined) return [];
-    const { detail = problem.message } = problem.failure;
+    const patchFailure = explainPatchFailure(renderedUnit, problem);
+    const { detail = problem.message } = patchFailure ?? problem.failure;
     const { file, range } = locateRenderProblem(unit, problem);
     return {
       rule: problem.failure.isGuard ? releaseBlocked : buildFails,
@@ -47,9 +49,13 @@ export function listBuildFailures(
         : { verdict: "failsIf", detail: `${condition}: ${detail}`, severity: "warning" }),
       causeTexts: listCauseTexts(problem),
       identity: JSON.stringify([condition, withoutPositions(detail)]),
-      advice: formatNextStep(problem.nextStep ?? "Correct this and check again"),
+      advice: patchFailure?.advice ?? formatNextStep(problem.nextStep ?? "Correct this and check again"),
+      ...(patchFailure?.fixes && { fixes: patchFailure.fixes }),
       file,
-      range: range.end > range.start ? range : widenToLine(rendering.files.get(file) ?? "", range.start),
+      range:
+        range.end > range.start && patchFailure === undefined
+          ? range
+          : widenToLine(rendering.files.get(file) ?? "", range.start),
     };
   });
 }

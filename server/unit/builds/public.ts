@@ -22,4 +22,4 @@ export {
   locateObjectSource,
   mapLensesToSourceFile,
 } from "./sourceLocations.ts";
-export { createUnitFinding, listUnitFindings } from "./unitFindings.ts";
+export { createUnitFinding } from "./unitFindings.ts";

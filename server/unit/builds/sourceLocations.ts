@@ -16,6 +16,7 @@ import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { adviseOnDispute, findDispute } from "../../checks/resolutions/public.ts";
 import { invalidValues, namespaceMissing } from "../../checks/rules/public.ts";
+import { isWithin } from "../../io/files/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import {
   type FieldSource,
@@ -29,7 +30,7 @@ import { locateDocumentFindings } from "../analysis/locations.ts";
 import { locateFileAnchorKey } from "../analysis/removalFindings.ts";
 import type { DocumentCache } from "../openFiles/documentCache.ts";
 import { findDocumentAt, type OpenFile, type YamlDocument } from "../openFiles/openFile.ts";
-import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, PlanFinding, RelatedLocation, UnitFinding } from "../types/findings.ts";
 import type { LocatedLens } from "../types/session.ts";
 import type { UnitBuild } from "./builds.ts";
 import type { TracedFinding } from "./chartFindings.ts";
@@ -137,6 +138,19 @@ export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[]
   return chartLine === undefined
     ? []
     : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
+}
+
+/**
+ * Moves a finding in a closed file of the release's post-renderer to the top of `file`, since the edit that a patch
+ * hides is made there. Undefined for any other finding.
+ */
+export function relocatePatchFinding(build: UnitBuild, file: OpenFile, finding: UnitFinding): FileFinding | undefined {
+  const { file: homeFile, range, fixes: _, ...statement } = finding;
+  const folder = build.rendering.postRenderer?.folder;
+  if (folder === undefined || !isWithin(homeFile, folder) || finding.severity === "hint") return undefined;
+  if (build.findOpenFileUri(homeFile) !== undefined) return undefined;
+  const related = [toLocatedNote(build, { message: "the post-renderer is here", file: homeFile, range })];
+  return { ...statement, range: locateFileAnchorKey(file), related };
 }
 
 function toLocatedNote(

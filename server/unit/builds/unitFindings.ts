@@ -8,6 +8,8 @@ import type { UnitFinding } from "../types/findings.ts";
 import { listBuildFailures } from "./buildFailures.ts";
 import type { UnitBuild } from "./builds.ts";
 import { withClusterProblems } from "./clusterProblems.ts";
+import { listMovedIgnoreRules } from "./patches/movedIgnoreRules.ts";
+import { listStalePatches } from "./patches/stalePatches.ts";
 import { runPreflight } from "./preflight.ts";
 import { listHookFindings } from "./releaseHooks.ts";
 
@@ -24,7 +26,14 @@ const checkBuild: UnitCheck = (build, sources) =>
     readDeployerConfig(sources.live, build.file, build.deployer).decision,
   );
 const checkDeployer: UnitCheck = ({ deployerFindings = [] }) => deployerFindings;
-const unitChecks: readonly UnitCheck[] = [checkBuild, checkDeployer, runPreflight, listHookFindings];
+const unitChecks: readonly UnitCheck[] = [
+  checkBuild,
+  checkDeployer,
+  runPreflight,
+  listHookFindings,
+  listStalePatches,
+  listMovedIgnoreRules,
+];
 
 export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild): readonly UnitFinding[] {
   // For a unit that deploys to another cluster, skip the checks that need live objects.
@@ -38,10 +47,11 @@ export function listUnitFindings(sources: SnapshotDependencies, build: UnitBuild
  * ignore comment.
  */
 export function createUnitFinding(
-  { rule, file, ...statement }: UnitFindingDraft,
+  { rule, file, fixes = [], ...statement }: UnitFindingDraft,
   { levels, ignores }: Pick<Snapshot, "levels" | "ignores">,
   text = "",
 ): UnitFinding | undefined {
   const finding = createFindingUnlessSuppressed({ levels, ignores, text }, rule, { ...statement, path: [] });
-  return finding && { ...finding, file, related: [] };
+  const planFixes = fixes.map((fix) => ({ ...fix, preferred: false, file }));
+  return finding && { ...finding, file, related: [], ...(planFixes.length > 0 && { fixes: planFixes }) };
 }

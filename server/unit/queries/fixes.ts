@@ -1,6 +1,6 @@
 /** The quick fixes offered in an open file. */
 
-import type { Range } from "../../../shared/manifest/model.ts";
+import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
@@ -10,8 +10,9 @@ import type { FileFix } from "../types/findings.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
 import type { FixScope } from "./leaveFields.ts";
+import { selectHarmlessFixes } from "./resolutions/fixGate.ts";
 import { listSettlingFixes } from "./settlingFixes.ts";
-import { listFindingsInSameCluster, listShownFindings } from "./shownFindings.ts";
+import { listFindingsInSameCluster, listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
 
 export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly FileFix[]> {
   const { builds } = context;
@@ -19,8 +20,14 @@ export async function listQuickFixes(context: QueryContext, file: OpenFile, rang
   const fixes: FileFix[] = [];
   for (const build of [builds.getBuild(file), ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
     const scope = { context, file, build };
-    fixes.push(...listFixesInScope(scope, range), ...(await listSettlingFixes(scope, range)));
+    fixes.push(
+      ...(await selectHarmlessFixes(scope, listFixesInScope(scope, range))),
+      ...(await listSettlingFixes(scope, range)),
+    );
   }
+  for (const finding of listUnitFindingsIn(context, file))
+    if (rangesTouch(finding.range, range))
+      fixes.push(...(finding.fixes ?? []).map((fix) => ({ ...fix, findings: [], version })));
   if (file.version !== version) return [];
   const findings = listShownFindings(context, file);
   const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));

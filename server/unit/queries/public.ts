@@ -27,7 +27,7 @@ export {
   listRemarks,
   summarizeEffects,
 } from "./resolutions/resolutionText.ts";
-export { listShownFindings } from "./shownFindings.ts";
+export { listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
 export { needsDecision } from "./unowned/disputeChoices.ts";
 export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCluster.ts";
 export { describeOpenChoices } from "./unowned/unitRemoval.ts";

@@ -1,14 +1,16 @@
-/** The findings about objects that an open file shows. */
+/** The findings that an open file shows. */
 
 import { findForceDamage, findOpenConflict } from "../../checks/rules/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { listConflictingObjects, listObjectFindings } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
-import { listChartLineNotes, listFindingsFromFile } from "../builds/sourceLocations.ts";
+import { listChartLineNotes, listFindingsFromFile, relocatePatchFinding } from "../builds/sourceLocations.ts";
+import { listUnitFindings } from "../builds/unitFindings.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
+import { planRenderProblems } from "../plan/planBuild.ts";
 import { withSafeAdvice, wordFinding } from "../plan/toPlan.ts";
-import type { FileFinding, ObjectFinding } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, UnitFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import type { QueryContext } from "./context.ts";
 
@@ -71,4 +73,20 @@ export function listFindingsInSameCluster(
     .listAll()
     .filter((other) => clusters.includes(identifyCluster(other)) && builds.getBuild(other) === undefined)
     .flatMap((other) => listObjectFindings(analysis, other));
+}
+
+/** Lists the findings about whole units that a file shows. */
+export function listUnitFindingsIn(
+  { builds, sources }: QueryContext,
+  file: OpenFile,
+  decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
+): readonly (FileFinding & Pick<UnitFinding, "fixes">)[] {
+  const isInFile = (finding: UnitFinding): boolean => finding.file === file.path;
+  return builds.listUnits(file).flatMap(({ build, failed }) => {
+    if (build === undefined)
+      return failed === undefined ? [] : planRenderProblems(failed, file).findings.filter(isInFile);
+    return (decidedPlans?.get(build)?.findings ?? listUnitFindings(sources, build)).flatMap((finding) =>
+      isInFile(finding) ? finding : (relocatePatchFinding(build, file, finding) ?? []),
+    );
+  });
 }

@@ -1,0 +1,254 @@
+/** Reports the patches of a release's post-renderer that no longer do what they were written for. */
+
+import path from "node:path";
+import { equalValues, isSubsetOf } from "../../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
+import { listLeaves } from "../../../../shared/hunks/pairItems.ts";
+import { endOfLine } from "../../../../shared/manifest/lineIndex.ts";
+import { clipToFirstLine } from "../../../../shared/manifest/model.ts";
+import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { formatList, truncate } from "../../../../shared/util/text.ts";
+import { stalePatch } from "../../../checks/rules/public.ts";
+import { formatKindAndName, getPostRendererFiles } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { digestChartValues, hasUntestedPosition, type UnitFindingDraft } from "../../../repository/deployers/public.ts";
+import type {
+  OverriddenField,
+  PatchedChartObject,
+  Rendering,
+  RenderProblem,
+} from "../../../repository/render/public.ts";
+import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
+import type { UnitBuild } from "../builds.ts";
+import { findSameValue } from "../fixes/sameObject.ts";
+import { describeMove, findLiveObject, findMovedItem, nameKeys } from "./movedItems.ts";
+import { dropPatch, findTestedItems, keepPatch, repointPatch, type WrittenEntry } from "./patchFixes.ts";
+
+type Problem = Pick<UnitFindingDraft, "detail" | "advice" | "fixes" | "severity">;
+
+export function listStalePatches(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
+  const { rendering } = build;
+  if (rendering.postRenderer?.state !== "used") return listUnpassedPatches(build);
+  // While the user types, the entries are those of an earlier text.
+  if (rendering.hasPendingEdits) return [];
+  const findings = listWrittenEntries(rendering).flatMap((written) => {
+    const { file, text, entry } = written;
+    const problems = [
+      ...findMissingTarget(rendering, written),
+      ...entry.objects.flatMap((patched) =>
+        findOtherItem(written, patched, () => findLiveObject(build, sources, patched.object.value)),
+      ),
+    ];
+    return (problems.length > 0 ? problems : findHiddenChange(rendering, written)).map(
+      (problem): UnitFindingDraft => ({
+        rule: stalePatch,
+        verdict: "note",
+        // Without its stored values, the chart may render other objects than the upgrade does.
+        ...(rendering.storedValues === "unread" && { severity: "information" }),
+        ...problem,
+        file,
+        range: clipToFirstLine(text, entry.range),
+      }),
+    );
+  });
+  return [...findCrlfScript(rendering), ...listRereadValues(build, sources), ...findings];
+}
+
+function listWrittenEntries({ postRenderer, files }: Rendering): readonly WrittenEntry[] {
+  const file = getPostRendererFiles(postRenderer?.folder ?? "").patches;
+  return (postRenderer?.entries ?? []).map((entry) => ({ file, text: files.get(file) ?? "", entry }));
+}
+
+function listUnpassedPatches({ rendering: { postRenderer }, unit, name }: UnitBuild): readonly UnitFindingDraft[] {
+  const names = (postRenderer?.entries ?? []).flatMap(({ objects }) =>
+    objects.map(({ before }) => formatKindAndName(before)),
+  );
+  if (postRenderer === undefined || names.length === 0) return [];
+  const folder = path.basename(postRenderer.folder);
+  return [
+    {
+      rule: stalePatch,
+      verdict: "note",
+      unitName: name,
+      detail: `The upgrade lacks its post-renderer, so the patches for ${formatList([...new Set(names)])} are not applied`,
+      advice: `Pass ${postRenderer.option}. To give the patches up, delete ${folder}`,
+      ...unit.declaredAt,
+    },
+  ];
+}
+
+function findCrlfScript({ postRenderer, files }: Rendering): readonly UnitFindingDraft[] {
+  const file = getPostRendererFiles(postRenderer?.folder ?? "").script;
+  const text = files.get(file) ?? "";
+  if (!text.includes("\r\n")) return [];
+  return [
+    {
+      rule: stalePatch,
+      verdict: "note",
+      detail: "This script has CRLF line ends, so an upgrade from this checkout fails",
+      advice: 'Put "* text eol=lf" into a .gitattributes beside it, then delete the script and check it out again',
+      file,
+      range: { start: 0, end: endOfLine(text, 0) },
+    },
+  ];
+}
+
+/** Reports the unquoted values that kustomize changes, until the cluster has them in that form. */
+function listRereadValues(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
+  const { objects, postRenderer, files } = build.rendering;
+  const names = objects.flatMap(({ value, rereadScalars = [] }) => {
+    const live = rereadScalars.length === 0 ? undefined : findLiveObject(build, sources, value);
+    return rereadScalars
+      .filter(
+        (scalar) =>
+          valueAtKeyPath(value, scalar.keys) === scalar.value && valueAtKeyPath(live, scalar.keys) !== scalar.value,
+      )
+      .map(({ keys }) => `${nameKeys(value, keys)} of ${formatKindAndName(value)}`);
+  });
+  if (names.length === 0) return [];
+  const file = getPostRendererFiles(postRenderer?.folder ?? "").patches;
+  return [
+    {
+      rule: stalePatch,
+      verdict: "note",
+      detail: `The post-renderer also changes ${formatList(names)}: kustomize reads an unquoted date as a time, and yes or no as text`,
+      advice: "Have the chart quote the date or print true or false, or give the post-renderer up",
+      file,
+      range: { start: 0, end: endOfLine(files.get(file) ?? "", 0) },
+    },
+  ];
+}
+
+function findMissingTarget({ leftOut = [] }: Rendering, written: WrittenEntry): readonly Problem[] {
+  const { objects, target } = written.entry;
+  if (objects.length > 0 || leftOut.length > 0) return [];
+  const name = ["kind", "name"].flatMap((key) => stringAt(target, key)?.replaceAll("\\", "") ?? []).join(" ");
+  return [
+    {
+      detail: `This patch matches nothing: the chart renders no ${truncate(name, 100) || "such object"}`,
+      advice: "If the object has a new name, correct the target. Otherwise drop the patch",
+      fixes: dropPatch(written),
+    },
+  ];
+}
+
+/** The live object shows where a patch without a test landed at the last upgrade. */
+function findOtherItem(
+  written: WrittenEntry,
+  patched: PatchedChartObject,
+  readLive: () => Value | undefined,
+): readonly Problem[] {
+  const { before } = patched;
+  const fields = patched.fields.filter((field) => hasUntestedPosition(written.entry, field));
+  const live = fields.length === 0 ? undefined : readLive();
+  if (live === undefined) return [];
+  const misplaced = fields.flatMap((field) => {
+    const move = findMovedItem(before, live, field.isInsertion ? field.keys.slice(0, -1) : field.keys);
+    return move !== undefined && hasEffectOf(live, field) ? { field, move } : [];
+  });
+  const [first] = misplaced;
+  if (first === undefined) return [];
+  const moves = [
+    ...new Map(misplaced.map(({ move }) => [toJsonPointer([...move.listKeys, move.from]), move])).values(),
+  ];
+  return [
+    {
+      detail: `This patch now changes another item of ${formatKindAndName(before)}: ${describeMove(before, first.move)}`,
+      advice: `Write ${first.move.to} for ${first.move.from} in its path, or drop the patch`,
+      fixes: [
+        ...repointPatch(written, patched, moves),
+        ...dropPatch(
+          written,
+          misplaced.map(({ field }) => field),
+        ),
+      ],
+    },
+  ];
+}
+
+function hasEffectOf(live: Value, { keys, isInsertion, patchValue }: OverriddenField): boolean {
+  if (patchValue === undefined) return valueAtKeyPath(live, keys) === undefined;
+  const candidates = isInsertion ? listAt(valueAtKeyPath(live, keys.slice(0, -1))) : [valueAtKeyPath(live, keys)];
+  return candidates.some((candidate) => isSubsetOf(patchValue, candidate));
+}
+
+function findHiddenChange(rendering: Rendering, written: WrittenEntry): readonly Problem[] {
+  const { objects, recordedDigest } = written.entry;
+  const overriding = objects.flatMap((patched) =>
+    patched.fields.filter((field) => overridesKnownValue(patched, field)).map((field) => ({ patched, field })),
+  );
+  const report = (subject: string, selected: typeof overriding): Problem => {
+    const names = selected.map(
+      ({ patched: { before }, field }) => `${nameKeys(before, field.keys)} of ${formatKindAndName(before)}`,
+    );
+    return {
+      detail: `This patch overrides ${formatList(names)}, so ${subject}`,
+      advice: "Drop the patch and run resolve again, or keep it with the quick fix",
+      fixes: [
+        ...dropPatch(
+          written,
+          selected.map(({ field }) => field),
+        ),
+        ...keepPatch(written),
+      ],
+    };
+  };
+  if (overriding.length === 0) return [];
+  if (recordedDigest !== undefined)
+    return recordedDigest === digestChartValues(objects.flatMap(({ fields }) => fields))
+      ? []
+      : [report("a change of the chart or of your values does not arrive", overriding)];
+  const defaults = rendering.postRenderer?.defaultObjects;
+  const hiding = overriding.filter(
+    ({ patched, field }) =>
+      defaults !== undefined && hidesOwnValue(field, findSameValue(defaults, patched.object.value)),
+  );
+  return hiding.length > 0
+    ? [report("what your values set there does not arrive", hiding)]
+    : [{ ...report("a later change there would not be reported", overriding), severity: "hint" }];
+}
+
+/** A random value, or one that only the upgrade knows, differs between any two renderings. */
+function overridesKnownValue(
+  { object }: PatchedChartObject,
+  { keys, isInsertion, chartValue, patchValue }: OverriddenField,
+): boolean {
+  const pointer = `${toJsonPointer(keys)}/`;
+  const isUnknown = (object.unknownInputs ?? [])
+    .flatMap(({ fields }) => fields)
+    .some((field) => pointer.startsWith(`${field}/`) || field.startsWith(pointer));
+  return !isInsertion && !isUnknown && !equalValues(chartValue ?? null, patchValue ?? null);
+}
+
+/** Whether the user's values add or remove something in the field that the patch then takes back. */
+function hidesOwnValue({ keys, chartValue, patchValue }: OverriddenField, defaultObject: Value | undefined): boolean {
+  if (patchValue === undefined || defaultObject === undefined) return false;
+  const [byDefault, withValues, patched] = [valueAtKeyPath(defaultObject, keys), chartValue, patchValue].map(
+    (value) => new Set(isMultiLineText(value) ? value.split("\n") : value === undefined ? [] : listLeaves(value)),
+  ) as [Set<string>, Set<string>, Set<string>];
+  return (
+    [...withValues].some((part) => !byDefault.has(part) && !patched.has(part)) ||
+    [...byDefault].some((part) => !withValues.has(part) && patched.has(part))
+  );
+}
+
+/** Words the failure of a build that a patch causes, and lists its fixes. Undefined for any other problem. */
+export function explainPatchFailure({ rendering }: RenderedUnit, problem: RenderProblem): Problem | undefined {
+  const written = listWrittenEntries(rendering).find(
+    ({ file, entry }) => file === problem.file && entry.range.start === problem.range.start,
+  );
+  const patched = written?.entry.objects.find(({ failedOperation }) => failedOperation !== undefined);
+  if (written === undefined || patched === undefined) return undefined;
+  const moves = findTestedItems(written.entry, patched);
+  const [move] = moves;
+  const repairs = move === undefined ? [] : repointPatch(written, patched, moves);
+  if (move === undefined || repairs.length === 0)
+    return { detail: problem.message, advice: "Drop the patch, and run resolve again", fixes: dropPatch(written) };
+  return {
+    detail: `${problem.message}: ${describeMove(patched.before, move)}`,
+    advice: `Write ${move.to} for ${move.from} in its paths, or drop the patch`,
+    fixes: [...repairs, ...dropPatch(written)],
+  };
+}
