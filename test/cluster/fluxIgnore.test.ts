@@ -4,8 +4,11 @@
  */
 import { describe, expect, inject, test } from "vitest";
 import { parse } from "yaml";
+import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { folderWith } from "../support/folder.ts";
 import { findingsFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
+import { openInSession } from "./editorSession.ts";
 import { playWrite, readLive } from "./play.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -66,6 +69,39 @@ describe("Kustomization options", () => {
     expect(((await live(manifest)) as { readonly spec?: object }).spec).toMatchObject({
       selector: { app: "web", hash: "a" },
     });
+  });
+
+  test("holds a position, so a new first item gets the live value of the old one", async () => {
+    const print = (containers: string): string =>
+      `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: flux-moved, namespace: default}\nspec: {selector: {matchLabels: {a: b}}, template: {metadata: {labels: {a: b}}, spec: {containers: [${containers}]}}}\n`;
+    const web = "{name: web, image: web-1}";
+    const spec = { ignore: [{ paths: ["/spec/template/spec/containers/0/image"] }] };
+    await flux(print(web), spec);
+    const newImage = "spec: {template: {spec: {containers: [{name: web, image: web-2}]}}}";
+    await playWrite(cluster, { by: "keel", merge: newImage }, parse(print(web)));
+    const changed = print(`{name: proxy, image: proxy-1}, ${web}`);
+    expect(await findings(changed, spec)).toEqual([
+      expect.stringContaining("containers[proxy].image gets the live value of containers[web].image"),
+      expect.stringContaining("takes-over: Apply will overwrite containers[web].image"),
+    ]);
+
+    const declaration = `apiVersion: ${key}/v1\nkind: Kustomization\nmetadata: {name: apps, namespace: flux-system}\nspec:\n  path: ./app\n  sourceRef: {kind: GitRepository, name: flux-system}\n`;
+    const text = `${declaration}  ignore:\n    - paths: [${spec.ignore[0]?.paths}]\n`;
+    const { root } = folderWith({ "clusters/apps.yaml": text, "app/web.yaml": changed });
+    const opened = await openInSession(root, "clusters/apps.yaml", cluster.kubeconfig, {
+      KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
+    });
+    expect(opened.findings.find(({ code }) => code === "unmatched-ignore-rule")?.message).toContain(
+      "containers[web] has moved from position 0 to 1",
+    );
+    expect(opened.fixes.map(({ edits }) => applyEdits(text, edits))).toEqual([declaration]);
+
+    await flux(changed, spec);
+    const containers = [
+      { name: "proxy", image: "web-2" },
+      { name: "web", image: "web-1" },
+    ];
+    expect(await live(changed)).toMatchObject({ spec: { template: { spec: { containers } } } });
   });
 
   test.each([

@@ -1,18 +1,9 @@
-/**
- * `resolve` writes a post-renderer for a field that no value of a packed chart can change. The real Helm 3 and 4 then
- * keep the field over two upgrades, and `check` follows them.
- */
-import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, inject, onTestFinished, test } from "vitest";
-import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
-import { openSession } from "../../server/editor/session/openSession.ts";
+import { describe, expect, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { cli } from "../support/cli.ts";
-import { folderWith } from "../support/folder.ts";
-import { createSourceEnvironment } from "../support/remoteSources.ts";
-import { runProgram } from "./runProgram.ts";
+import { clean, commit, flags, folder, type HelmName, installPackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 
 const cluster = sharedServer();
@@ -45,56 +36,13 @@ spec:
 `,
 };
 
-const folder = "queue-prod-post-renderer";
-const flags = `--post-renderer=sh --post-renderer-args=${folder}/post-render.sh`;
 const fillCertificate = `kubectl patch secret serving --field-manager queue -p '{"data":{"server.crt":"Y2VydA==","server.key":"a2V5"}}'`;
 const editSetting = (key: string, value: string): string =>
   `kubectl patch configmap settings --field-manager kubectl-edit -p '{"data":{"${key}":"${value}"}}'`;
 const readSetting = (key: string): string => `kubectl get configmap settings -o jsonpath={.data.${key}}`;
-const commit = "git add -A && git -c user.name=test -c user.email=test@example.test commit -qm change";
 
-async function installRelease(helm: "helm3" | "helm4", extraTemplates: typeof templates = {}) {
-  const { root, write } = folderWith({
-    "prod.yaml": "team: books\n",
-    "queue/Chart.yaml": "apiVersion: v2\nname: queue\nversion: 1.0.0\n",
-  });
-  for (const [name, text] of Object.entries({ ...templates, ...extraTemplates }))
-    write(`queue/templates/${name}`, text);
-  const namespace = `patched-${randomUUID().slice(0, 8)}`;
-  const home = folderWith({ kubeconfig: readFileSync(cluster.kubeconfig, "utf8") }).root;
-  const kubeconfig = path.join(home, "kubeconfig");
-  symlinkSync(path.join(inject("deployers"), helm), path.join(home, "helm"));
-  symlinkSync(cluster.kubectlPath, path.join(home, "kubectl"));
-  const environment = { HOME: home, KUBECONFIG: kubeconfig, PATH: `${home}${path.delimiter}${process.env.PATH}` };
-  async function shell(line: string): Promise<string> {
-    const { code, stdout, stderr } = await runProgram("sh", ["-c", line], { folder: root, environment });
-    if (code !== 0) throw new Error(`${line}: ${stderr}`);
-    return stdout;
-  }
-  const upgrade = (options: string): Promise<string> =>
-    shell(`helm upgrade --install queue queue-1.0.0.tgz -f prod.yaml --create-namespace ${options}`);
-  await shell(`kubectl config set-context --current --namespace ${namespace} && helm package queue && rm -r queue`);
-  await shell(`git init -q -b main && ${commit}`);
-  await upgrade("");
-  const variables = {
-    ...createSourceEnvironment(path.join(home, "helm")),
-    KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath,
-  };
-  const run = (line: string) =>
-    cli(`${line} --kubeconfig ${kubeconfig}`, { cwd: root, client: createCluster(), variables });
-  return {
-    ...{ root, namespace, kubeconfig, variables, write, shell, upgrade, run },
-    read: (file: string): string => readFileSync(path.join(root, file), "utf8"),
-    runOnChart: (line: string) => run(`${line} --helm queue-1.0.0.tgz --release queue --values prod.yaml`),
-    /** Runs the commands of a `resolve` as they are printed, and returns the flags that it asks for. */
-    async followSteps(output: string): Promise<string> {
-      for (const [, line = ""] of output.matchAll(/^ {2}\d\. .*, run: (.*)$/gm)) await shell(line);
-      return /with (--post-renderer\S+ \S+) from now on/.exec(output)?.[1] ?? "";
-    },
-  };
-}
-
-const clean = { code: 0, stdout: expect.not.stringMatching(/error|warning|not checked/) };
+const installRelease = (helm: HelmName, extraTemplates: typeof templates = {}) =>
+  installPackedRelease(cluster, helm, { templates: { ...templates, ...extraTemplates } });
 
 test("the flags are given while another conflict is open, so forcing that keeps the keys", { timeout }, async () => {
   const { shell, upgrade, runOnChart, followSteps } = await installRelease("helm4");
@@ -158,7 +106,7 @@ test("Helm 4 leaves a Secret's keys to its controller", { timeout }, async () =>
 
   const withoutFlags = await runOnChart("check");
   expect(withoutFlags.code).toBe(1);
-  expect(withoutFlags.stdout + withoutFlags.stderr).toContain(`since the upgrade lacks ${flags}`);
+  expect(withoutFlags.stdout + withoutFlags.stderr).toContain(`Pass ${flags}`);
   await expect(upgrade("")).rejects.toThrow("conflict");
 
   await upgrade(`${flags} -n ${namespace}-new`);
@@ -166,7 +114,7 @@ test("Helm 4 leaves a Secret's keys to its controller", { timeout }, async () =>
 });
 
 describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
-  test("keeps edits by hand, and later choices extend the patch", { timeout }, async () => {
+  test("keeps edits by hand, and later choices add patches", { timeout }, async () => {
     const { shell, upgrade, runOnChart, followSteps, read, namespace } = await installRelease(helm);
     await shell(`${editSetting("mode", "other")} && kubectl set image deploy/worker app=example.test/queue:1.1`);
     const first = await runOnChart("resolve --choose mode=take-theirs --choose image=take-theirs --write");
@@ -184,7 +132,7 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       read(`${folder}/patches.yaml`)
         .match(/kind: \w+/g)
         ?.sort(),
-    ).toEqual(["kind: ConfigMap", "kind: Deployment"]);
+    ).toEqual(["kind: ConfigMap", "kind: ConfigMap", "kind: Deployment"]);
     expect((await runOnChart(`diff --base main ${flags}`)).stdout).toMatch(/^\+ +level: debug$/m);
     await upgrade(flags);
     expect(await shell(`${readSetting("mode")} && ${readSetting("level")}`)).toBe("otherdebug");
@@ -238,23 +186,20 @@ test("Helm 3 leaves a controller's request after one deletion, which is not reco
   expect(await shell(readRequests)).toBe('{"cpu":"80m","memory":"1Gi"}');
 });
 
-test.each([
-  ["helm4", "one"],
-  ["helm3", "one\n"],
-] as const)("%s and the line break of a text that ends its template", { timeout }, async (helm, expected) => {
+test("no patch is offered where Helm 4 would drop the line break of a text", { timeout }, async () => {
   const printText = (name: string): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  text: |\n    one`;
-  const { shell, upgrade, runOnChart, followSteps } = await installRelease(helm, {
-    "open.yaml": printText("open"),
-    "kept.yaml": `${printText("kept").replace("|", "|+")}\n`,
-    "closed.yaml": `${printText("closed")}\n`,
-  });
+  const texts = { "open.yaml": printText("open"), "closed.yaml": `${printText("closed")}\n` };
+  const helm4 = await installRelease("helm4", texts);
+  await helm4.shell(editSetting("mode", "other"));
+  expect((await helm4.runOnChart("resolve --choose mode=take-theirs")).stderr).toContain(
+    "a post-renderer would also change data.text of ConfigMap open",
+  );
+
+  const { shell, upgrade, runOnChart, followSteps } = await installRelease("helm3", texts);
   await shell(editSetting("mode", "other"));
-  const { stdout } = await runOnChart("resolve --choose mode=take-theirs --write");
-  expect(/Changes data\.text.*ConfigMap \S*open/.test(stdout), stdout).toBe(helm === "helm4");
-  await upgrade(await followSteps(stdout));
-  expect(await shell("kubectl get configmap open -o jsonpath={.data.text}")).toBe(expected);
-  expect(await shell("kubectl get configmap closed -o jsonpath={.data.text}")).toBe("one\n");
+  await upgrade(await followSteps((await runOnChart("resolve --choose mode=take-theirs --write")).stdout));
+  expect(await shell("kubectl get configmap open -o jsonpath={.data.text}")).toBe("one\n");
   expect((await runOnChart(`diff --read-release ${flags}`)).stdout).not.toContain("text:");
 });
 
@@ -303,35 +248,16 @@ test("a helmfile gets the setting", { timeout }, async () => {
   await shell(commit);
   expect(await run("check -R -f .")).toMatchObject(clean);
   write(`${folder}/patches.yaml`, read(`${folder}/patches.yaml`).replace("/data/server.key", "/data/missing"));
-  expect(await run("check --base main -R -f .")).toMatchObject({ code: 1, stdout: expect.stringContaining("missing") });
+  expect(await run("check --base main -R -f .")).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("no longer finds its place"),
+  });
 });
 
 test("the editor applies the post-renderer beside a release's values", { timeout }, async () => {
-  const { root, shell, runOnChart, write, namespace, kubeconfig, variables } = await installRelease("helm4");
-  write(
-    "store/Chart.yaml",
-    "apiVersion: v2\nname: store\nversion: 1.0.0\ndependencies:\n- {name: queue, version: 1.0.0}\n",
-  );
-  await shell("mkdir store/charts && cp queue-1.0.0.tgz store/charts");
-  write(
-    ".field-ownership.yaml",
-    `paths:\n- {path: store/**, values: [prod.yaml], release: queue, namespace: ${namespace}}\n`,
-  );
+  const { root, shell, runOnChart, openInEditor } = await installRelease("helm4");
   async function listErrors(): Promise<readonly string[]> {
-    const session = openSession({
-      settings: readSettings({ cluster: { connect: "auto", kubeconfig } }),
-      disk: { roots: [root], liveGlobs: [] },
-      catalog: { env: variables },
-      cluster: async () => createCluster(),
-      ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
-    });
-    onTestFinished(() => session.dispose());
-    const file = path.join(root, "store/Chart.yaml");
-    session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
-    session.setVisible([file]);
-    await session.getDiagnostics(file);
-    await session.waitForLiveReads(file);
-    const findings = await session.getDiagnostics(file);
+    const { findings } = await openInEditor("store/Chart.yaml");
     return findings.filter(({ severity }) => severity === "error").map(({ message }) => message);
   }
   await shell(editSetting("mode", "other"));

@@ -7,17 +7,18 @@ import { isAboutSafety, isInSample, isShortRun } from "./shortRun.ts";
  * of data safety, Secret values and hostile input are never listed.
  */
 const filesByStride: Readonly<Record<number, string>> = {
-  2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/chartResolutions cluster/charts cluster/clientSideAdvice
+  2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/clientSideAdvice
       cluster/commandLine cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes
       cluster/refusals cluster/remoteCharts cluster/renderErrors`,
-  3: `cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
+  3: `cluster/chartResolutions cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
       cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
       server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase
       server/checks/fixes/sequences.property server/cli/refusals server/editor/lsp/oneAnswer server/unit/plan/samePlan`,
   4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
       cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages
       server/cli/argoSync server/commit/changes/changedFiles server/editor/lsp/changes`,
-  5: "cluster/chartCrds cluster/helmfileServerSide server/checks/fixes/fixes.property",
+  5: `cluster/chartCrds cluster/helmfileServerSide cluster/stalePatches cluster/valueCures
+      server/checks/fixes/fixes.property`,
   8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
   10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
 };

@@ -4,7 +4,19 @@
  */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { git, inTheme, open, readFromDisk, runInShell, statusItem, workspaceFile, writeFile } from "./editor.ts";
+import {
+  chooseQuickFix,
+  findings,
+  git,
+  inTheme,
+  open,
+  openHover,
+  readFromDisk,
+  runInShell,
+  statusItem,
+  workspaceFile,
+  writeFile,
+} from "./editor.ts";
 import { hides, measureInWebView, picture, press, shows, showsInWebView, sizeWindow, textsInWebView } from "./page.ts";
 import { lens } from "./preview.ts";
 import {
@@ -226,5 +238,39 @@ export const conflictReviewSteps: Tests = {
     assert.equal(live, '{"server.crt":"Y2VydA=="} {"mode":"fixed"}');
     await executeCommand("workbench.action.closeAllEditors");
     await vscode.workspace.fs.delete(workspaceFile("queue"), { recursive: true });
+  },
+
+  "a patch that hides an edit of the values is reported at its line, and a quick fix drops it": async () => {
+    await writeFile("cache/chart/Chart.yaml", "apiVersion: v2\nname: cache\nversion: 1.0.0\n");
+    await writeFile(
+      "cache/chart/templates/settings.yaml",
+      "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: cache\ndata:\n  conf: |\n    mode fixed\n    size {{ .Values.size }}\n",
+    );
+    await writeFile("cache/prod.yaml", "size: 1\n");
+    await runInShell("helm package chart && rm -r chart && helm install cache cache-1.0.0.tgz -f prod.yaml", "cache");
+    await writeFile(
+      "cache/.field-ownership.yaml",
+      "paths:\n- {path: prod.yaml, release: cache, namespace: default, chart: cache-1.0.0.tgz, values: prod.yaml}\n",
+    );
+    await patch("configmap/cache", "kubectl-edit", { op: "add", path: "/data/conf", value: "mode edited\nsize 1\n" });
+    await open("cache/prod.yaml");
+    await shows(statusItem, "1 ");
+    await executeCommand("fieldOwnership.removeUnownedFields");
+    await chooseInReview("conf", "Take theirs");
+    await showsInReview("override the chart and your values from now on");
+    await picture("post-renderer-pins");
+    await runInShell(`export HELM_DATA_HOME="$PWD/cache/.helm"; ${await acceptReviewAndCopy("and copy the command")}`);
+    await executeCommand("workbench.action.closeAllEditors");
+    await writeFile("cache/prod.yaml", "size: 2\n");
+    const document = await open("cache/cache-prod-post-renderer/patches.yaml");
+    await eventually("the finding", () =>
+      findings(document).some(({ message }) => message.includes("does not arrive")),
+    );
+    await openHover(document, "target", "does not arrive");
+    await picture("post-renderer-stale");
+    await chooseQuickFix(document, "target", "Drop the patch", "post-renderer-fixes");
+    await eventually("the patch to go", () => !document.getText().includes("mode edited"));
+    await executeCommand("workbench.action.revertAndCloseActiveEditor");
+    await vscode.workspace.fs.delete(workspaceFile("cache"), { recursive: true });
   },
 };

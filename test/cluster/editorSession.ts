@@ -1,0 +1,38 @@
+/** Opens one file of a folder in the editor's session, against a real cluster. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { onTestFinished } from "vitest";
+import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
+import { openSession } from "../../server/editor/session/openSession.ts";
+import { createCluster } from "../../server/io/cluster/cluster.ts";
+import type { FileFinding, FileFix } from "../../server/unit/types/public.ts";
+
+export interface OpenedFile {
+  readonly findings: readonly FileFinding[];
+  /** The quick fixes at each finding. */
+  readonly fixes: readonly FileFix[];
+}
+
+export async function openInSession(
+  root: string,
+  name: string,
+  kubeconfig: string,
+  env: NodeJS.ProcessEnv,
+): Promise<OpenedFile> {
+  const session = openSession({
+    settings: readSettings({ cluster: { connect: "auto", kubeconfig } }),
+    disk: { roots: [root], liveGlobs: [] },
+    catalog: { env },
+    cluster: async () => createCluster(),
+    ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+  });
+  onTestFinished(() => session.dispose());
+  const file = path.join(root, name);
+  session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });
+  session.setVisible([file]);
+  await session.getDiagnostics(file);
+  await session.waitForLiveReads(file);
+  const findings = await session.getDiagnostics(file);
+  const fixes = await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)));
+  return { findings, fixes: fixes.flat() };
+}

@@ -1,0 +1,205 @@
+/**
+ * What becomes of a post-renderer's patch at the next change. With the real Helm, that change arrives or `check` reports
+ * it first, and the patch lands on no other item.
+ */
+import { cpSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, test } from "vitest";
+import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { emptyPostRendererPatches } from "../../shared/manifest/postRendererTexts.ts";
+import { clean, commit, flags, folder, installPackedRelease } from "./packedRelease.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const timeout = 240_000;
+const patchesFile = `${folder}/patches.yaml`;
+
+const printRole = (...resources: string[]): string =>
+  `apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata:\n  name: queue\nrules:\n${resources.map((name) => `  - {apiGroups: [""], resources: [${name}], verbs: [get]}\n`).join("")}`;
+const printWorker = (...variables: string[]): string => `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: worker
+spec:
+  selector:
+    matchLabels: {app: worker}
+  template:
+    metadata:
+      labels: {app: worker}
+    spec:
+      containers:
+        - name: app
+          image: example.test/queue:1.0
+          env:
+${variables.map((name) => `            - {name: ${name}, value: slow}\n`).join("")}`;
+const printSettings = (name: string, firstLine = "level: info"): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  app.yaml: |\n    ${firstLine}\n    tls: {{ default false .Values.tls }}\n`;
+
+const grantDeletion = `kubectl patch role queue --type json -p '[{"op":"add","path":"/rules/0/verbs/-","value":"delete"}]'`;
+const editLevel = `kubectl patch configmap web -p '{"data":{"app.yaml":"level: debug\\ntls: false\\n"}}'`;
+const readRules = `kubectl get role queue -o 'jsonpath={range .rules[*]}{.resources[0]}={.verbs[*]};{end}'`;
+
+async function install(text: string, disturbance: string) {
+  const release = await installPackedRelease(cluster, "helm4", { templates: { "all.yaml": text } });
+  await release.shell(disturbance);
+  return {
+    ...release,
+    check: () => release.runOnChart(`check --read-release ${flags}`),
+    /** Chooses a quick fix in patches.yaml. */
+    async fix(title: string): Promise<void> {
+      const { fixes } = await release.openInEditor(patchesFile);
+      const fix = fixes.find((candidate) => candidate.title.startsWith(title));
+      expect(fix, fixes.map((other) => other.title).join()).toBeDefined();
+      release.write(patchesFile, applyEdits(release.read(patchesFile), fix?.edits ?? []));
+    },
+  };
+}
+
+/** Keeps the disturbance with a patch that `resolve` writes, and deploys that. */
+async function installPatched(text: string, disturbance: string, field: string) {
+  const release = await install(text, disturbance);
+  const { stdout, stderr } = await release.runOnChart(`resolve --choose ${field}=take-theirs --write`);
+  expect(await release.followSteps(stdout), stderr).toBe(flags);
+  await release.upgrade(flags);
+  await release.shell(commit);
+  expect(await release.check()).toMatchObject(clean);
+  return release;
+}
+
+/** Like `installPatched`, with the files that version 0.5.0 wrote. */
+async function installPatchedBefore(text: string, disturbance: string, patches?: string) {
+  const release = await install(text, disturbance);
+  const sample = path.join(import.meta.dirname, "../data/formatV1/postRenderer");
+  cpSync(sample, path.join(release.root, folder), { recursive: true });
+  if (patches !== undefined) release.write(patchesFile, emptyPostRendererPatches + patches);
+  await release.shell(`helm plugin install ${folder}/sh-plugin && ${commit}`);
+  await release.upgrade(flags);
+  expect(await release.check()).toMatchObject(clean);
+  return release;
+}
+
+describe("a new first item", () => {
+  test("of a keyed list does not disturb the patch", { timeout }, async () => {
+    const release = await installPatched(printWorker("MODE"), "kubectl set env deploy/worker MODE=fast", "value");
+    await release.pack({ "all.yaml": printWorker("TZ", "MODE") });
+    expect(await release.check()).toMatchObject(clean);
+    await release.upgrade(flags);
+    const variables = await release.shell("kubectl set env deploy/worker --list");
+    expect(variables.split("\n")).toEqual(expect.arrayContaining(["TZ=slow", "MODE=fast"]));
+  });
+
+  test("fails the upgrade if the patch needs a position, until the fix repairs it", { timeout }, async () => {
+    const release = await installPatched(printRole("configmaps"), grantDeletion, "rules");
+    await release.pack({ "all.yaml": printRole("secrets", "configmaps") });
+    expect((await release.check()).stdout).toMatch(/patches.yaml:3:3: error: .* has moved from position 0 to 1/);
+    await expect(release.upgrade(`${flags} --force-conflicts`)).rejects.toThrow("plugin");
+    await release.fix("Point the patch");
+    await release.upgrade(`${flags} --force-conflicts`);
+    expect(await release.shell(readRules)).toBe("secrets=get;configmaps=get delete;");
+  });
+
+  test("is reported for a patch of 0.5.0 without a test, and force is not recommended", { timeout }, async () => {
+    const patch =
+      "- target: {kind: Role, name: queue}\n  patch: |-\n    - op: add\n      path: /rules/0/verbs/-\n      value: delete\n";
+    const release = await installPatchedBefore(printRole("configmaps"), grantDeletion, patch);
+    await release.pack({ "all.yaml": printRole("secrets", "configmaps") });
+    expect((await release.check()).stdout).toContain("This patch now changes another item of Role queue");
+    expect((await release.runOnChart(`resolve --yes --read-release ${flags}`)).code).toBe(1);
+    await release.fix("Point the patch");
+    await release.upgrade(`${flags} --force-conflicts`);
+    expect(await release.shell(readRules)).toBe("secrets=get;configmaps=get delete;");
+  });
+});
+
+describe("a change that the patch hides", () => {
+  test("is reported whether it is the chart's or the user's, until the patch is kept", { timeout }, async () => {
+    const release = await installPatched(printSettings("web"), editLevel, "app.yaml");
+    const warning = /patches.yaml:3:3: warning: This patch overrides data.app.yaml of ConfigMap web/;
+    expect((await release.runOnChart(`check ${flags} --set tls=true`)).stdout).toMatch(warning);
+    await release.pack({ "all.yaml": printSettings("web", "level: warn") });
+    expect((await release.check()).stdout).toMatch(warning);
+    expect((await release.openInEditor("prod.yaml")).findings).toMatchObject([
+      { code: "stale-patch", related: [{ uri: expect.stringContaining(patchesFile) }] },
+    ]);
+    await release.fix("Keep the patch");
+    expect(await release.check()).toMatchObject(clean);
+  });
+
+  test("is reported for a patch of 0.5.0, and arrives once that is dropped", { timeout }, async () => {
+    const release = await installPatchedBefore(printSettings("web"), editLevel);
+    // The editor's test release has the chart as a dependency.
+    release.write("prod.yaml", "tls: true\nqueue: {tls: true}\n");
+    expect((await release.check()).stdout).toContain("what your values set there does not arrive [stale-patch]");
+    await release.fix("Drop the patch");
+    await release.upgrade(`${flags} --force-conflicts`);
+    expect(await release.shell("kubectl get configmap web -o jsonpath={.data}")).toContain("tls: true");
+  });
+});
+
+test("a patch whose object is renamed matches nothing", { timeout }, async () => {
+  const release = await installPatched(printSettings("web"), editLevel, "app.yaml");
+  await release.pack({ "all.yaml": printSettings("web-settings") });
+  expect((await release.check()).stdout).toContain("This patch matches nothing: the chart renders no ConfigMap web");
+  await release.fix("Drop the patch");
+  expect((await release.check()).stdout).not.toContain("stale-patch");
+});
+
+test("a patch says whose change it keeps, and is never chosen unasked", { timeout }, async () => {
+  const inject = `kubectl patch role queue --field-manager queue-operator --type json -p '[{"op":"add","path":"/rules/0/verbs/-","value":"list"}]'`;
+  const { runOnChart, read, shell } = await install(printRole("configmaps"), inject);
+  const { code, stdout } = await runOnChart("resolve --read-release --yes --write");
+  expect(code).toBe(1);
+  expect(stdout).toContain("Take theirs: override the chart and your values from now on: write");
+  expect(await shell("git status --porcelain")).toBe("");
+  await runOnChart("resolve --choose rules=take-theirs --write");
+  expect(read(patchesFile)).toMatch(/# Keeps a change by queue-operator, since \d{4}-\d\d-\d\d\./);
+});
+
+test("forgotten flags are answered with the flags", { timeout }, async () => {
+  const { runOnChart, followSteps } = await installPatched(printSettings("web"), editLevel, "app.yaml");
+  const report = (await runOnChart("check --read-release")).stdout;
+  expect(report).toContain(`A patch keeps the live value. Pass ${flags}`);
+  const { code, stdout } = await runOnChart("resolve --read-release --yes");
+  expect(code).toBe(0);
+  expect(await followSteps(stdout)).toBe(flags);
+  expect(report + stdout).not.toMatch(/force|you changed/i);
+});
+
+test("the script survives a checkout with CRLF, and one of 0.5.0 is reported", { timeout }, async () => {
+  const checkOut = `git config core.autocrlf true && rm -r ${folder}/p* && git checkout -q ${folder}`;
+  const current = await installPatched(printSettings("web"), editLevel, "app.yaml");
+  await current.shell(checkOut);
+  expect(await current.check()).toMatchObject(clean);
+  await current.upgrade(flags);
+  const earlier = await installPatchedBefore(printSettings("web"), editLevel);
+  await earlier.shell(checkOut);
+  expect((await earlier.check()).stdout).toContain("This script has CRLF line ends");
+  await expect(earlier.upgrade(flags)).rejects.toThrow("plugin");
+});
+
+test("the printed installation copes with a checkout that has moved", { timeout }, async () => {
+  const { shell, runOnChart, followSteps, upgrade } = await install(printSettings("web"), editLevel);
+  const { stdout } = await runOnChart("resolve --choose app.yaml=take-theirs --write");
+  await shell(`cp -r ${folder} old && helm plugin install old/sh-plugin && rm -r old`);
+  expect(await upgrade(await followSteps(stdout))).toContain("deployed");
+});
+
+describe("an unquoted date", () => {
+  const dates = ["2024-06-20", "2024-6-2 1:02:03", "2024-06-20t10:00:00.50+02:00", "2024-06-20T10:00:00", "2024-13-40"];
+  const dated = `${printSettings("web")}${dates.map((date, index) => `  date${index}: ${date}\n`).join("")}`;
+
+  test("rules a patch out", { timeout }, async () => {
+    const { runOnChart } = await install(dated, editLevel);
+    expect((await runOnChart("resolve --choose app.yaml=take-theirs")).stderr).toContain(
+      "a post-renderer would also change data.date0 of ConfigMap web",
+    );
+  });
+
+  test("is predicted as kustomize rewrites it", { timeout }, async () => {
+    const release = await installPatchedBefore(printSettings("web"), editLevel);
+    await release.pack({ "all.yaml": dated });
+    expect((await release.check()).stdout).toContain("The post-renderer also changes data.date0 of ConfigMap web");
+    await release.upgrade(flags);
+    expect(await release.check()).toMatchObject({ ...clean, stdout: expect.stringContaining("1 unchanged") });
+  });
+});
