@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
 import { clean, folder, installPackedRelease, type PackedChart } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { chart, hotfix, inputs, readImage } from "./workerChart.ts";
@@ -133,3 +134,21 @@ spec:
   expect(read("prod.yaml")).toBe("size: 20Gi\n");
   await upgrade("");
 });
+
+test.each([
+  [false, "1Gi"],
+  [true, "1073741824"],
+])(
+  "fix writes a value that a ConfigMap also prints unless that is immutable: %s",
+  { timeout },
+  async (isImmutable, expected) => {
+    const printTemplates = (memory: string) => ({
+      "quota.yaml": `apiVersion: v1\nkind: ResourceQuota\nmetadata:\n  name: quota\nspec:\n  hard:\n    memory: ${memory}\n`,
+      "settings.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\nimmutable: ${isImmutable}\ndata:\n  text: |\n    limit {{ .Values.memory }}\n    other\n`,
+    });
+    const release = await install({ templates: printTemplates("1Gi"), values: 'memory: "1073741824"\n' });
+    await release.pack(printTemplates("{{ .Values.memory | quote }}"));
+    await release.runOnChart("fix --write");
+    expect(parse(release.read("prod.yaml"))).toEqual({ memory: expected });
+  },
+);

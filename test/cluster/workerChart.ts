@@ -1,4 +1,5 @@
 /** A chart with values in an image, a list and a probe, and a claim that one value switches on. */
+import type { PackedChart } from "./packedRelease.ts";
 
 const worker = `apiVersion: apps/v1
 kind: Deployment
@@ -31,7 +32,7 @@ spec:
   resources: {requests: {storage: 1Gi}}
 {{- end }}
 `;
-export const chart = {
+export const chart: PackedChart = {
   templates: { "worker.yaml": worker },
   defaults: 'tag: "0.9"\nlevel: info\ntoken: none\npersist: false\nlivenessProbe:\n  periodSeconds: 20\n',
 };

@@ -34,15 +34,18 @@ export async function listQuickFixes(context: QueryContext, file: OpenFile, rang
   return addCopyCommandFixes(menu, findings, () => listFindingsInSameCluster(context, file), file, range);
 }
 
-export function findFixAll(
-  { analysis, builds }: QueryContext,
+export async function findFixAll(
+  context: QueryContext,
   file: OpenFile,
   isExplicit: boolean,
-): FileFix | undefined {
+): Promise<FileFix | undefined> {
+  const { analysis, builds } = context;
   const build = builds.getBuild(file);
   if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
-  return mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
+  const fix = mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
+  const [harmlessFix] = await selectHarmlessFixes({ context, file, build }, fix === undefined ? [] : [fix]);
+  return harmlessFix?.version === file.version ? harmlessFix : undefined;
 }
 
 /** Merges identical fixes into one. A template line may cause several findings, which then have the same fixes. */

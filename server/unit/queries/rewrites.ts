@@ -23,6 +23,7 @@ import type { FileRewrite, RewriteKind } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
 import { planKeepLiveRewrites } from "./keepLive.ts";
 import type { FixScope } from "./leaveFields.ts";
+import { type FixRewrite, selectHarmlessRewrites } from "./resolutions/fixGate.ts";
 import { planUnitRemoval } from "./unowned/unitRemoval.ts";
 
 /**
@@ -43,7 +44,7 @@ export async function planFileRewrites(
   const files = build
     ? [...build.rendering.files].filter(([path]) => isSource(path)).map(([path, text]) => fileAt(path, text))
     : [appliedFile];
-  const rewrites = files.map((file): FileRewrite => {
+  const rewrites = files.map((file): FixRewrite => {
     const fixes =
       build === undefined
         ? listSafeFixes(analysis, file, true)
@@ -51,11 +52,11 @@ export async function planFileRewrites(
     const { edits = [], findings = [] } = mergeFixes(fixes) ?? {};
     return { file: getPlanFileName(file), text: file.text, edits, fields: [], resolved: findings };
   });
-  const allRewrites =
-    build === undefined
-      ? rewrites
-      : await addSettlingRewrites(context, build, files, addOverlayOrValuesRewrites(context, build, files, rewrites));
-  return allRewrites.filter(({ edits }) => edits.length > 0);
+  const hasEdits = ({ edits }: FileRewrite): boolean => edits.length > 0;
+  if (build === undefined) return rewrites.filter(hasEdits);
+  const withOverrides = addOverlayOrValuesRewrites(context, build, files, rewrites);
+  const allRewrites = await addSettlingRewrites(context, build, files, withOverrides);
+  return selectHarmlessRewrites({ context, file: appliedFile, build }, allRewrites.filter(hasEdits));
 }
 
 /**
@@ -90,8 +91,8 @@ function addOverlayOrValuesRewrites(
   { analysis }: QueryContext,
   build: UnitBuild,
   files: readonly OpenFile[],
-  inPlaceRewrites: readonly FileRewrite[],
-): readonly FileRewrite[] {
+  inPlaceRewrites: readonly FixRewrite[],
+): readonly FixRewrite[] {
   const rewritesByFile = new Map(inPlaceRewrites.map((rewrite) => [rewrite.file, rewrite]));
   const editedTextsByFile = new Map([...build.rendering.files, ...listEditedTexts(inPlaceRewrites)]);
   const pathsFixedInPlace = new Set(inPlaceRewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
@@ -128,8 +129,8 @@ async function addSettlingRewrites(
   { analysis }: QueryContext,
   build: UnitBuild,
   files: readonly OpenFile[],
-  rewrites: readonly FileRewrite[],
-): Promise<readonly FileRewrite[]> {
+  rewrites: readonly FixRewrite[],
+): Promise<readonly FixRewrite[]> {
   if (build.unit.deployer?.generatedBy !== undefined) return rewrites;
   const fixedPaths = new Set(rewrites.flatMap(({ resolved }) => resolved.map(({ path }) => path)));
   const unsettled = files
