@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { listAt, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { listIgnoredPaths, withIgnoredFieldsFromLive } from "../../../../shared/ownership/model/ignoredFields.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
@@ -106,12 +107,15 @@ describe("Flux", () => {
     ["an expression must match the whole name", "{paths: [/spec/replicas], target: {kind: Deploy}}", []],
     ["by a label", "{paths: [/spec/replicas], target: {labelSelector: tier=front}}", [replicas]],
     ["another label", "{paths: [/spec/replicas], target: {labelSelector: 'tier=front,app=a'}}", []],
-    [
-      "by the item's index in the live object",
-      "{paths: [/spec/template/spec/containers/0/image]}",
-      [image("proxy"), image("web")],
-    ],
   ])("%s", (_, rule, paths) => expect(listIgnored("kustomize-controller", kustomization(rule))).toEqual(paths));
+
+  test("by a position, whose item gets the value of the live item there", () => {
+    const rule = "{paths: [/spec/template/spec/containers/0/image]}";
+    const [snapshot] = readFixture(fixture("kustomize-controller", kustomization(rule))).snapshots;
+    const sent = snapshot && withIgnoredFieldsFromLive(snapshot);
+    const images = listAt(sent, "spec", "template", "spec", "containers").map((item) => stringAt(item, "image"));
+    expect(images).toEqual(["proxy:1", "proxy:2"]);
+  });
 });
 
 test("another deployer's ignore rules do not apply", () => {
