@@ -94,7 +94,8 @@ describe("Kustomization options", () => {
     expect(opened.findings.find(({ code }) => code === "unmatched-ignore-rule")?.message).toContain(
       "containers[web] has moved from position 0 to 1",
     );
-    expect(opened.fixes.map(({ edits }) => applyEdits(text, edits))).toEqual([declaration]);
+    const drop = opened.fixes.find(({ id }) => id === "drop-ignore-rule");
+    expect(applyEdits(text, drop?.edits ?? [])).toBe(declaration);
 
     await flux(changed, spec);
     const containers = [
