@@ -15,6 +15,7 @@ import { containsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAtomicAncestor } from "../../../shared/ownership/owners/owners.ts";
+import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
@@ -100,14 +101,16 @@ export function buildLiveObjectHover(
   const { document, object, kind } = snapshot;
   const hoveredField = findFieldAt(object, offset, kind.type);
   if (document.kind !== "objects" || hoveredField === undefined) return undefined;
+  const recorded = toRecordedField(live, object.value, hoveredField.path, kind.type);
   const managedObject: OwnerDescriptionContext = {
     ...snapshot,
+    kind: { ...kind, type: recorded.type },
     live,
     applier: { decided: false, ask: false, candidates: [], evidence: "" },
   };
   const lines = isIdentityFieldPath(hoveredField.path)
     ? [describeFieldCountsByOwner(managedObject, []) ?? describeMissingManagedFields(live)]
-    : describeFieldOwners(managedObject, hoveredField.path);
+    : describeFieldOwners(managedObject, recorded.path);
   return {
     range: findHoverRange(object, kind.type, hoveredField, document.text),
     markdown: lines.join("  \n"),

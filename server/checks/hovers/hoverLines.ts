@@ -16,6 +16,7 @@ import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snaps
 import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringData.ts";
 import { findAtomicAncestor, findFieldOwners, isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { listContestedChanges } from "../../../shared/ownership/owners/ownershipChanges.ts";
+import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -119,10 +120,12 @@ export function describeField(
     return [...describeStaleObject(snapshot), ...effectLines, ...ownerLines];
   }
   const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
-  const liveValue = valueAtPath(live.live.object, findAtomicAncestor(kind.type, path) ?? path, kind.type);
+  const { type, path: recordedPath } = toRecordedField(live.live, snapshot.object.value, path, kind.type);
+  const liveValue = valueAtPath(live.live.object, findAtomicAncestor(type, recordedPath) ?? recordedPath, type);
   if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];
   const managedObject: OwnerDescriptionContext = {
     ...snapshot,
+    kind: { ...kind, type },
     live: live.live,
     ownershipChanges: listContestedChanges(live),
     now,
@@ -130,12 +133,12 @@ export function describeField(
   if (!isReported && effectLines.length === 0) {
     if (isUnownedDefault(snapshot, path))
       return [...describeStaleObject(snapshot), "Kubernetes default: nobody has set it"];
-    const coOwnerLines = isAtomicValue(kind.type, path, liveValue)
-      ? describeCoOwners(managedObject, path, liveValue)
+    const coOwnerLines = isAtomicValue(type, recordedPath, liveValue)
+      ? describeCoOwners(managedObject, recordedPath, liveValue)
       : undefined;
-    return [...describeStaleObject(snapshot), ...(coOwnerLines ?? describeFieldOwners(managedObject, path))];
+    return [...describeStaleObject(snapshot), ...(coOwnerLines ?? describeFieldOwners(managedObject, recordedPath))];
   }
-  const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, path);
+  const [firstOwnerLine = "", ...otherOwnerLines] = describeFieldOwners(managedObject, recordedPath);
   const isRemovalExplained = findings.some(({ removalResult }) => removalResult !== undefined);
   const ignoredField = findIgnoredField(snapshot, path);
   const ignoredNote = isReported && ignoredField?.isApplied ? [escapeMarkdown(ignoredField.because)] : [];

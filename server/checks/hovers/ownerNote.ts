@@ -8,6 +8,7 @@ import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { FieldOwners } from "../../../shared/protocol/owners.ts";
 import { formatList, pluralize, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
@@ -26,11 +27,11 @@ export function describeLineOwners(
 ): FieldOwners | undefined {
   const { live, kind, object, names } = snapshot;
   if (live.state !== "live") return undefined;
-  const path =
-    findStoredSecretPath(object.kind, manifestPath) ?? findAtomicAncestor(kind.type, manifestPath) ?? manifestPath;
+  const { type, path: linePath } = toRecordedField(live.live, object.value, manifestPath, kind.type);
+  const path = findStoredSecretPath(object.kind, linePath) ?? findAtomicAncestor(type, linePath) ?? linePath;
   const entries = new Set<ManagedFieldsEntry>();
   let value: Value | undefined;
-  for (const ownedField of listFieldOwners(live.live, kind.type, path)) {
+  for (const ownedField of listFieldOwners(live.live, type, path)) {
     for (const entry of ownedField.managers) entries.add(entry);
     if (ownedField.path.length === path.length) value = ownedField.value;
     else if (isMultilineValue && entries.size > 1) return undefined;

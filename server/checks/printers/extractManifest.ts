@@ -1,4 +1,5 @@
 /** A manifest of the fields that one manager owns in a live object. */
+
 import { lastAppliedAnnotation } from "../../../shared/apply/lastApplied.ts";
 import { identityFields } from "../../../shared/apply/stripMeta.ts";
 import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
@@ -9,7 +10,6 @@ import {
   emptySet,
   type FieldSet,
   has,
-  iteratePaths,
   union,
 } from "../../../shared/fieldpath/set.ts";
 import { isList, isMap, mapChildren, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -17,6 +17,7 @@ import { printYaml } from "../../../shared/manifest/printYaml.ts";
 import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { renameStringDataToData } from "../../../shared/ownership/model/stringData.ts";
 import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
+import { getRecordedType } from "../../../shared/ownership/owners/recordedType.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { isTooLargeToPrint, type LiveObjectWithSchema, orderKeysForDisplay } from "./liveObject.ts";
@@ -56,11 +57,6 @@ export function extractManifestOfManager(
   if (otherVersionEntry !== undefined)
     return refuse(`"${manager}" wrote the object as ${otherVersionEntry.apiVersion}: read it in that version`);
   if (isTooLargeToPrint(object)) return refuse("The object is too large to extract");
-  if (
-    liveObject.kind.schemaSource === "deduced" &&
-    [...iteratePaths(ownedFields)].some((path) => path.some(({ kind }) => kind !== "field"))
-  )
-    return refuse(`The lists of ${liveObject.object.kind} cannot be extracted without its CRD`);
 
   const storedFields = liveObject.object.kind === "Secret" ? renameStringDataToData(ownedFields) : ownedFields;
   const fields = union(
@@ -76,7 +72,13 @@ export function extractManifestOfManager(
     return new Map([["REPLACE", describeMaskedSecrets(value)]]);
   }
   const manifest = redact(
-    orderKeysForDisplay(selectFields({ value: object, type: liveObject.kind.type }, fields, applyEntry === undefined)),
+    orderKeysForDisplay(
+      selectFields(
+        { value: object, type: getRecordedType(liveObject.live.live, liveObject.kind.type) },
+        fields,
+        applyEntry === undefined,
+      ),
+    ),
   );
   const note = hasMaskedValues
     ? "# Secret values are hidden. Fill in each REPLACE before you apply this, and keep the file out of Git.\n"

@@ -17,6 +17,7 @@ import { type FieldDefault, findServerDefault } from "../../../shared/ownership/
 import type { KindInfo, LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { findFieldOwners, isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
+import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
@@ -42,12 +43,12 @@ export interface LiveObjectWithSchema extends Pick<Snapshot, "kind" | "names" | 
 }
 
 /**
- * Prints the object; undefined if it is so large that printing would block the server. `focusPath` is the field to
+ * Prints the object; undefined if it is so large that printing would block the server. `requestedPath` is the field to
  * reveal. With `isBlame`, every field gets its own comment with the raw manager names.
  */
 export function printLiveObjectWithOwners(
   subject: LiveObjectWithSchema,
-  focusPath: FieldPath,
+  requestedPath: FieldPath,
   { isBlame = false }: { readonly isBlame?: boolean } = {},
 ): PrintedLiveObject | undefined {
   const object = orderKeysForDisplay(subject.live.live.object);
@@ -55,7 +56,13 @@ export function printLiveObjectWithOwners(
   if (estimateSize(object, maxSize) > maxSize) return undefined;
   const yaml = printYaml(replaceMaskedSecretValues(object), liveObjectLayout);
   const { positionAt } = createLineIndex(yaml);
-  const describeOwners = createOwnerDescriber(subject, isBlame);
+  const { type: recordedType, path: focusPath } = toRecordedField(
+    subject.live.live,
+    object,
+    requestedPath,
+    subject.kind.type,
+  );
+  const describeOwners = createOwnerDescriber(subject, recordedType, isBlame);
   const commentsByLine = new Map<number, string>();
   const foldedLines: number[] = [];
   let focusLine = 0;
@@ -85,7 +92,7 @@ export function printLiveObjectWithOwners(
     return undefined;
   }
 
-  annotate(parseYaml(yaml, 0).root, { value: object, type: subject.kind.type, path: [], siblings: emptyMap });
+  annotate(parseYaml(yaml, 0).root, { value: object, type: recordedType, path: [], siblings: emptyMap });
   const unownedLines = [...commentsByLine.values()].includes(unownedComment) ? unownedLegend : [];
   const headerLines = [...buildHeader(subject), ...unownedLines].map((text) => `# ${toSanitizedLine(text)}`);
   const bodyLines = appendComments(yaml.split("\n"), commentsByLine);
@@ -198,12 +205,16 @@ function formatTime(time: number): string {
 }
 
 /** Creates the function that describes a value's owners. Untracked fields get no comment. */
-function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjectWithSchema, isBlame: boolean) {
+function createOwnerDescriber(
+  { live: { live }, object, kind, names }: LiveObjectWithSchema,
+  type: SchemaType,
+  isBlame: boolean,
+) {
   const managedFields = toStoredEntries(object.kind, live.managedFields);
   const liveWithDataOwners = { ...live, managedFields };
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
-    const { owners } = findFieldOwners(liveWithDataOwners, path, kind.type);
+    const { owners } = findFieldOwners(liveWithDataOwners, path, type);
     if (isBlame && owners.length > 0)
       return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
     if (owners.length > 0)
@@ -216,7 +227,7 @@ function createOwnerDescriber({ live: { live }, object, kind, names }: LiveObjec
 
 /** Whether an unowned value was defaulted or allocated by Kubernetes, such as a cluster IP. */
 function isServerDefaulted(fieldDefault: FieldDefault, value: Value, { schemaSource }: KindInfo): boolean {
-  if ((isMap(value) && value.size === 0) || (isList(value) && value.length === 0)) return true;
+  if (value === null || (isMap(value) && value.size === 0) || (isList(value) && value.length === 0)) return true;
   return typeof fieldDefault === "object"
     ? equalValues(fieldDefault.value, value)
     : fieldDefault === "unknown" && schemaSource !== "deduced";

@@ -3,6 +3,7 @@
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { getRecordedType } from "../../../shared/ownership/owners/recordedType.ts";
 import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
@@ -50,12 +51,14 @@ export const blameCommand: CliCommand<BlameOptions> = {
   ...combineFlags(liveObjectFlags, watchFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
-    for (const { object } of objects.filter(({ kind }) => kind.schemaSource === "deduced"))
-      printLine(
-        environment.stderr,
-        `warning: no schema for ${object.kind}, so the owners of list items are missing: give its CRD with --crds`,
-      );
-    if (options.watches) return objects.length === 0 ? exitCode : watchObjects(objects, options, environment);
+    if (options.watches) {
+      for (const { object } of objects.filter(({ kind }) => kind.schemaSource === "deduced"))
+        printLine(
+          environment.stderr,
+          `warning: no schema for ${object.kind}, so a list changes as a whole: give its CRD with --crds`,
+        );
+      return objects.length === 0 ? exitCode : watchObjects(objects, options, environment);
+    }
     const evidentControllers = [...new Set(objects.flatMap(({ live }) => listEvidentControllers(live.live)))];
     const judged = objects.map((object) => ({ ...object, evidentControllers }));
     environment.stdout(
@@ -86,7 +89,7 @@ function toBlameJson({
     const { role, evidence, isGuess } = classifyManager(context, entry);
     return { ...toJsonManager(entry), role, evidence, isGuess };
   };
-  const fields = [...listFieldOwners(live, type)]
+  const fields = [...listFieldOwners(live, getRecordedType(live, type))]
     .map(({ path, managers }) => ({ path: printPath(path), managers: managers.map(toManagerWithRole) }))
     .filter(({ path }) => path !== ".metadata.managedFields");
   return { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name, fields };
