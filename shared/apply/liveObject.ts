@@ -6,7 +6,16 @@
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { type FieldSet, iteratePaths } from "../fieldpath/set.ts";
-import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../fieldpath/value.ts";
+import {
+  isList,
+  isMap,
+  mapItems,
+  stringAt,
+  type Value,
+  type ValueMap,
+  valueAt,
+  withEntry,
+} from "../fieldpath/value.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { type ValidationProblem, validate } from "../typed/validate.ts";
 import { getOrCompute } from "../util/collections.ts";
@@ -18,6 +27,26 @@ export function withoutManagedFields(object: Value): Value {
   return getOrCompute(withoutManagedFieldsCache, object, () =>
     withEntry(object, "metadata", withEntry(metadata, "managedFields", undefined)),
   );
+}
+
+/**
+ * Servers before 1.34 print an unset `creationTimestamp` as null. Elsewhere that is a field without an owner, but in a
+ * StatefulSet's claim templates it would make the whole atomic list differ from the manifest's.
+ */
+export function withoutNullClaimTimestamps(object: Value): Value {
+  const spec = valueAt(object, "spec");
+  const templates = valueAt(spec, "volumeClaimTemplates");
+  if (!isMap(object) || !isMap(spec) || !isList(templates) || stringAt(object, "apiVersion") !== "apps/v1")
+    return object;
+  const cleanTemplates = mapItems(templates, (template) => {
+    const metadata = valueAt(template, "metadata");
+    return isMap(template) && isMap(metadata) && metadata.get("creationTimestamp") === null
+      ? withEntry(template, "metadata", withEntry(metadata, "creationTimestamp", undefined))
+      : template;
+  });
+  return cleanTemplates === templates
+    ? object
+    : withEntry(object, "spec", withEntry(spec, "volumeClaimTemplates", cleanTemplates));
 }
 
 /** Validates a live object against its type, allowing duplicate list keys. */

@@ -1,3 +1,4 @@
+import { withoutNullClaimTimestamps } from "../../apply/liveObject.ts";
 import { decodeManagedFields } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry, ObjectWithManagedFields } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -442,7 +443,7 @@ export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined
  */
 export function decodeLiveObject(object: Value): LiveObject {
   const { entries, problems } = decodeManagedFields(object);
-  return { object, managedFields: entries, problems };
+  return { object: withoutNullClaimTimestamps(object), managedFields: entries, problems };
 }
 
 /** Whether the live object was simulated from the base revision of a change, instead of being read from a cluster. */

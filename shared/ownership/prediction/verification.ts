@@ -100,10 +100,11 @@ function subtractCauses(
 function diffAcceptedDryRun(
   snapshot: Snapshot,
   { conflicts, result }: Prediction,
-  object: Value,
+  answer: Value,
 ): readonly DryRunDifference[] {
   if (result === undefined)
     return listConflictCauses(conflicts).map((conflict) => ({ cause: "conflictNotThere", conflict }));
+  const { object, managedFields } = decodeLiveObject(answer);
   const { type, resetFields } = snapshot.kind;
   // The server drops the namespace of a cluster-scoped object.
   const ignoredPaths = snapshot.kind.namespaced
@@ -129,10 +130,7 @@ function diffAcceptedDryRun(
       return { cause: "defaulted", ...values };
     return { cause: !isAdded ? "changed" : defaulted.isCertain ? "admitted" : "filledIn", ...values };
   };
-  return [
-    ...differingPaths.map(explainDifference),
-    ...diffManagedFieldsEntries(result.managedFields, decodeLiveObject(object).managedFields),
-  ];
+  return [...differingPaths.map(explainDifference), ...diffManagedFieldsEntries(result.managedFields, managedFields)];
 }
 
 /** Metadata that every write sets, even in a dry run. */
