@@ -89,7 +89,7 @@ export function inheritTypeMetaFromList(item: Value, kind: string, apiVersion: s
  * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is
  * YAML; after two values there is no fallback to YAML.
  */
-function* parseYamlOrJsonStream(
+export function* parseYamlOrJsonStream(
   text: string,
 ): Generator<Pick<DocumentSyntaxTrees, "roots" | "error">, void, undefined> {
   let yamlText = text;

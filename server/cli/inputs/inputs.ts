@@ -15,6 +15,7 @@ import {
   getErrorCode,
   isInputName,
   joinName,
+  jsonLinesExtensions,
   listFolder,
   manifestExtensions,
   parseCrds,
@@ -32,6 +33,8 @@ export interface InputReadResult {
   readonly problems: readonly string[];
   /** The files and folders that those messages are about. */
   readonly unreadable?: readonly UnreadableInput[];
+  /** The subfolders that were not entered, since the read is not recursive. Hidden ones are left out. */
+  readonly skippedFolders?: readonly string[];
 }
 
 export interface UnreadableInput {
@@ -52,6 +55,7 @@ const maxConcurrentReads = 16;
 export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive?: boolean;
+  readonly includesJsonLines?: boolean;
   /**
    * Called for each `vendor` folder, which is skipped. Set only if the inputs are the files to check. Setting it also
    * makes a folder's listing include Jsonnet files.
@@ -75,8 +79,9 @@ export async function readInputs(
 ): Promise<InputReadResult> {
   const listedFiles: ListedInput[] = [];
   const seenPaths = new Set<string | undefined>();
+  const skippedFolders: string[] = [];
   for (const name of await expandArguments(pathArguments, readOptions.cwd)) {
-    for (const listedFile of await listInputFiles(name, readOptions)) {
+    for (const listedFile of await listInputFiles(name, readOptions, (folder) => skippedFolders.push(folder))) {
       if (!("reason" in listedFile)) {
         if (seenPaths.has(listedFile.path)) continue;
         seenPaths.add(listedFile.path);
@@ -97,7 +102,7 @@ export async function readInputs(
     if ("reason" in result) unreadable.push(result);
     else if (hasText(result)) inputs.push(result);
   }
-  return { inputs, ...reportUnreadable(unreadable) };
+  return { inputs, skippedFolders, ...reportUnreadable(unreadable) };
 }
 
 function hasText(file: ListedFile): file is InputFileText {
@@ -176,7 +181,8 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
 
 async function listInputFiles(
   name: string,
-  { cwd, recursive, onVendorFolder }: InputReadOptions,
+  { cwd, recursive, includesJsonLines, onVendorFolder }: InputReadOptions,
+  onSkippedFolder: (name: string) => void,
 ): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
   const absolutePath = path.resolve(cwd, name);
@@ -193,11 +199,13 @@ async function listInputFiles(
         const entryName = isInNamedFolder ? path.join(name, entry.name) : folder.name + path.sep + entry.name;
         const entryPath = joinName(folder.path, entry.name);
         if (!entry.isDirectory()) {
-          if (!isInputName(entry.name, folder.path, onVendorFolder !== undefined)) continue;
+          const isJsonLines = includesJsonLines && jsonLinesExtensions.includes(path.extname(entry.name));
+          if (!isJsonLines && !isInputName(entry.name, folder.path, onVendorFolder !== undefined)) continue;
           const text = entry.isFile() ? readTextWithoutWaiting(entryPath, true) : undefined;
           files.push({ name: entryName, path: entryPath, isNamed: false, isInNamedFolder, text });
         } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
         else if (recursive && entry.name !== ".git") folders.push({ name: entryName, path: entryPath });
+        else if (!entry.name.startsWith(".")) onSkippedFolder(entryName);
       }
     }
     if (files.length > 0) return files.sort((a, b) => (a.name < b.name ? -1 : 1));

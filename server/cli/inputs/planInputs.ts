@@ -1,8 +1,7 @@
 /** Turns the input flags into plans. Every command that takes `-f`, `-k` or `--helm` starts here. */
 
 import path from "node:path";
-import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
+import { readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
@@ -32,9 +31,15 @@ import {
   readInputs,
 } from "./inputs.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
+import {
+  describeSkippedFolders,
+  liveSubfolderRemedy,
+  readSavedInputs,
+  toSavedLiveFilesOptions,
+} from "./savedInputs.ts";
 import { readCheckInputs } from "./subject.ts";
 import { respellTypedPaths } from "./typedPaths.ts";
-import { findRepositoryRoots, toSavedLiveFilesOptions, toWorkspaceOptions } from "./workspaceOptions.ts";
+import { findRepositoryRoots, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
   /** If true, all objects of an apply unit are planned even if the inputs name only one of its manifests. */
@@ -90,10 +95,7 @@ async function planAgainstLiveSource(
       { ...environment, cluster: async () => createUnknownCluster(base) },
       { ...request, readReleases: { onRead: () => undefined, onProblem: () => undefined } },
     );
-  const savedLiveFiles = await readInputs(options.live === undefined ? [] : [options.live], {
-    ...environment,
-    recursive: options.recursive,
-  });
+  const savedLiveFiles = await readSavedInputs(options, environment);
   const savedClusterFile = savedLiveFiles.inputs.find(({ text }) => isSavedCluster(text));
   if (savedClusterFile === undefined) return planWithSavedLiveFiles(savedLiveFiles, options, environment, request);
   const savedCluster =
@@ -304,7 +306,8 @@ async function planWithSavedLiveFiles(
     ...(base && { preexisting: [...plansOfOldFindings, ...unaffectedPlans.filter(hasProblems)], changedFiles }),
     ...caveat,
   };
-  for (const line of [...savedFileErrors, ...listStderrNotes(planRun, options.live)])
+  const folderWarnings = lacksSavedObject(plans) ? describeSkippedFolders(savedLiveFiles, liveSubfolderRemedy) : [];
+  for (const line of [...savedFileErrors, ...folderWarnings, ...listStderrNotes(planRun, options.live)])
     (request.onNote ?? printNote)(line);
   return planRun;
 }
@@ -356,11 +359,13 @@ function toClusterRequestOptions(
  * not matter.
  */
 function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFileText[]): readonly string[] {
-  if (!listSentObjects(plans).some(({ live }) => live.state === "off")) return [];
-  return savedLiveFiles.flatMap(({ name, text }) =>
-    splitDocuments(text)
-      .map((document) => parseDocument(document.text))
-      .filter(({ kind }) => kind === "broken")
-      .map(({ problems }) => `error: ${describePartlyUnreadable(name, problems[0]?.message ?? "it does not parse")}`),
-  );
+  if (!lacksSavedObject(plans)) return [];
+  return savedLiveFiles.flatMap(({ name, text }) => {
+    const { syntaxError } = readSavedDocuments(text);
+    return syntaxError === undefined ? [] : `error: ${describePartlyUnreadable(name, syntaxError)}`;
+  });
+}
+
+function lacksSavedObject(plans: readonly Plan[]): boolean {
+  return listSentObjects(plans).some(({ live }) => live.state === "off");
 }

@@ -8,9 +8,7 @@ import type { Cluster } from "../../io/cluster/ports.ts";
 import {
   createRepositoryRootFinder,
   findProgramOutsideRoots,
-  findStats,
   isWithin,
-  manifestExtensions,
   toolPathEnvVariables,
   type WorkspaceFilesOptions,
 } from "../../io/files/public.ts";
@@ -76,21 +74,6 @@ function refuseProjectConfigContexts(cluster: Cluster): Cluster {
       : cluster.describe(target);
   };
   return { ...cluster, describe };
-}
-
-/** Converts `--live` to globs: the file itself, or one glob per manifest extension for a folder. */
-export async function toSavedLiveFilesOptions(
-  { live, recursive }: Pick<CheckOptions, "live" | "recursive">,
-  cwd: string,
-): Promise<WorkspaceFilesOptions> {
-  if (live === undefined) return { roots: [cwd], liveGlobs: [] };
-  const livePath = path.resolve(cwd, live);
-  const isFolder = (await findStats(livePath))?.isDirectory();
-  if (!isFolder) return { roots: [path.dirname(livePath)], liveGlobs: [path.basename(livePath)] };
-  return {
-    roots: [livePath],
-    liveGlobs: manifestExtensions.map((extension) => `${recursive ? "**/" : ""}*${extension}`),
-  };
 }
 
 /**

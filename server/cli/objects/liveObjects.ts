@@ -3,7 +3,7 @@
  * passed as saved objects with managedFields.
  */
 
-import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import { matchesLabelSelector } from "../../../shared/manifest/labelSelector.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
@@ -21,13 +21,13 @@ import { failWith } from "../exitCode.ts";
 import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
 import { clusterFlags, selectorFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
-import { readInputs } from "../inputs/inputs.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
+import { type DumpedObject, readFilesOrDump } from "./dumpFiles.ts";
 import { readManagerNames } from "./managerNames.ts";
 import { type NamedObjects, openSessionForNamedObjects, stubManifestUri } from "./namedObjects.ts";
-import { type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
+import { type FileSelection, type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
 import { listObjectsOfTypes, type TypeQuery } from "./objectsOfType.ts";
 
 export interface LiveObjectOptions extends ClusterFlags {
@@ -42,6 +42,7 @@ export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
       value: "PATH",
       description: "manifests, or objects saved with --show-managed-fields; - for stdin",
     },
+    { name: "recursive", short: "R", description: "include the subfolders of -f" },
     ...selectorFlags.flags,
     ...clusterFlags.flags,
   ],
@@ -122,32 +123,27 @@ async function readObjectsOfTypes(
 
 /** As in kubectl, the selector applies to the labels in the files. */
 async function readObjectsOfFiles(
-  { inputs: paths, selector = "" }: Extract<ObjectSelection, { readonly by: "file" }>,
+  selection: FileSelection,
   options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
-  const { inputs, problems } = await readInputs(paths, environment);
-  if (problems[0] !== undefined) return fail(environment, problems[0]);
-  const documents = inputs.flatMap(({ name, text }) =>
-    splitDocuments(text).map((document) => ({ name, ...parseDocument(document.text) })),
-  );
-  const brokenDocument = documents.find(({ kind }) => kind === "broken");
-  if (brokenDocument !== undefined) return fail(environment, `${brokenDocument.name} does not parse`);
-  const inputObjects = documents.flatMap(({ name, objects }) => objects.map(({ value }) => ({ name, value })));
-  const areSavedLiveObjects =
-    inputObjects.length > 0 &&
-    inputObjects.every(
-      ({ value }) => valueAt(value, "metadata", "managedFields") !== undefined && stringAt(value, "metadata", "name"),
-    );
+  const { inputs: paths, recursive, selector = "" } = selection;
+  const { files, dump } = await readFilesOrDump(selection, environment);
+  if (files.problems[0] !== undefined) return fail(environment, files.problems[0]);
   const isSelected = ({ value }: { readonly value: Value }): boolean => matchesLabelSelector(selector, value) === true;
   const failForSelector = (): LiveObjectsResult =>
     fail(environment, `found no object with ${selector} in the files`, exitCodes.findings);
 
-  if (areSavedLiveObjects) {
-    const selectedObjects = inputObjects.filter(isSelected);
+  if (dump !== undefined) {
+    for (const warning of dump.warnings) printLine(environment.stderr, warning);
+    const selectedObjects = dump.objects.filter(isSelected);
     return selectedObjects.length === 0 ? failForSelector() : readSavedObjects(selectedObjects, options, environment);
   }
-  const planRun = await planInputs({ ...options, ...defaultCheckOptions, inputs: paths }, environment, {
+  const brokenFile = files.inputs.find(({ text }) =>
+    splitDocuments(text).some((document) => parseDocument(document.text).kind === "broken"),
+  );
+  if (brokenFile !== undefined) return fail(environment, `${brokenFile.name} does not parse`);
+  const planRun = await planInputs({ ...options, ...defaultCheckOptions, inputs: paths, recursive }, environment, {
     snapshots: true,
   });
   if (planRun === undefined) return { objects: [], exitCode: exitCodes.usage };
@@ -159,9 +155,9 @@ async function readObjectsOfFiles(
     : collectLiveObjects(snapshots, options, environment);
 }
 
-/** Uses the objects of `-f`, which have managedFields, as the live objects. The session supplies only their schemas. */
+/** Uses the objects of `-f` as the live objects. The session supplies only their schemas. */
 async function readSavedObjects(
-  savedObjects: readonly { readonly name: string; readonly value: Value }[],
+  savedObjects: readonly DumpedObject[],
   options: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
@@ -173,12 +169,16 @@ async function readSavedObjects(
   if ("problem" in snapshots) return fail(environment, snapshots.problem);
   const identify = (object: Value): string => JSON.stringify(readObjectKey(object));
   const snapshotsById = new Map(snapshots.map((snapshot) => [identify(snapshot.object.value), snapshot]));
-  const objects = savedObjects.flatMap(({ name, value }) => {
+  const objects: LiveObjectWithSchema[] = [];
+  for (const { file, value } of savedObjects) {
     const snapshot = snapshotsById.get(identify(value));
-    return snapshot === undefined
-      ? []
-      : { ...snapshot, live: toSavedAnswer(maskSecret(value, hashWithProcessKey), name, Number.NaN) };
-  });
+    const live = toSavedAnswer(maskSecret(value, hashWithProcessKey), file, Number.NaN);
+    if (snapshot !== undefined && live.state === "live") objects.push({ ...snapshot, live });
+    else {
+      const reason = live.state === "live" ? "cannot be read as an object" : "has no managedFields";
+      printLine(environment.stderr, `warning: ${formatObjectKey(readObjectKey(value))} in ${file} ${reason}`);
+    }
+  }
   return { objects, exitCode: exitCodes.clean };
 }
 

@@ -8,7 +8,8 @@ import { openObjectSession } from "../../commit/planner/public.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
 import type { UnitSession } from "../../unit/session/session.ts";
 import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
-import { toSavedLiveFilesOptions, toWorkspaceOptions } from "../inputs/workspaceOptions.ts";
+import { toSavedLiveFilesOptions } from "../inputs/savedInputs.ts";
+import { toWorkspaceOptions } from "../inputs/workspaceOptions.ts";
 import type { CliEnvironment } from "../model.ts";
 import { describeUnknownType, readOfflineObjects } from "./offlineObjects.ts";
 

@@ -1,12 +1,13 @@
 /** Reads what `--live` and `--crds` tell about objects and kinds without a cluster. */
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import { readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { readCrdKinds } from "../../../shared/schema/fromCrd.ts";
 import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../../shared/schema/kindNames.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
 import type { ClusterFlags } from "../flags/arguments.ts";
-import { type CrdReadResult, readCrdFiles, readInputs } from "../inputs/inputs.ts";
+import { type CrdReadResult, readCrdFiles } from "../inputs/inputs.ts";
+import { readSavedInputs } from "../inputs/savedInputs.ts";
 import type { CliEnvironment } from "../model.ts";
 
 export interface OfflineObjects {
@@ -20,11 +21,11 @@ export async function readOfflineObjects(
   { live, crds }: ClusterFlags,
   environment: CliEnvironment,
 ): Promise<OfflineObjects | { readonly problem: string }> {
-  const savedLiveFiles = await readInputs(live === undefined ? [] : [live], environment);
+  const savedLiveFiles = await readSavedInputs({ live }, environment);
   const { definitions, problems } = await readCrdFiles(crds, environment);
   const [problem] = [...savedLiveFiles.problems, ...problems];
   if (problem !== undefined) return { problem };
-  const savedObjects = savedLiveFiles.inputs.flatMap(({ text }) => readDocumentsAsKubectl(text).documents);
+  const savedObjects = savedLiveFiles.inputs.flatMap(({ text }) => readSavedDocuments(text).objects);
   const kinds: readonly NamedKind[] = [
     ...definitions.flatMap(({ crd }) => readCrdKinds(crd)),
     ...savedObjects.map(readObjectKey),

@@ -72,7 +72,7 @@ export type { InnerOverlay } from "./index/innerOverlays.ts";
 export { expandableClassKind, generatedSourceKind } from "./index/providedNames.ts";
 export { listDeclaredPaths, type RepositoryIndex } from "./index/repositoryIndex.ts";
 export type { UnindexedPath } from "./index/unindexedPaths.ts";
-export { isInputName, manifestExtensions } from "./inputNames.ts";
+export { isInputName, jsonLinesExtensions, manifestExtensions, savedObjectExtensions } from "./inputNames.ts";
 export { type Mount, startsWithFolder, toMountPath, toWorkingTreePath } from "./mounts.ts";
 export { joinName } from "./paths.ts";
 export {

@@ -6,8 +6,8 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
-import { readDocumentsAsKubectl } from "../../../shared/manifest/kubectlValues.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
+import { readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { type GlobScope, getDisplayName } from "./findFiles.ts";
@@ -95,7 +95,7 @@ function createSavedDocument(text: string): SavedDocument {
   const names = new Set([...text.matchAll(/\bname["']?\s*:\s*["']?([^"'\s,}]+)/g)].map((match) => match[1] ?? ""));
   let parsedObjectsRef: WeakRef<readonly Value[]> | undefined;
   const objects = (): readonly Value[] => {
-    const parsedObjects = parsedObjectsRef?.deref() ?? readDocumentsAsKubectl(text).documents;
+    const parsedObjects = parsedObjectsRef?.deref() ?? readSavedDocuments(text).objects;
     parsedObjectsRef = new WeakRef(parsedObjects);
     return parsedObjects;
   };
