@@ -47,6 +47,7 @@ const chartKinds: readonly (readonly [count: number, apiVersion: string, kind: s
 ];
 /** Each is the only object of its kind, so nothing in the new chart hints at it. */
 const droppedKinds = ["HorizontalPodAutoscaler", "Counted"];
+const cliPath = `${import.meta.dirname}/../../dist/cli.cjs`;
 let proxy: FaultProxy;
 
 beforeAll(async () => {
@@ -114,12 +115,36 @@ test.each([
   expect(gaps).toEqual(isSearched ? [expect.stringContaining("you may not list")] : []);
   expect(requests.length, requests.map(({ path }) => path).join("\n")).toBeLessThanOrEqual(maxRequests);
   expect(refusedPaths.length, refusedPaths.join("\n")).toBeLessThanOrEqual(10);
-  expect(requests.filter(({ method }) => method !== "GET")).toEqual([]);
+  const review = expect.stringMatching(/\/selfsubjectrulesreviews$/);
+  const otherPaths = requests.filter(({ method }) => method !== "GET").map(({ path }) => path);
+  expect(otherPaths).toEqual(isSearched ? [review, review] : []);
+});
+
+test("a developer with view in one namespace finds a custom resource's deletion, and audits with few refusals", async () => {
+  const kubectl = (line: string) => cluster.kubectl([...line.split(" "), "-n", namespace]);
+  // The role `view` is empty without a controller manager.
+  for (const line of [
+    "create rolebinding view --clusterrole system:aggregate-to-view --user dev",
+    `create role counted --verb get,list --resource counteds.${deployedGroup}`,
+    "create rolebinding counted --role counted --user dev",
+  ])
+    expect(await kubectl(line)).toMatchObject({ code: 0 });
+  await vi.waitUntil(
+    async () => (await kubectl(`auth can-i list counteds.${deployedGroup} --as dev`)).code === 0,
+    60_000,
+  );
+  const { actions } = await project.check("--helm chart --release shop --kubeconfig kubeconfig --as dev");
+  expect(actions[`Counted ${namespace}-0`]).toBe("delete");
+
+  const start = proxy.requests.length;
+  const auditArguments = `audit --kubeconfig kubeconfig --as dev -n ${namespace} -o json`.split(" ");
+  const { stdout } = await runProgram(process.execPath, [cliPath, ...auditArguments], { folder: project.root });
+  expect(JSON.parse(stdout).listed).toEqual(expect.arrayContaining(["configmaps", `counteds.${deployedGroup}`]));
+  expect(proxy.requests.slice(start).filter(({ status }) => status === 403).length).toBeLessThanOrEqual(4);
 });
 
 const isForAdmission = (path: string): boolean =>
   /(?:resourcequotas|limitranges)\?limit|namespaces\/[\w-]+$/.test(path);
-const cliPath = `${import.meta.dirname}/../../dist/cli.cjs`;
 
 test.skipIf(isShortRun).each(["--read-release", `${asRole} --released released.yaml`, asRole])(
   "new pods cost three requests: %s",

@@ -78,7 +78,10 @@ export async function startClusters(server: TestServer, folder: string): Promise
 
 function isHarmless({ method, path }: Asked): boolean {
   if (method === "PATCH") return /[?&]dryRun=All(&|$)/.test(path);
-  return method === "GET" || (method === "POST" && path === "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews");
+  return (
+    method === "GET" ||
+    (method === "POST" && /^\/apis\/authorization\.k8s\.io\/v1\/selfsubject(?:access|rules)reviews$/.test(path))
+  );
 }
 
 const printed =

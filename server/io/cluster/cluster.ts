@@ -10,6 +10,7 @@ import { createCapabilityReader } from "./capabilities.ts";
 import { createKubeconfigResolver, type KubeconfigEnvironment, type PinnedClusterTarget } from "./config/kubeconfig.ts";
 import { type ApiServerConnection, createApiServerConnection } from "./connection.ts";
 import { createDryRunSender, type DryRunSender } from "./dryRun.ts";
+import { createListGate } from "./listGate.ts";
 import { listObjects } from "./listObjects.ts";
 import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts";
 import { defaultLimits, type RequestLimits, type ValueOrErrorMessage } from "./model.ts";
@@ -189,9 +190,11 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       const client = getClient(target);
       if ("problem" in client) return client;
       const { connection } = client.value;
+      // An audit must not take an untried kind for a forbidden one.
+      const gate = createListGate(connection, Number.POSITIVE_INFINITY);
       return {
         discover: (signal) => discoverServedApis(connection, signal),
-        listMetadata: (query, onPage, signal) => listMetadata(connection, query, onPage, signal),
+        listMetadata: (query, onPage, signal) => listMetadata(connection, gate, query, onPage, signal),
       };
     },
     refresh() {

@@ -2,7 +2,7 @@
  * A connection to one cluster as one user. Requests return parsed JSON or a failure state; at most four run at once,
  * excluding watches. After a connection failure or Retry-After, requests fail fast for a while, so that each object
  * doesn't wait for its own timeout.
- * It cannot write: the only requests besides GET are a dry-run PATCH and a SelfSubjectAccessReview.
+ * It cannot write: the only requests besides GET are a dry-run PATCH and the reviews of the user's own permissions.
  */
 
 import type { IncomingMessage } from "node:http";

@@ -1,54 +1,37 @@
 /**
  * Keeps a search of all kinds from filling the audit log with refused requests. After the first refusal, it sends only
- * the lists that the user's roles allow. If the roles cannot be read, it tries until three lists were refused
- * cluster-wide, and three in each namespace.
+ * the lists that the server says are allowed. Where it does not say, they are tried until too many were refused.
  */
 import { setMaxListeners } from "node:events";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { createSemaphore } from "../async/semaphore.ts";
-import { type BoundRoleReader, createBoundRoleReader } from "./boundRoles.ts";
 import type { ApiServerConnection } from "./connection.ts";
+import { createListPermissionReader, type ListedKind } from "./listPermissions.ts";
 import type { ApiAnswer } from "./model.ts";
-import type { ListableKind } from "./schemas/discovery.ts";
 
 export interface ListGate {
   /** Calls `send`, unless the list would probably be refused. Returns undefined in that case. */
-  pass(kind: ListableKind, namespace: string | undefined, send: SendList): Promise<ApiAnswer | undefined>;
+  pass(kind: ListedKind, namespace: string | undefined, send: SendList): Promise<ApiAnswer | undefined>;
   hasRefusal(): boolean;
 }
 
 type SendList = () => Promise<ApiAnswer>;
 type RefusalLimit = (send: SendList) => Promise<ApiAnswer | undefined>;
 
-const maxRefusalsPerScope = 3;
-
-export function createListGate(connection: Pick<ApiServerConnection, "get">): ListGate {
+/** `maxRefusalsPerScope` counts for the whole cluster, and again for each namespace. */
+export function createListGate(connection: Pick<ApiServerConnection, "send">, maxRefusalsPerScope: number): ListGate {
   const limitsByNamespace = new Map<string | undefined, RefusalLimit>();
-  const allowedLists: { readonly kind: ListableKind; readonly namespace: string | undefined }[] = [];
-  let rolesAllowList: BoundRoleReader | undefined;
-  let areRolesComplete: Promise<boolean> | undefined;
-
-  /**
-   * Whether the bound roles account for every list that the server has allowed. If not, the user has further
-   * permissions, such as through a group, and the roles cannot rule out a list.
-   */
-  async function explainsAllowedLists(allowsList: BoundRoleReader): Promise<boolean> {
-    const answers = await Promise.all(allowedLists.map(({ kind, namespace }) => allowsList(kind, namespace)));
-    return answers.length > 0 && answers.every((isAllowed) => isAllowed === true);
-  }
+  const mayList = createListPermissionReader(connection);
+  let hasRefusal = false;
 
   return {
-    hasRefusal: () => rolesAllowList !== undefined,
+    hasRefusal: () => hasRefusal,
     async pass(kind, namespace, send) {
-      if (rolesAllowList !== undefined) {
-        if (await rolesAllowList(kind, namespace)) return send();
-        areRolesComplete ??= explainsAllowedLists(rolesAllowList);
-        if (await areRolesComplete) return undefined;
-      }
-      const limit = getOrCompute(limitsByNamespace, namespace, createRefusalLimit);
+      const isAllowed = hasRefusal ? await mayList(kind, namespace) : undefined;
+      if (isAllowed !== undefined) return isAllowed ? send() : undefined;
+      const limit = getOrCompute(limitsByNamespace, namespace, () => createRefusalLimit(maxRefusalsPerScope));
       const answer = await limit(send);
-      if (answer?.state === "denied") rolesAllowList ??= createBoundRoleReader(connection, answer.message);
-      if (answer?.state === "ok") allowedLists.push({ kind, namespace });
+      hasRefusal ||= answer?.state === "denied";
       return answer;
     },
   };
@@ -58,7 +41,7 @@ export function createListGate(connection: Pick<ApiServerConnection, "get">): Li
  * Creates a limiter that stops sending requests after `maxRefusalsPerScope` of them were forbidden. A forbidden request
  * never releases its semaphore slot, so that concurrent requests cannot exceed the limit either.
  */
-function createRefusalLimit(): RefusalLimit {
+function createRefusalLimit(maxRefusalsPerScope: number): RefusalLimit {
   const slots = createSemaphore(maxRefusalsPerScope);
   const exhaustion = new AbortController();
   setMaxListeners(0, exhaustion.signal);

@@ -4,7 +4,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 
 /** A request to the API server. */
 export interface ApiRequest {
-  /** Defaults to GET. PATCH requires `dryRun=All` and POST a SelfSubjectAccessReview; anything else throws. */
+  /** Defaults to GET. PATCH requires `dryRun=All` and POST a review of own permissions; anything else throws. */
   readonly method?: "GET" | "PATCH" | "POST";
   /** The path from the API root, including the query. */
   readonly path: string;

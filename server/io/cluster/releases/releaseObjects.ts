@@ -76,6 +76,7 @@ const privilegedKinds = new Set(["Secret", "Role", "RoleBinding", "ClusterRole",
 /** The Accept header for metadata-only lists. It has no plain JSON fallback, so that no server sends Secret data. */
 export const metadataOnlyAccept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const helmLabelQuery = `labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=250`;
+const maxRefusalsPerScope = 3;
 const maxKinds = 2_000;
 const maxPages = 100;
 const cacheTtlMs = 60_000;
@@ -83,7 +84,7 @@ const cacheTtlMs = 60_000;
 const maxConcurrentLists = 3;
 
 export function createReleaseObjectFinder(
-  connection: Pick<ApiServerConnection, "send" | "get">,
+  connection: Pick<ApiServerConnection, "send">,
   discovery: Pick<DiscoveryClient, "listableKinds">,
 ): ReleaseObjectFinder {
   const listingCache = createSingleFlightCache<ReleaseObjectListing>(
@@ -91,11 +92,11 @@ export function createReleaseObjectFinder(
     2 * maxKinds,
   );
   const requestSlots = createSemaphore(maxConcurrentLists);
-  let gate = createListGate(connection);
+  let gate = createListGate(connection, maxRefusalsPerScope);
   let gateCreatedAt = performance.now();
 
   function forgetRefusals(): void {
-    gate = createListGate(connection);
+    gate = createListGate(connection, maxRefusalsPerScope);
     gateCreatedAt = performance.now();
   }
 
@@ -142,7 +143,7 @@ export function createReleaseObjectFinder(
     { purpose }: ReleaseSearch,
     signal: AbortSignal,
   ): Promise<readonly ReleaseObjectListing[]> {
-    // `gate` allows only a few forbidden LIST requests. Once a request has been forbidden, reserve the remaining
+    // `gate` may allow only a few forbidden LIST requests. Once a request has been forbidden, reserve the remaining
     // attempts for the search for deleted objects, which knows the chart's kinds. Other searches then list only the
     // common kinds.
     const list = async (namespace: string | undefined): Promise<ReleaseObjectListing> =>

@@ -18,6 +18,7 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
+import type { ListGate } from "../listGate.ts";
 import { type ApiAnswer, describeSecretFailure, type UnsuccessfulAnswer } from "../model.ts";
 import type { MetadataListFailure, MetadataPageHandler, MetadataQuery } from "../ports.ts";
 import { metadataOnlyAccept } from "../releases/releaseObjects.ts";
@@ -33,9 +34,11 @@ const minPageSize = 20;
 const pageSizeDivisor = 5;
 const maxRequests = 2_000;
 const maxBackoffWaitMs = 2_000;
+const notPermitted: MetadataListFailure = { cause: "not-permitted", message: "no permission to list" };
 
 export async function listMetadata(
   connection: Connection,
+  gate: ListGate,
   query: MetadataQuery,
   onPage: MetadataPageHandler,
   signal: AbortSignal,
@@ -45,7 +48,9 @@ export async function listMetadata(
   let pageSize = initialPageSize;
   let continueToken = "";
   for (let requestCount = 0; requestCount < maxRequests; requestCount++) {
-    const answer = await requestPage(connection, toPagePath(query, pageSize, continueToken), signal);
+    const path = toPagePath(query, pageSize, continueToken);
+    const answer = await gate.pass(query.kind, query.namespace, () => requestPage(connection, path, signal));
+    if (answer === undefined) return notPermitted;
     if (mayBeTooLarge(answer) && pageSize > minPageSize) {
       pageSize /= pageSizeDivisor;
       continue;
@@ -134,7 +139,7 @@ function toListFailure(
   { labelSelector }: MetadataQuery,
   isFirstPage: boolean,
 ): MetadataListFailure {
-  if (answer.state === "denied") return { cause: "not-permitted", message: "no permission to list" };
+  if (answer.state === "denied") return notPermitted;
   if (answer.state === "notFound")
     return { cause: "unreachable", message: "the server announces the kind, but does not serve it" };
   if (answer.status === 400 && isFirstPage && labelSelector !== undefined)

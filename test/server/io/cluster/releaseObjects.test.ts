@@ -17,11 +17,11 @@ const page = (items: readonly object[], next = ""): ApiAnswer => ({
   body: parseJson(JSON.stringify({ items, metadata: { continue: next } })).value,
 });
 
-function serve(kindNames: string | readonly string[], answer: (path: string) => ApiAnswer) {
+function serve(kindNames: string | readonly string[], answer: (path: string, body: string | undefined) => ApiAnswer) {
   const requests: ApiRequest[] = [];
   const send = async (request: ApiRequest): Promise<ApiAnswer> => {
     requests.push(request);
-    return answer(request.path);
+    return answer(request.path, request.body);
   };
   const kinds = [kindNames].flat().map((kind) => ({
     apiVersion: "v1",
@@ -35,10 +35,7 @@ function serve(kindNames: string | readonly string[], answer: (path: string) => 
     purpose: "deletions",
     renderedKeys: [{ apiVersion: "v1", kind: "Rendered", namespace: "shop", name: "a" }],
   } as const;
-  const finder = createReleaseObjectFinder(
-    { send, get: (path) => send({ path }) },
-    { listableKinds: async () => kinds },
-  );
+  const finder = createReleaseObjectFinder({ send }, { listableKinds: async () => kinds });
   return {
     requests,
     listReleases: () => finder.listReleases("shop", new AbortController().signal),
@@ -82,17 +79,19 @@ test("asks only for the metadata of Secrets, and only in the release's namespace
 describe("under a limited role", () => {
   const manyKinds = [...Array.from({ length: 100 }, (_, index) => `Custom${index}`), "Rendered", "Service"];
 
-  /** Allows the paths that match, and binds a role with `rules` to the user. */
-  async function search(allowedPaths: RegExp, rules?: readonly object[]) {
+  /** Allows the paths that match. `rulesReview` is the server's answer for the namespace; without one it refuses reviews. */
+  async function search(allowedPaths: RegExp, rulesReview?: object) {
     let refusalCount = 0;
-    const { find } = serve(manyKinds, (path) => {
-      if (rules !== undefined && path.includes("/clusterroles/ci"))
-        return { state: "ok", body: parseJson(JSON.stringify({ rules })).value };
-      if (rules !== undefined && path.includes("rolebindings"))
-        return page([{ subjects: [{ kind: "User", name: "ann" }], roleRef: { kind: "ClusterRole", name: "ci" } }]);
+    const reply = (status: object): ApiAnswer => ({ state: "ok", body: parseJson(JSON.stringify({ status })).value });
+    const { find } = serve(manyKinds, (path, body) => {
+      const { namespace, resourceAttributes } = JSON.parse(body ?? "{}").spec ?? {};
+      if (rulesReview !== undefined && path.endsWith("rulesreviews"))
+        return reply(namespace === "shop" ? rulesReview : { ...rulesReview, resourceRules: [] });
+      if (rulesReview !== undefined && path.endsWith("accessreviews"))
+        return reply({ allowed: allowedPaths.test(`${resourceAttributes.namespace}/${resourceAttributes.resource}?`) });
       if (allowedPaths.test(path)) return page([item("a")]);
       refusalCount++;
-      return { state: "denied", message: 'forbidden: User "ann" cannot list resource' };
+      return denied;
     });
     const result = await find();
     if ("problem" in result) throw new Error(result.problem);
@@ -105,17 +104,20 @@ describe("under a limited role", () => {
     { apiGroups: [""], resources, verbs: ["list"] },
   ];
 
-  test("lists every kind that the bound roles allow", async () => {
-    const foundKinds = await search(/(service|rendered|custom99)s\?/, allow("services", "rendereds", "custom99s"));
-    expect(foundKinds).toEqual(["Custom99", "Rendered", "Service"]);
+  const ownKinds = /shop\/(service|rendered|custom99)s\?/;
+
+  test("lists every kind that the server's rules allow", async () => {
+    const resourceRules = allow("services", "rendereds", "custom99s");
+    expect(await search(ownKinds, { resourceRules, incomplete: false })).toEqual(["Custom99", "Rendered", "Service"]);
   });
 
-  test("goes on trying if the bound roles are only a part of the permissions", async () => {
-    expect(await search(/(service|rendered|custom[1-9]\d?)s\?/, allow("services"))).toHaveLength(101);
+  test("asks for each other kind if the rules are incomplete", async () => {
+    const resourceRules = allow("services");
+    expect(await search(ownKinds, { resourceRules, incomplete: true })).toEqual(["Custom99", "Rendered", "Service"]);
   });
 
   test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])(
-    "finds the likely kinds without reading roles: %s",
+    "finds the likely kinds if reviews are refused: %s",
     async (paths) => {
       expect(await search(paths)).toEqual(["Rendered", "Service"]);
     },
