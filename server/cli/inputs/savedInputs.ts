@@ -6,7 +6,7 @@ import { findStats, isWithin, savedObjectExtensions, type WorkspaceFilesOptions 
 import type { CheckOptions } from "../flags/arguments.ts";
 import { type InputReadOptions, type InputReadResult, readInputs } from "./inputs.ts";
 
-type SavedInputOptions = Pick<CheckOptions, "live"> &
+export type SavedInputOptions = Pick<CheckOptions, "live"> &
   Partial<Pick<CheckOptions, "recursive" | "inputs" | "kustomize" | "helmfile" | "chart">>;
 
 export function readSavedInputs(options: SavedInputOptions, environment: InputReadOptions): Promise<InputReadResult> {

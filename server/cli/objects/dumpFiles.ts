@@ -5,7 +5,6 @@ import { readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { describePartlyUnreadable, type InputReadOptions, type InputReadResult, readInputs } from "../inputs/inputs.ts";
 import { describeSkippedFolders } from "../inputs/savedInputs.ts";
-import type { FileSelection } from "./objectSelection.ts";
 
 export interface DumpedObject {
   readonly file: string;
@@ -23,7 +22,8 @@ interface Dump {
  * manifests need as in kubectl.
  */
 export async function readFilesOrDump(
-  { inputs, recursive }: FileSelection,
+  inputs: readonly string[],
+  recursive: boolean,
   environment: InputReadOptions,
 ): Promise<{ readonly files: InputReadResult; readonly dump: Dump | undefined }> {
   const read = async (isRecursive: boolean) => {

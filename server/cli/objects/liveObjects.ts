@@ -22,16 +22,18 @@ import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
 import { clusterFlags, selectorFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
+import { describeSkippedFolders, readSavedInputs } from "../inputs/savedInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { type DumpedObject, readFilesOrDump } from "./dumpFiles.ts";
 import { readManagerNames } from "./managerNames.ts";
 import { type NamedObjects, openSessionForNamedObjects, stubManifestUri } from "./namedObjects.ts";
-import { type FileSelection, type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
+import { type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
 import { listObjectsOfTypes, type TypeQuery } from "./objectsOfType.ts";
 
 export interface LiveObjectOptions extends ClusterFlags {
   readonly selection: ObjectSelection;
+  readonly recursive: boolean;
 }
 
 export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
@@ -42,11 +44,15 @@ export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
       value: "PATH",
       description: "manifests, or objects saved with --show-managed-fields; - for stdin",
     },
-    { name: "recursive", short: "R", description: "include the subfolders of -f" },
+    { name: "recursive", short: "R", description: "include subfolders" },
     ...selectorFlags.flags,
     ...clusterFlags.flags,
   ],
-  read: (parsedFlags) => ({ selection: readObjectSelection(parsedFlags), ...clusterFlags.read(parsedFlags) }),
+  read: (parsedFlags) => ({
+    selection: readObjectSelection(parsedFlags),
+    recursive: parsedFlags.getBoolean("recursive"),
+    ...clusterFlags.read(parsedFlags),
+  }),
 };
 
 /** `key` has the namespace that the object gets, which its manifest may lack. */
@@ -62,6 +68,15 @@ export async function readLiveObjects(
   options: LiveObjectOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
+  const result = await readSelection(options, environment);
+  // With `-f`, the plan of the manifests names those folders.
+  if (result.exitCode === exitCodes.findings && options.selection.by !== "file")
+    for (const warning of describeSkippedFolders(await readSavedInputs(options, environment), "add -R"))
+      printLine(environment.stderr, warning);
+  return result;
+}
+
+function readSelection(options: LiveObjectOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
   const { selection } = options;
   switch (selection.by) {
     case "name":
@@ -123,12 +138,13 @@ async function readObjectsOfTypes(
 
 /** As in kubectl, the selector applies to the labels in the files. */
 async function readObjectsOfFiles(
-  selection: FileSelection,
-  options: ClusterFlags,
+  selection: Extract<ObjectSelection, { readonly by: "file" }>,
+  options: LiveObjectOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
-  const { inputs: paths, recursive, selector = "" } = selection;
-  const { files, dump } = await readFilesOrDump(selection, environment);
+  const { inputs: paths, selector = "" } = selection;
+  const { recursive } = options;
+  const { files, dump } = await readFilesOrDump(paths, recursive, environment);
   if (files.problems[0] !== undefined) return fail(environment, files.problems[0]);
   const isSelected = ({ value }: { readonly value: Value }): boolean => matchesLabelSelector(selector, value) === true;
   const failForSelector = (): LiveObjectsResult =>

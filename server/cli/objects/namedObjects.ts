@@ -30,7 +30,7 @@ export async function openSessionForNamedObjects(
   if ("problem" in offlineObjects) return offlineObjects;
   const { definitions } = offlineObjects;
   const sessionFlags = { ...options, ...defaultCheckOptions };
-  const filesOptions = { ...(await toSavedLiveFilesOptions(sessionFlags, environment.cwd)), definitions };
+  const filesOptions = { ...(await toSavedLiveFilesOptions(options, environment.cwd)), definitions };
   const workspaceOptions = toWorkspaceOptions(sessionFlags, filesOptions, environment);
   const session = openObjectSession(
     options.isOffline

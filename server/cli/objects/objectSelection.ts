@@ -7,14 +7,7 @@ export type ObjectSelection =
   /** Each reference is TYPE/NAME. */
   | { readonly by: "name"; readonly references: readonly string[] }
   | { readonly by: "type"; readonly types: readonly string[]; readonly selector: string | undefined }
-  | FileSelection;
-
-export interface FileSelection {
-  readonly by: "file";
-  readonly inputs: readonly string[];
-  readonly recursive: boolean;
-  readonly selector: string | undefined;
-}
+  | { readonly by: "file"; readonly inputs: readonly string[]; readonly selector: string | undefined };
 
 export function readObjectSelection(parsedFlags: ParsedFlags): ObjectSelection {
   const { positionals } = parsedFlags;
@@ -24,7 +17,7 @@ export function readObjectSelection(parsedFlags: ParsedFlags): ObjectSelection {
   if (first === undefined && inputs.length === 0 && selector !== undefined)
     throw new UsageError("-l needs a type, as in deployments -l app=web");
   if ((first === undefined) === (inputs.length === 0)) throw new UsageError("give either TYPE/NAME or -f FILE");
-  if (first === undefined) return { by: "file", inputs, recursive: parsedFlags.getBoolean("recursive"), selector };
+  if (first === undefined) return { by: "file", inputs, selector };
   const types = first.split(",");
   if (names.length === 0 && !first.includes("/")) return { by: "type", types, selector };
   if (selector !== undefined) throw new UsageError("give either names or -l");

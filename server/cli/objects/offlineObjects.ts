@@ -7,7 +7,7 @@ import { findBundledKindByName, isNameOfKind, type NamedKind } from "../../../sh
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
 import type { ClusterFlags } from "../flags/arguments.ts";
 import { type CrdReadResult, readCrdFiles } from "../inputs/inputs.ts";
-import { readSavedInputs } from "../inputs/savedInputs.ts";
+import { readSavedInputs, type SavedInputOptions } from "../inputs/savedInputs.ts";
 import type { CliEnvironment } from "../model.ts";
 
 export interface OfflineObjects {
@@ -18,11 +18,11 @@ export interface OfflineObjects {
 }
 
 export async function readOfflineObjects(
-  { live, crds }: ClusterFlags,
+  options: ClusterFlags & SavedInputOptions,
   environment: CliEnvironment,
 ): Promise<OfflineObjects | { readonly problem: string }> {
-  const savedLiveFiles = await readSavedInputs({ live }, environment);
-  const { definitions, problems } = await readCrdFiles(crds, environment);
+  const savedLiveFiles = await readSavedInputs(options, environment);
+  const { definitions, problems } = await readCrdFiles(options.crds, environment);
   const [problem] = [...savedLiveFiles.problems, ...problems];
   if (problem !== undefined) return { problem };
   const savedObjects = savedLiveFiles.inputs.flatMap(({ text }) => readSavedDocuments(text).objects);

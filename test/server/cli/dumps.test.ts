@@ -72,6 +72,12 @@ test("a folder that also holds the manifests is read without its subfolders, whi
   expect(stderr).toContain("app and more were not read");
 });
 
+test("blame in the dump's own folder names the subfolders that it skips, and reads them with -R", async () => {
+  const files = { "one.json": `${one}`, "more/two.json": `${two}` };
+  expect((await blame("cm two -n shop --live .", files)).stderr).toContain("more was not read: add -R");
+  expect((await blame("cm two -n shop --live . -R", files)).names).toEqual(["two"]);
+});
+
 test("a claim template from a server before 1.34 is unchanged", async () => {
   const createSpec = (timestamp: object): object => ({
     selector: { matchLabels: { app: "db" } },
