@@ -179,10 +179,8 @@ export function splitAroundPlaceholders(text: string): readonly string[] {
  * Returns what a text has between the literal parts. Undefined unless it begins with the first part, ends with the
  * last, and contains the other parts between them in order.
  */
-export function readFilledTexts(
-  text: string,
-  [prefix = "", ...middleParts]: readonly string[],
-): readonly string[] | undefined {
+export function readFilledTexts(text: string, parts: readonly string[]): readonly string[] | undefined {
+  const [prefix = "", ...middleParts] = parts;
   const suffix = middleParts.pop();
   if (suffix === undefined) return text === prefix ? [] : undefined;
   if (!text.startsWith(prefix) || !text.endsWith(suffix)) return undefined;

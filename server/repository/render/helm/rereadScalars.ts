@@ -42,5 +42,5 @@ function formatTimestamp(text: string): string | undefined {
   const time = `${year}-${pad(month)}-${pad(day)}T${pad(hour)}:${pad(minute)}:${pad(second)}`;
   const parsed = new Date(`${time}Z`);
   if (Number.isNaN(parsed.getTime()) || !parsed.toISOString().startsWith(time)) return undefined;
-  return time + `.${fraction}`.replace(/\.?0*$/, "") + (zone ?? "Z").replace(/^[+-]00:00$/, "Z");
+  return time + `.${fraction}`.replace(/\.?0{0,9}$/, "") + (zone ?? "Z").replace(/^[+-]00:00$/, "Z");
 }

@@ -46,7 +46,7 @@ export function dropPatch(written: WrittenEntry, fields?: readonly OverriddenFie
   const kept = operations.filter((operation, index) => !isTest(operation) && !isDropped(index));
   const isNeededTest = (operation: Value): boolean =>
     isTest(operation) &&
-    kept.some((other) => readPath(other).startsWith(readPath(operation).replace(/\d+(?:\/name)?$/, "")));
+    kept.some((other) => readPath(other).startsWith(readPath(operation).replace(/\d{1,9}(?:\/name)?$/, "")));
   const edited =
     kept.length === 0
       ? removeEntry(text, entry.index)
