@@ -4,6 +4,12 @@ import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 
+export type DryRunFacts = NonNullable<Snapshot["dryRun"]>;
+
+export function withDryRunFacts(snapshot: Snapshot, dryRun: DryRunFacts | undefined): Snapshot {
+  return dryRun === undefined ? snapshot : { ...snapshot, dryRun };
+}
+
 export interface DryRunFactStore {
   get(object: LocatedObject, live: SavedObjectOrLiveAnswer): Snapshot["dryRun"];
   set(object: LocatedObject, live: SavedObjectOrLiveAnswer, facts: Snapshot["dryRun"]): void;

@@ -40,7 +40,7 @@ import { type DocumentCache, toKindId, toNamespaceId } from "../openFiles/docume
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { type ApplierResolver, createApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
-import { createDryRunFactStore, type DryRunFactStore } from "./dryRunFacts.ts";
+import { createDryRunFactStore, type DryRunFactStore, type DryRunFacts, withDryRunFacts } from "./dryRunFacts.ts";
 import type { EvidentControllerStore } from "./evidentControllers.ts";
 import { createEvidentControllerStore } from "./evidentControllers.ts";
 import { explainUncompared, getHookAnswer, isCreatedHook, withHookName } from "./hooks.ts";
@@ -93,7 +93,6 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
     | "zeroScalerName"
     | "keepsLiveCrd"
     | "storageClass"
-    | "dryRun"
     | "otherUnits"
     | "liveCrd"
     | "evidentControllers"
@@ -101,6 +100,7 @@ export interface SnapshotFacts extends Pick<Snapshot, "applier" | "namespaceProb
     ReleaseHistory &
     SecondOwnerFacts;
   readonly config: DeployerConfig;
+  readonly dryRun?: DryRunFacts | undefined;
   /** See `Snapshot.replaces`. */
   readonly replaces?: readonly RemovedObject[];
   /**
@@ -229,8 +229,8 @@ export function collectSnapshotFacts(
     config,
     podPolicies,
     decisiveHistory: isPatchedFromUnreadRelease ? sources.commits.getHistory(file, summary.id) : undefined,
+    dryRun: sources.dryRunFacts.get(object, storedAnswer),
     plainInputs: {
-      dryRun: sources.dryRunFacts.get(object, storedAnswer),
       evidentControllers: sources.evidentControllers.get(),
       liveCrd: findLiveCrd(sources, file, key),
       ...findScalerNames(scalers, file, key),
@@ -322,6 +322,7 @@ export function isSameFacts(a: SnapshotFacts | undefined, b: SnapshotFacts | und
     a.formattedAges === b.formattedAges &&
     a.namespaceProblem === b.namespaceProblem &&
     hasSameElements(Object.entries(a.plainInputs ?? {}).flat(), Object.entries(b.plainInputs ?? {}).flat()) &&
+    a.dryRun === b.dryRun &&
     a.isHook === b.isHook &&
     a.decisiveHistory === b.decisiveHistory &&
     isSamePodPolicies(a.podPolicies, b.podPolicies) &&
@@ -387,7 +388,11 @@ export function buildSnapshot(
         : undefined,
   });
   const likelyReleased = facts.decisiveHistory && findCommittedManifest(snapshot);
-  return likelyReleased === undefined ? snapshot : withOwnMemoizedResults<Snapshot>({ ...snapshot, likelyReleased });
+  // This comes last, because a copy of the snapshot loses the server's answer.
+  return withDryRunFacts(
+    likelyReleased === undefined ? snapshot : withOwnMemoizedResults<Snapshot>({ ...snapshot, likelyReleased }),
+    facts.dryRun,
+  );
 }
 
 function findInLastRelease(

@@ -24,6 +24,7 @@ import { compare } from "../../typed/compare.ts";
 import { removeItems } from "../../typed/remove.ts";
 import { groupBy, memoize } from "../../util/collections.ts";
 import { withDefaults } from "../model/defaults.ts";
+import { getServerAnswer } from "../model/serverAnswer.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
@@ -36,7 +37,7 @@ import {
   getValidationErrorPath,
   isUnderPatchDirective,
 } from "./schemaProblems.ts";
-import { getClusterLookupNamespace, getNormalizedSentObject, getSentObject } from "./sentObject.ts";
+import { getClusterLookupNamespace, getNormalizedSentObject } from "./sentObject.ts";
 
 export const placeholderOnlyCaveat = "it differs from the live object only in values that are set at apply time";
 
@@ -73,6 +74,9 @@ export interface FieldConflict {
 
 /** Predicts the result of applying a snapshot's manifest. Memoized. */
 export const predict: (snapshot: Snapshot) => Prediction = memoize((snapshot) => {
+  const answer = getServerAnswer(snapshot);
+  // A refusal has no object. The merge is then still predicted, and `getFinalApplyOutcome` has the server's verdict.
+  if (answer?.kind === "accepted") return { ...createPrediction(answer.verdict), result: answer.result };
   const prediction = predictWithDeployerSteps(snapshot);
   if (prediction.verdict === "refused")
     return {
@@ -99,7 +103,7 @@ export function assumeNoManagedFields(snapshot: Snapshot): Snapshot {
 
 /** Predicts the request alone, without Flux's preparatory steps, for comparison with a dry run. */
 export const predictWithoutDeployerSteps: (snapshot: Snapshot) => Prediction = memoize((snapshot) =>
-  computePrediction(snapshot, getSentObject(snapshot), (_, live) => live),
+  computePrediction(snapshot, getNormalizedSentObject(snapshot), (_, live) => live),
 );
 
 /**

@@ -7,6 +7,7 @@
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { memoize } from "../../util/collections.ts";
+import { getServerAnswer } from "../model/serverAnswer.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
 import { predict } from "../prediction/predict.ts";
@@ -21,6 +22,7 @@ import { findInvalidFields } from "./validation/invalidFields.ts";
 export const getDecisiveSnapshot: (snapshot: Snapshot) => Snapshot = memoize((snapshot) => {
   const { live, policy } = snapshot;
   if (live.state !== "live" || live.stale !== undefined || policy === undefined) return snapshot;
+  if (getServerAnswer(snapshot) !== undefined) return snapshot;
   const toCreation = (because: string, refusedSnapshot?: Snapshot): Snapshot => ({
     ...snapshot,
     live: { state: "absent", source: live.source },

@@ -7,6 +7,7 @@ import { isList, valueAt } from "../../fieldpath/value.ts";
 import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../manifest/placeholders.ts";
 import { memoize } from "../../util/collections.ts";
+import { getServerAnswer, isAcceptedByServer } from "../model/serverAnswer.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../owners/appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
@@ -47,6 +48,8 @@ export const getFinalApplyOutcome: (snapshot: Snapshot) => FinalApplyOutcome = m
 });
 
 function getOutcomeOfDecisiveWrite(snapshot: Snapshot): FinalApplyOutcome {
+  const answer = getServerAnswer(snapshot);
+  if (answer?.kind === "refused") return { verdict: answer.verdict, serverMessage: answer.message, uncertain: [] };
   const decisiveSnapshot = getDecisiveSnapshot(snapshot);
   if (decisiveSnapshot !== snapshot) {
     const outcome = getFinalApplyOutcome(decisiveSnapshot);
@@ -137,7 +140,8 @@ export const findDeployerVersionCaveat: (snapshot: Snapshot) => string | undefin
 });
 
 const computeOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snapshot) => {
-  if (findHelmOwnershipMismatches(snapshot).length > 0 || findEntriesBlockingApply(snapshot).length > 0)
+  const isBlocked = !isAcceptedByServer(snapshot) && findEntriesBlockingApply(snapshot).length > 0;
+  if (findHelmOwnershipMismatches(snapshot).length > 0 || isBlocked)
     return { verdict: "refused", serverMessage: undefined, uncertain: [] };
   const prediction = predict(snapshot);
   if (prediction.verdict === "conflict" || prediction.verdict === "refused") return prediction;
@@ -215,7 +219,8 @@ export function isRecreatedByDeployer(snapshot: Snapshot): boolean {
   const recreation = snapshot.live.state === "live" ? snapshot.policy?.recreation : undefined;
   return (
     recreation !== undefined &&
-    (recreation.recreatesOnEveryApply === true || findImmutableFieldChanges(snapshot).length > 0)
+    (recreation.recreatesOnEveryApply === true ||
+      (!isAcceptedByServer(snapshot) && findImmutableFieldChanges(snapshot).length > 0))
   );
 }
 
@@ -225,6 +230,11 @@ export function isRecreatedByDeployer(snapshot: Snapshot): boolean {
  */
 function isRefusedForEveryApplier(snapshot: Snapshot): boolean {
   const { live, object, kind } = snapshot;
+  const isRefusedByClient =
+    lacksRequiredNamespace(snapshot) ||
+    hasNamespaceMismatch(snapshot) ||
+    findMetadataTypeError(object.value) !== undefined;
+  if (isRefusedByClient || isAcceptedByServer(snapshot)) return isRefusedByClient;
   if (live.state === "live" && live.stale === undefined) {
     if (
       refuseFailedPrecondition({ live: live.live, config: object.value, resetFields: kind.resetFields }) !== undefined
@@ -236,13 +246,7 @@ function isRefusedForEveryApplier(snapshot: Snapshot): boolean {
   if (patchClearsResourceVersion(snapshot)) return true;
   if (findRemovedStoredVersions(snapshot).length > 0 || findFinalizersAddedWhileDeleting(snapshot).length > 0)
     return true;
-  if (lacksRequiredNamespace(snapshot)) return true;
-  if (
-    hasNamespaceMismatch(snapshot) ||
-    isKindMissingFromCluster(snapshot) ||
-    findMetadataTypeError(snapshot.object.value) !== undefined
-  )
-    return true;
+  if (isKindMissingFromCluster(snapshot)) return true;
   return findFatalValidationErrors(snapshot).some(
     (validationError) => getSchemaErrorCertainty(snapshot, validationError.kind).severity === "error",
   );
@@ -290,6 +294,7 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
       ? []
       : findImmutableFieldChanges(snapshot);
   const missingFields = failsOnMissingIgnoredFields(snapshot) ? findMissingIgnoredFields(snapshot) : [];
+  if (isAcceptedByServer(snapshot)) return missingFields.map(({ path }) => path);
   const quotaRefusals = findQuotaRefusals(snapshot).filter(({ isCertain }) => isCertain);
   const certainChanges = immutableChanges.filter(
     (change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live),
