@@ -163,7 +163,18 @@ function rateMatch(profile: Profile, other: Profile): Match | undefined {
   const { identity } = profile;
   if (identity !== undefined && identity.key === other.identity?.key)
     return countShared(identity.tokens, other.identity.tokens) > 0 ? { ...match, rank: ranks.sameIdentity } : undefined;
-  return similarity >= 0.5 || isSubsetOf(other.item, profile.item) ? { ...match, rank: ranks.similar } : undefined;
+  const isSimilar =
+    similarity >= 0.5 ||
+    isSubsetOf(other.item, profile.item) ||
+    isEditedAndFilledIn(profile, other, sharedCount) ||
+    isEditedAndFilledIn(other, profile, sharedCount);
+  return isSimilar ? { ...match, rank: ranks.similar } : undefined;
+}
+
+/** Whether `filled` has all keys of an item and most of its values. A webhook's defaults may far outnumber those. */
+function isEditedAndFilledIn({ item, leaves }: Profile, { item: filled }: Profile, sharedCount: number): boolean {
+  if (!isMap(item) || !isMap(filled) || filled.size <= item.size) return false;
+  return 2 * sharedCount > leaves.size && [...item.keys()].every((key) => filled.has(key));
 }
 
 function countShared(tokens: ReadonlySet<string>, otherTokens: ReadonlySet<string>): number {
