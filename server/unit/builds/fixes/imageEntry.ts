@@ -28,7 +28,10 @@ export function writeImageEntry(
   );
   const entry = new Map(index < 0 ? [["name", rendered.name]] : asMap(entries[index]));
   if (wanted.name !== rendered.name) entry.set("newName", wanted.name);
-  if (wanted.tag !== rendered.tag || wanted.digest !== rendered.digest) {
+  // A new `digest` key would outlive the tag, and keep the old image running after the next change of `newTag`.
+  if (wanted.tag !== undefined && wanted.digest !== undefined && !entry.has("digest"))
+    entry.set("newTag", `${wanted.tag}@${wanted.digest}`);
+  else if (wanted.tag !== rendered.tag || wanted.digest !== rendered.digest) {
     if (wanted.tag === undefined) entry.delete("newTag");
     else entry.set("newTag", wanted.tag);
     if (wanted.digest === undefined) entry.delete("digest");

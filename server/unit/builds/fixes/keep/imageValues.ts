@@ -114,5 +114,7 @@ function listVersionGuesses(section: ImageSection, before: ImageReference, after
   const spellings = [digestAfter, digestAfter.replace("sha256:", "")];
   const inTag = [...writeTag(`${tagAfter}@${digestAfter}`), ...writeDigest("")];
   if (digestEntry === undefined) return [inTag];
-  return [...(digestEntry.at(-1) === "digest" ? spellings : spellings.toReversed()).flatMap(withDigest), inTag];
+  const apart = (digestEntry.at(-1) === "digest" ? spellings : spellings.toReversed()).flatMap(withDigest);
+  // A new value for the digest would outlive the tag, and keep the old image running after the next change of the tag.
+  return digestBefore === "" && tagAfter !== "" ? [inTag, ...apart] : [...apart, inTag];
 }
