@@ -17,10 +17,12 @@ import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringD
 import { findAtomicAncestor, findFieldOwners, isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { listContestedChanges } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
+import { findAdmissionChange } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { keepsLiveValueIfOmitted } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findOutdatedCrdCaveat } from "../../../shared/ownership/refusals/outcome.ts";
+import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
 import { describeValueChange } from "../../../shared/ownership/wording/changeText.ts";
 import {
   describeLiveSource,
@@ -119,7 +121,9 @@ export function describeField(
       : [];
     return [...describeStaleObject(snapshot), ...effectLines, ...ownerLines];
   }
-  const effectLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
+  const admission = findAdmissionChange(snapshot, path);
+  const applyLines = isReported ? [] : describeApplyEffect(snapshot, live.live, path);
+  const effectLines = admission?.isEdited === false ? [escapeMarkdown(describeAdmissionChange(admission))] : applyLines;
   const { type, path: recordedPath } = toRecordedField(live.live, snapshot.object.value, path, kind.type);
   const liveValue = valueAtPath(live.live.object, findAtomicAncestor(type, recordedPath) ?? recordedPath, type);
   if (liveValue === undefined) return [...describeStaleObject(snapshot), ...effectLines];

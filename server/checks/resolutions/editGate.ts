@@ -1,7 +1,7 @@
 /**
- * The gate that refuses to put a value into a file if it came from a secret, or is unknown. Every choice passes it in
- * `unit/queries/resolutions/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`. Proposals that it would
- * refuse are not offered. Each refusal is phrased to end a sentence.
+ * The gate that refuses to put a value into a file if it came from a secret or from admission, or is unknown. Every
+ * choice passes it in `unit/queries/resolutions/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`.
+ * Proposals that it would refuse are not offered. Each refusal is phrased to end a sentence.
  *
  * It judges an edit twice. `findWriteRefusal` looks at the values, before any file is chosen. `findTextRefusal` looks
  * at the edited texts, since a patch or a chart's value may repeat much more than the value that changes.
@@ -11,8 +11,9 @@ import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import type { PrivateInput } from "../../../shared/masking/privateInputs.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findAdmissionChange, mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
-import type { Proposal } from "./model.ts";
+import type { Dispute, Proposal } from "./model.ts";
 
 interface EditedFile {
   readonly file: string;
@@ -31,13 +32,28 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
   for (const write of writes) {
     const mark = isValueOfSecret(snapshot, write) ? ({ kind: "secret" } as const) : findValueMark(snapshot, write);
     if (mark !== undefined) return describeMark(mark);
+    if (findAdmissionChange(snapshot, write.path)?.recurs)
+      return "admission probably sets the live value at each apply";
   }
   return undefined;
 }
 
-/** Like `findWriteRefusal`. `keep-mine` copies nothing from the cluster, so it always passes. */
-export function findProposalRefusal(snapshot: Snapshot, { intent, writes = [] }: Proposal): string | undefined {
-  return intent === "keep-mine" ? undefined : findWriteRefusal(snapshot, writes);
+/**
+ * Like `findWriteRefusal`, and also refuses what only may be admission's. `keep-mine` copies nothing from the cluster, so
+ * it always passes.
+ */
+export function findProposalRefusal(
+  { snapshot, isNamedByUser }: Dispute,
+  { intent, writes = [] }: Proposal,
+): string | undefined {
+  if (intent === "keep-mine") return undefined;
+  const mayCopyAdmission = !isNamedByUser && writes.some(({ path }) => mayDifferByAdmission(snapshot, path));
+  return (
+    findWriteRefusal(snapshot, writes) ??
+    (mayCopyAdmission
+      ? "the live value may come from admission. A dry run (--verify) tells whether it does"
+      : undefined)
+  );
 }
 
 /** Says why these edits of a rendered unit's files must not be made; undefined if they may be. */

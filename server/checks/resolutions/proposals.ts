@@ -85,7 +85,7 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
         proposals: [],
         refusal: "force would also undo the post-renderer's patches, whose flags the upgrade lacks",
       };
-    const refusals = proposals.map((proposal) => findProposalRefusal(snapshot, proposal));
+    const refusals = proposals.map((proposal) => findProposalRefusal(dispute, proposal));
     return { proposals: proposals.filter((_, index) => refusals[index] === undefined), refusal: refusals[0] };
   });
 }

@@ -36,6 +36,7 @@ import {
   isSameApplySet,
   type ObjectLocation,
 } from "./applySet.ts";
+import { listChangeIds } from "./commonChanges.ts";
 import { combineRequests, requestHistory, requestNeededHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
 import {
@@ -56,6 +57,8 @@ export interface DocumentAnalysis {
   readonly isAbsent: boolean;
   /** The Git history to read, if a finding depends on what the user has changed. */
   readonly historyRequest: HistoryRequest | undefined;
+  /** The changes that admission may have made, once for each object that has them. */
+  readonly changeIds: readonly string[];
 }
 
 export interface DocumentFinding {
@@ -242,7 +245,8 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
         return snapshot && requestNeededHistory(snapshot, ownFindings);
       }),
     );
-    const documentAnalysis = { findings, outcomes, isAbsent, historyRequest };
+    const changeIds = objectSnapshots.flatMap((snapshot) => (snapshot === undefined ? [] : listChangeIds(snapshot)));
+    const documentAnalysis = { findings, outcomes, isAbsent, historyRequest, changeIds };
     snapshotCache.set(documentAnalysis, objectSnapshots);
     return documentAnalysis;
   }
@@ -359,7 +363,9 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
       if (!(await publishCrossDocumentResults(file))) continue;
       if (sources.isBatch && file.parts.length > 1 && !deriveFile(file).allAnalyses.isFresh())
         await readHistoryEarly(file);
-      if (await runInTimeSlices(file, analyzeInSteps(file))) return;
+      if (!(await runInTimeSlices(file, analyzeInSteps(file)))) continue;
+      const changesCounts = sources.commonChanges.publish(file, collectChangeIds(deriveFile(file).allAnalyses.get()));
+      if (!changesCounts || (await runInTimeSlices(file, analyzeInSteps(file)))) return;
     }
   }
 
@@ -427,6 +433,10 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
 /** Memoized, because it is called on every query of a file. */
 const combineDocumentRequests = memoize((analyses: readonly DocumentAnalysis[]) =>
   combineRequests(analyses.map(({ historyRequest }) => historyRequest)),
+);
+
+const collectChangeIds = memoize((analyses: readonly DocumentAnalysis[]) =>
+  analyses.flatMap(({ changeIds }) => changeIds),
 );
 
 function toDocumentFinding(

@@ -19,6 +19,7 @@ import {
   describeRemovals,
   findPossibleHelm3ReplicaResets,
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findMissingRequiredSecretKey } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import {
@@ -36,6 +37,7 @@ import {
   isRecreatedByDeployer,
   listRefusedFields,
   pendingCrdAdvice,
+  unknownAdmissionCaveat,
   unknownMethodCaveat,
 } from "../../../shared/ownership/refusals/outcome.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
@@ -73,6 +75,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const adopter = findReleaseAdopter(snapshot);
   const missingKey = findMissingRequiredSecretKey(snapshot);
+  const admittedPaths = listLedgerRows(snapshot).flatMap(({ path, admission }) => (admission?.recurs ? [path] : []));
   const possibleReset =
     release === undefined ? undefined : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot))[0];
   return {
@@ -94,6 +97,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
     ...measureExtent(snapshot, action),
+    ...(admittedPaths.length > 0 && { admittedPaths }),
     comparison: collectComparisonFacts(snapshot, action),
     ...collectControllerSpecs(snapshot),
     ...(snapshot.releaseHistory === "none" && { isReleaseMissing: true }),
@@ -311,6 +315,8 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
     ].includes(reason)
   )
     return { cause: "unknown-input", reason, nextStep: adviseOnUnreadRelease(snapshot) };
+  if (reason === unknownAdmissionCaveat)
+    return { cause: "unknown-input", reason, nextStep: "Run a dry run (--verify)" };
   if (!applier.decided) return { cause: "unknown-applier", reason, nextStep: "Name the field manager that applies it" };
   if (policy?.unmodelled?.[0] !== undefined)
     return { cause: "unsupported", reason: policy.unmodelled[0], nextStep: `Preview the change with ${policy.tool}` };

@@ -40,6 +40,7 @@ import { type DocumentCache, toKindId, toNamespaceId } from "../openFiles/docume
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { type ApplierResolver, createApplierResolver } from "./appliers.ts";
 import { type ApplySet, type DuplicateObject, getIdInFile, isSameDuplicate } from "./applySet.ts";
+import { type CommonChangeStore, createCommonChangeStore } from "./commonChanges.ts";
 import { createDryRunFactStore, type DryRunFactStore, type DryRunFacts, withDryRunFacts } from "./dryRunFacts.ts";
 import type { EvidentControllerStore } from "./evidentControllers.ts";
 import { createEvidentControllerStore } from "./evidentControllers.ts";
@@ -60,6 +61,7 @@ export interface SnapshotDependencies extends PodPolicySources {
   readonly appliers: ApplierResolver;
   readonly evidentControllers: EvidentControllerStore;
   readonly dryRunFacts: DryRunFactStore;
+  readonly commonChanges: CommonChangeStore;
 }
 
 export function createSnapshotDependencies(sources: SessionSources, renderUnit: RenderWholeUnit): SnapshotDependencies {
@@ -71,6 +73,7 @@ export function createSnapshotDependencies(sources: SessionSources, renderUnit: 
     pruning: createPruneAnalyzer(sources, placements, renderUnit),
     evidentControllers: createEvidentControllerStore(sources),
     dryRunFacts: createDryRunFactStore(sources.graph),
+    commonChanges: createCommonChangeStore(sources.graph),
   };
 }
 
@@ -364,6 +367,7 @@ export function buildSnapshot(
     applier,
     earlier: () => history.getEarlierManifests(file, summary),
     committed: () => commits.getHistory(file, summary.id),
+    countObjectsWithChange: (changeId) => sources.commonChanges.count(file, changeId),
     appliedRevisions: findAppliedRevisions(facts.config),
     levels,
     ignores,

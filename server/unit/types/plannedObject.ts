@@ -138,6 +138,8 @@ export interface ObjectOutcome {
    * applies, as Argo CD does, and also for a hook or an object without a name.
    */
   readonly comparison?: ComparisonFacts | undefined;
+  /** The fields that admission changed at the last apply, and is expected to change again. */
+  readonly admittedPaths?: readonly FieldPath[];
   /** The other unit that tracks the live object, such as "Application shop". */
   readonly sharedWith?: string;
   /** Set if Argo CD or Flux is known to deploy the object's Helm release now. */

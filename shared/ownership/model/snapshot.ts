@@ -62,6 +62,8 @@ export interface Snapshot {
    * The object's history in Git. Read only for files and units with a finding that depends on the last applied version.
    */
   readonly committed?: () => CommitHistory | undefined;
+  /** How many objects of the same apply have a change with this id (`identifyChange`). Lazy, since few objects ask. */
+  readonly countObjectsWithChange?: (changeId: string) => number;
   /** The commits that were last applied, according to the status of the live Kustomization or Application. */
   readonly appliedRevisions?: AppliedRevisions | undefined;
   /** What the user's kubectl adds to a printed `kubectl apply`. */

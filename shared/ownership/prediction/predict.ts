@@ -29,6 +29,7 @@ import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { describeStaleness, formatShortFieldPath } from "../wording/words.ts";
+import { repeatAdmission } from "./admission/repeat.ts";
 import { applyClientSide, findAnnotationSizeError } from "./clientSideApply.ts";
 import { maySendLiveValue } from "./placeholderValues.ts";
 import {
@@ -159,10 +160,11 @@ function computePrediction(
           subresource: "",
           resetFields: kind.resetFields,
         });
+  const admit = (object: Value): Value => repeatAdmission(snapshot, object);
   switch (outcome.verdict) {
     case "accepted": {
       const result = {
-        object: convertMaskedStringData(outcome.object),
+        object: convertMaskedStringData(outcome.unchanged ? outcome.object : admit(outcome.object)),
         get managedFields() {
           return outcome.managedFields;
         },
@@ -199,15 +201,24 @@ function computePrediction(
     case "conflict":
       return {
         ...predictConflict(snapshot, outcome.conflicts, outcome.message, []),
-        predictWithForce: outcome.predictWithForce,
+        predictWithForce: () => admitForcedOutcome(snapshot)(outcome.predictWithForce),
       };
     case "undecided":
       return {
         ...predictConflict(snapshot, outcome.conflicts, undefined, outcome.reasons),
-        undecidedObject: outcome.object && convertMaskedStringData(outcome.object),
+        undecidedObject: outcome.object && convertMaskedStringData(admit(outcome.object)),
       };
   }
 }
+
+const admitForcedOutcome = memoize((snapshot: Snapshot) =>
+  memoize((predictWithForce: () => ApplyOutcome): ApplyOutcome => {
+    const outcome = predictWithForce();
+    if (outcome.verdict !== "accepted") return outcome;
+    const object = repeatAdmission(snapshot, outcome.object);
+    return object === outcome.object ? outcome : { ...outcome, object };
+  }),
+);
 
 /**
  * Turns the prediction for a new object into a refusal if its namespace is missing or terminating. The server runs this

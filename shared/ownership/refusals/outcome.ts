@@ -16,21 +16,22 @@ import {
   isReleaseMembershipInDoubt,
   unknownMembershipCaveat,
 } from "../owners/releaseOwnership.ts";
+import { mayDifferByAdmission } from "../prediction/admission/changes.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../prediction/fields/missingIgnoredFields.ts";
+import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/outcomeGivenInputs.ts";
 import { listRefusedPaths, type Prediction, predict } from "../prediction/predict.ts";
 import {
   findFatalValidationErrors,
   getSchemaErrorCertainty,
   isServerSideOrUnknownApplier,
 } from "../prediction/schemaProblems.ts";
-import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/unknownInputs.ts";
 import { assumeChartValuesAreNew, unknownLastReleaseCaveat } from "../prediction/unreadRelease.ts";
 import { findQuotaRefusals } from "./admission/objectQuotas.ts";
 import { getDecisiveSnapshot, listInvalidPaths } from "./decisiveWrite.ts";
 import { findExclusiveFieldPairs, unknownRemovalCaveat } from "./excludedFields.ts";
 import { claimSizePath, findDoubtfulClaimGrowth, isGrowthRefused } from "./validation/claimExpansion.ts";
 import { findImmutableFieldChanges } from "./validation/immutable.ts";
-import { findInvalidFields, formatValidationError } from "./validation/invalidFields.ts";
+import { findClashesWithAdmission, findInvalidFields, formatValidationError } from "./validation/invalidFields.ts";
 import { findEntriesBlockingApply } from "./validation/oldVersionEntries.ts";
 import {
   findFinalizersAddedWhileDeleting,
@@ -168,7 +169,7 @@ const computeOutcome: (snapshot: Snapshot) => FinalApplyOutcome = memoize((snaps
 
 /**
  * Downgrades a predicted success to "undecided" if the deployer has an option that is not modelled or that may make the
- * apply fail, or if the result depends on an unknown previous Helm release.
+ * apply fail, or if the result depends on admission or on an unknown previous Helm release.
  */
 function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Prediction): FinalApplyOutcome {
   const { policy } = snapshot;
@@ -185,9 +186,18 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
   if (failsIfReleaseIsServerSide(snapshot)) reasons.push(unknownMethodCaveat);
   if (isReleaseMembershipInDoubt(snapshot)) reasons.push(unknownMembershipCaveat);
   if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
+  if (failsUnlessAdmitted(snapshot)) reasons.push(unknownAdmissionCaveat);
   return reasons.length === 0
     ? prediction
     : { verdict: "undecided", serverMessage: undefined, uncertain: [...prediction.uncertain, ...reasons] };
+}
+
+export const unknownAdmissionCaveat = "whether the server accepts it depends on what admission changes";
+
+function failsUnlessAdmitted(snapshot: Snapshot): boolean {
+  if (findClashesWithAdmission(snapshot).some(({ isFollowed }) => !isFollowed)) return true;
+  if (!snapshot.applier.decided || snapshot.policy?.recreation !== undefined) return false;
+  return findImmutableFieldChanges(snapshot).some(({ path }) => mayDifferByAdmission(snapshot, path));
 }
 
 export const unknownMethodCaveat = "the upgrade fails if Helm 4 last applied the release server-side";
@@ -297,7 +307,9 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
   if (isAcceptedByServer(snapshot)) return missingFields.map(({ path }) => path);
   const quotaRefusals = findQuotaRefusals(snapshot).filter(({ isCertain }) => isCertain);
   const certainChanges = immutableChanges.filter(
-    (change) => !mayResolveToLiveValue(object, change.path, kind.type, change.live),
+    (change) =>
+      !mayResolveToLiveValue(object, change.path, kind.type, change.live) &&
+      !mayDifferByAdmission(snapshot, change.path),
   );
   const paths = [...missingFields, ...quotaRefusals, ...certainChanges]
     .map(({ path }) => path)

@@ -33,7 +33,7 @@ export function chooseLiveValue(
   field: LiveField,
   isNamed: (field: Pick<LiveField, "path">) => boolean,
 ): LiveChoice | { readonly refusal: string } | "dropsOwnEdit" | "setByCluster" {
-  const dispute = findDisputeOfLiveValue(snapshot, field);
+  const dispute = findDisputeOfLiveValue(snapshot, field, isNamed(field));
   const intent = isNamed(field) ? "take-theirs" : chooseForKeepLive(dispute);
   if (intent === undefined) return "dropsOwnEdit";
   const refusal = explainRefusedProposal(dispute, intent);
@@ -50,13 +50,17 @@ export function chooseLiveValue(
 }
 
 /** A value that the apply would not change has no finding, and so gets a dispute of its own. */
-function findDisputeOfLiveValue(snapshot: Snapshot, { path, sent, managers }: LiveField): Dispute {
+function findDisputeOfLiveValue(
+  snapshot: Snapshot,
+  { path, sent, managers }: LiveField,
+  isNamedByUser: boolean,
+): Dispute {
   const replaced = findExclusiveFieldPairs(snapshot).find(({ stays }) => pathsOverlap(stays, path));
   const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
   const field = { path, live, sent, managers, certainty: { kind: "certain" } } as const;
   return (
     findDisputeOfField(snapshot, path) ??
     (replaced && findDisputeAt(snapshot, replaced.path)) ??
-    createDispute({ snapshot, kind: "overwrite", field, leftovers: [] })
+    createDispute({ snapshot, kind: "overwrite", field, leftovers: [], isNamedByUser })
   );
 }

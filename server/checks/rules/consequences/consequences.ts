@@ -34,6 +34,7 @@ import { deletesClaims } from "../../../../shared/ownership/consequences/data/ju
 import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
 import {
   podTemplatePath,
   rollsOutTemplateChanges,
@@ -92,7 +93,7 @@ export function listConsequences(
   const effects = [
     ...findDeletedClaims(liveObject, objectAfter),
     ...differences.flatMap((difference) => findWidenedAccess(snapshot, difference)),
-    ...findRestart(objectAfter, changes),
+    ...findRestart(snapshot, objectAfter, changes),
     ...findAllocatedNodePorts(snapshot, liveObject, objectAfter),
     ...findTemplateGenerationChange(snapshot, [liveObject, objectAfterCommands ?? liveObject, objectAfter]),
   ];
@@ -173,10 +174,12 @@ function findWidenedAccess(snapshot: Snapshot, difference: DifferingField): read
   }));
 }
 
-function findRestart(objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
-  if (!rollsOutTemplateChanges(objectAfter) || !changes.some(({ path }) => isAtOrBelow(path, podTemplatePath)))
-    return [];
-  return [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
+function findRestart(snapshot: Snapshot, objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
+  const templateChanges = changes.filter(({ path }) => isAtOrBelow(path, podTemplatePath));
+  if (!rollsOutTemplateChanges(objectAfter) || templateChanges.length === 0) return [];
+  return templateChanges.every(({ path }) => mayDifferByAdmission(snapshot, path))
+    ? [{ category: "restart", path: podTemplatePath, text: "may restart the pods", isUncertain: true }]
+    : [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
 }
 
 /**

@@ -11,13 +11,16 @@ import { listOtherHolders } from "../../../../shared/ownership/prediction/contes
 import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { readEntryTime } from "../../../../shared/ownership/prediction/history/lastWrite.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { admissionDoubt } from "../../../../shared/ownership/wording/admissionText.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { RowFinding } from "../rule.ts";
-import { restartsPodsAgain } from "./severity.ts";
+import { isAdmissionInDoubt, restartsPodsAgain } from "./severity.ts";
 export function addRowRemarks(snapshot: Snapshot, { detail, briefDetail, rows, verdict }: RowFinding): DetailText {
   const remarks = describeSecondDeployers(snapshot, rows);
   if (verdictsOfChanges.includes(verdict) && rows.some((row) => restartsPodsAgain(snapshot, row)))
     remarks.push("That restarts the pods again");
+  if (verdictsOfChanges.includes(verdict) && rows.some((row) => isAdmissionInDoubt(snapshot, row)))
+    remarks.push(admissionDoubt);
   return {
     detail: [detail, ...remarks].join(". "),
     ...(briefDetail && { briefDetail: [briefDetail, ...remarks].join(". ") }),

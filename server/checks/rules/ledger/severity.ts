@@ -18,6 +18,7 @@ import {
 } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
@@ -69,6 +70,7 @@ const severityTable: readonly SeverityLine[] = [
   { outcomes: ["unattributed"], when: losesSecretValue, severity: "warning" },
   { outcomes: ["unattributed"], when: mayHaveBeenRemoved, severity: "information" },
   { outcomes: ["unattributed"], when: restoresRemovedValue, severity: "information" },
+  { outcomes: ["arrives", "unattributed"], when: isAdmissionInDoubt, severity: "information" },
   { outcomes: ["arrives", "unattributed"], when: replacesUncommittedValue, severity: "information" },
 ];
 
@@ -206,6 +208,7 @@ function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
 /** The user's own apply of an uncommitted edit looks the same as a colleague's apply under the same name. */
 function replacesUncommittedValue(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, theirs = null, written, holders } = row;
+  if (row.admission?.recurs) return false;
   if (isAddition(row) || !holders.some((holder) => isEntryOfApplier(snapshot, holder))) return false;
   if (written === undefined && isAddedByDeployer(snapshot, path)) return false;
   return (
@@ -213,4 +216,9 @@ function replacesUncommittedValue(snapshot: Snapshot, row: LedgerRow): boolean {
     compareLiveValueWithDefault(snapshot, path) === "other" &&
     !wasSentEmpty(snapshot, path)
   );
+}
+
+/** Whether the apply sends the same value as the last one, and it is not known why the cluster has another. */
+export function isAdmissionInDoubt(snapshot: Snapshot, { admission, isChanged }: LedgerRow): boolean {
+  return isChanged && admission !== undefined && mayDifferByAdmission(snapshot, admission.path);
 }

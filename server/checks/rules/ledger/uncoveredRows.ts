@@ -40,7 +40,7 @@ import { simulateKeepingFields } from "../removals/keepingCures.ts";
 import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
 import { removesField } from "../removals/removesField.ts";
 import type { RowFinding, RowStatement, Rule, RuleFinding } from "../rule.ts";
-import { isLeftToServer, mayComeFromUnseenPatch, mayEditRemovedItem, rateRow } from "./severity.ts";
+import { isAdmissionInDoubt, isLeftToServer, mayComeFromUnseenPatch, mayEditRemovedItem, rateRow } from "./severity.ts";
 export interface RowReport {
   /** The rule under whose code the finding appears, and by which the user can silence it. */
   readonly rule: Rule;
@@ -259,6 +259,7 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
           detail: `raise replicas from 0 to ${formatShortValue(sent)} until ${zeroScalerName} lowers it again`,
         };
   const verb = isSecretData(snapshot, path) && isEmptySecretValue(sent) ? "empty" : "overwrite";
+  if (row.admission?.evidence === "assumed") return describe(`${verb} ${name}`);
   if (judgeRow(snapshot, row) !== "undone" && verb === "overwrite")
     return describe(`overwrite ${name}, whose live value is in no commit`);
   if (judgeRow(snapshot, row) !== "undone") return describe(`${verb} ${name}, whose live value may have no other copy`);
@@ -267,6 +268,7 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
       ...describe(`${verb} ${name}`, ", unless a patch outside this file sets the live value"),
       verdict: "possiblyChanges",
     };
+  if (isAdmissionInDoubt(snapshot, row)) return describe(`${verb} ${name}, whose live value is not from your files`);
   const origin =
     row.holders.length === 0
       ? "No manager is recorded for it"

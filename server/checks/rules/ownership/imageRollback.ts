@@ -23,6 +23,9 @@ import type { Rule } from "../rule.ts";
  * `helm upgrade --set` does, it is reported when the file's version is lower. A rollback that you have just made in the
  * file, or that its recent commits show, is not reported.
  *
+ * A new tag beside the old digest is reported too, since the container runtime ignores the tag of an image that has a
+ * digest. Update or remove the digest.
+ *
  * What to do: write the live image into the file, or apply if you mean to roll back. If a pipeline sets the image at
  * each release, let it run `kubectl ownership fix --keep-live image --write` on its checkout before the apply.
  */
@@ -39,9 +42,16 @@ export const imageRollback: Rule = {
       const running = valueAtPath(getUpToDateLiveObject(snapshot.live), path, kind.type);
       const applied = valueAtPath(predictStoredResult(snapshot), path, kind.type);
       if (typeof running !== "string" || typeof applied !== "string" || running === applied) continue;
-      const order = compareImageVersions(applied, running);
-      if (order > 0 || hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
+      if (hasPlaceholderAtOrBelow(object, path, kind.type)) continue;
       const imageRows = rows.filter((row) => equalPaths(row.path, path));
+      if (changesOnlyTag(running, applied)) {
+        const detail =
+          "change the image that runs: its tag is new, but its digest is the old one, and the digest decides";
+        report({ path, verdict: "keeps", detail, rows: imageRows });
+        continue;
+      }
+      const order = compareImageVersions(applied, running);
+      if (order > 0 || rows.some(({ admission }) => admission?.recurs)) continue;
       const owners = imageRows.flatMap(({ holders }) => holders);
       const isSetByOthers = owners.length > 0 && !owners.some((owner) => isEntryOfApplier(snapshot, owner));
       const isRollback = isSetByOthers
@@ -71,6 +81,13 @@ function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: s
   // Skip a partial manifest, whose image is usually set by an overlay, and an image that the file had earlier, since
   // the user then rolled back on purpose.
   return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
+}
+
+function changesOnlyTag(running: string, applied: string): boolean {
+  const before = parseImageReference(running);
+  const after = parseImageReference(applied);
+  const hasNewTag = before.tag !== undefined && after.tag !== undefined && before.tag !== after.tag;
+  return hasNewTag && before.digest !== undefined && before.digest === after.digest;
 }
 
 const podSpecPaths = [["spec"], ["spec", "template", "spec"], ["spec", "jobTemplate", "spec", "template", "spec"]];

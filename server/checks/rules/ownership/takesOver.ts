@@ -32,7 +32,8 @@ import { locateConflict } from "./applyConflict.ts";
  * not known, a field that all recent commits have and the live object lacks is reported as information.
  *
  * A value that no other manager owns is reported too, if it is not what your files last applied. Then managedFields
- * were cleared, admission changed it, or somebody wrote it under your deployer's name. The finding blames nobody.
+ * were cleared, [admission](../admission.md) changed it, or somebody wrote it under your deployer's name. The finding
+ * blames nobody.
  *
  * A list that has the other manager's items and differs only by your own edits is not reported.
  *

@@ -3,6 +3,7 @@ import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { isList, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../../../../shared/manifest/placeholders.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { hasUnmodelledDeployerOptions } from "../../../../shared/ownership/refusals/outcome.ts";
 import {
@@ -34,6 +35,9 @@ import type { PlainFinding, Rule } from "../rule.ts";
  * Argo CD, which also recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on
  * the version of the controller. With `--base` it is also a warning for a Job that kubectl applies or that has a TTL,
  * since that may be gone.
+ *
+ * A value that [admission](../admission.md) changed at the last apply is no change. If that is in doubt, the finding is
+ * a warning without a command.
  *
  * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps
  * the pods of a workload running. Never delete a claim, a volume or a CRD for this. After a claim template is renamed
@@ -69,6 +73,13 @@ export const immutableField: Rule = {
 function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFieldChange): Omit<PlainFinding, "path"> {
   const { recreation } = snapshot.policy ?? {};
   const reason = describeImmutableChange(snapshot, change);
+  if (recreation === undefined && mayDifferByAdmission(snapshot, change.path))
+    return {
+      verdict: "possiblyFails",
+      severity: "warning",
+      detail: `${reason}. Admission may put the live value back, or it was written under this deployer's name`,
+      advice: "A dry run (--verify) tells which",
+    };
   if (recreation === undefined) {
     const failure = { detail: reason, ...adviseOnImmutableChange(snapshot, change) };
     if (mayBeDeletedJob(snapshot))

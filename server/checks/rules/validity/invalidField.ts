@@ -12,7 +12,10 @@ import { findContestedField, listOtherHolders } from "../../../../shared/ownersh
 import { findDroppedFields, findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
-import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
+import {
+  findClashesWithAdmission,
+  findInvalidFields,
+} from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import type { InvalidField } from "../../../../shared/ownership/refusals/validation/model.ts";
 import {
   formatOwnerNames,
@@ -36,6 +39,8 @@ import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKe
  * and resources, `maxSurge` with `maxUnavailable`, and fields that exclude each other. Only what the apply would change
  * is checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the
  * validation.
+ *
+ * A value that clashes only with one that [admission](../admission.md) has set is a warning.
  *
  * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you
  * removed a whole item and another manager keeps a half of it, or if a port's number was changed in the cluster, run
@@ -75,6 +80,14 @@ export const invalidField: Rule = {
         explainInvalidField(snapshot, violation);
       report({ path: violation.path, verdict: "fails", ...explanation, ...certaintyOverride });
     }
+    for (const { invalidField: violation } of findClashesWithAdmission(snapshot))
+      report({
+        path: violation.path,
+        verdict: "possiblyFails",
+        severity: "warning",
+        detail: `${explainInvalidField(snapshot, violation).detail}. Admission seems to set the other value, and may adjust it`,
+        advice: "A dry run (--verify) tells whether it does",
+      });
     reportItemsOfPossiblyPartialManifest(snapshot, report);
   },
 };

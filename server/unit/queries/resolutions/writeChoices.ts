@@ -133,7 +133,7 @@ function withoutOtherChoices(choice: Choice, choices: readonly Choice[]): Choice
 
 async function writeThroughGate(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
-  const writeRefusal = findProposalRefusal(dispute.snapshot, proposal);
+  const writeRefusal = findProposalRefusal(dispute, proposal);
   if (writeRefusal !== undefined) return { failure: writeRefusal };
   const change = await writeChoice(choice, texts);
   const rendering = object.scope.build?.rendering;

@@ -23,6 +23,7 @@ import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences, pairSentAndLiveItems } from "../../model/compareValues.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { mayDifferByAdmission } from "../admission/changes.ts";
 import { predict, predictObjectAfterApply } from "../predict.ts";
 
 /** A field that exists both before and after the apply, with different values. */
@@ -117,7 +118,10 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
   );
   const triggersRollout =
     rollsOutTemplateChanges(prediction.result.object) &&
-    changedPaths.some((path) => isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)));
+    changedPaths.some(
+      (path) =>
+        isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)) && !mayDifferByAdmission(snapshot, path),
+    );
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   const countedPaths = changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath));
   const atomicChanges = listChangedFields(snapshot).filter(({ isLeaf, after }) => isLeaf && isCollection(after));

@@ -273,13 +273,14 @@ const lastSimulationByLive = new WeakMap<
 >();
 
 /**
- * The cache key of a simulation. It omits the manifest's text and history, which do not affect the prediction for an
- * object without placeholders.
+ * The cache key of a simulation. It omits the manifest's text and history, which do not affect other managers' fields
+ * in an object without placeholders.
  */
 function listPredictionInputs({
   document: _document,
   earlier: _earlier,
   committed: _committed,
+  countObjectsWithChange: _countObjectsWithChange,
   object,
   ...inputs
 }: Snapshot): unknown {

@@ -19,6 +19,8 @@ export interface AppliedCommits {
   readonly candidates: readonly Value[];
   /** Names the candidate commits for a message. Undefined if the last applied version may be none of them. */
   readonly evidence: string | undefined;
+  /** Set if the candidates are those of the time of the last write, but none has the values that it still owns. */
+  readonly isContradicted?: true;
   /**
    * Lists every version of the object in Git. Returns undefined unless the history is complete and this deployer is
    * known to have applied the object.
@@ -35,16 +37,16 @@ interface Search {
   readonly unreadOrigins: Set<string>;
 }
 
-type Candidates = Pick<AppliedCommits, "candidates" | "evidence"> & Partial<Pick<AppliedCommits, "listAllVersions">>;
+type Candidates = Pick<AppliedCommits, "candidates" | "evidence" | "isContradicted"> &
+  Partial<Pick<AppliedCommits, "listAllVersions">>;
 
 const nothingFound: Candidates = { candidates: [], evidence: undefined };
 
 export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
   const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
-  const { candidates, evidence, listAllVersions = () => undefined } = findByRevision(search) ?? findByTime(search);
+  const { listAllVersions = () => undefined, ...found } = findByRevision(search) ?? findByTime(search);
   return {
-    candidates,
-    evidence,
+    ...found,
     listAllVersions,
     request: { versions: [...search.unreadVersions], origins: [...search.unreadOrigins] },
   };
@@ -135,7 +137,7 @@ function findByTime(search: Search): Candidates {
   // Search older commits only if this deployer made the write. If another deployer wrote a value that an older commit
   // also has, that may be an edit rather than a rollback.
   const older = write.by === "own" ? findOlderCommits(search, history.commits.indexOf(oldest) + 1) : undefined;
-  return { ...(older ?? { candidates, evidence: undefined }), listAllVersions };
+  return { ...(older ?? { candidates, evidence: undefined, isContradicted: true }), listAllVersions };
 }
 
 /**

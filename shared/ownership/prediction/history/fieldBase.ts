@@ -293,6 +293,14 @@ export function findCommittedManifest(snapshot: Snapshot): Value | undefined {
     : undefined;
 }
 
+/** The versions that Git had at the deployer's last write, newest first, even if the live object fits none of them. */
+export function listManifestsAtLastWrite(snapshot: Snapshot): readonly Value[] {
+  const history = snapshot.committed?.();
+  if (history === undefined) return [];
+  const { candidates, evidence, isContradicted } = getAppliedCommits(snapshot, history);
+  return evidence !== undefined || isContradicted ? candidates : [];
+}
+
 /** Caches by snapshot and by history, because more commits can be read for the same snapshot. */
 function getAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
   return getOrCompute(getAppliedCommitsByHistory(snapshot), history, () => findAppliedCommits(snapshot, history));

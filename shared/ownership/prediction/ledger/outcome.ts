@@ -1,16 +1,13 @@
 /** Compares a row of the ledger with its base, to tell whose change the apply carries out, undoes or loses. */
 
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
-import type { Value, ValueMap } from "../../../fieldpath/value.ts";
-import { isCollection, isMap } from "../../../fieldpath/value.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { isCollection } from "../../../fieldpath/value.ts";
 import type { Versions } from "../../../hunks/hunks.ts";
 import { listHunks } from "../../../hunks/hunks.ts";
 import { listLeaves } from "../../../hunks/pairItems.ts";
-import type { SchemaType } from "../../../schema/model.ts";
-import { getOrCompute, memoize } from "../../../util/collections.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import type { ProvenBase } from "../history/fieldBase.ts";
 import { findFieldBase, findRemoval } from "../history/fieldBase.ts";
 import { listIgnoredParts, weighIgnoredEdit } from "../history/ignoredEdits.ts";
@@ -21,7 +18,7 @@ import { isAddedByDeployer } from "../sentObject.ts";
 import { isRowInDoubt } from "./doubt.ts";
 import type { LedgerRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
-import { isSameStoredValue, toStoredManifest } from "./storedForm.ts";
+import { getStoredBase, isSameStoredValue } from "./storedForm.ts";
 /**
  * - `arrives`: the apply makes the user's change, and undoes nobody's.
  * - `undone`: it reverts a change that was made in the cluster.
@@ -32,6 +29,9 @@ import { isSameStoredValue, toStoredManifest } from "./storedForm.ts";
 export type RowOutcome = "arrives" | "undone" | "not-arriving" | "unattributed" | "differs";
 
 export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memoizeByHistory((snapshot, row) => {
+  const { admission } = row;
+  // The live value is then the last apply's own result, so nobody's change is at stake.
+  if (admission?.recurs && admission.isEdited === row.isChanged) return row.isChanged ? "arrives" : "differs";
   if (row.isUnmet && losesEdit(snapshot, row) && !isRowInDoubt(snapshot, row)) return "not-arriving";
   if (!row.isChanged) return "differs";
   if (isRowInDoubt(snapshot, row)) return "unattributed";
@@ -102,15 +102,5 @@ function hasChangeBy(
 }
 
 function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {
-  const liveObject = getUpToDateLiveObject(snapshot.live);
-  if (!isMap(liveObject) || !isMap(manifest)) return undefined;
-  const storedBases = getStoredBases(liveObject)(snapshot.kind.type);
-  return readRowValue(
-    snapshot,
-    getOrCompute(storedBases, manifest, () => toStoredManifest(snapshot, manifest, liveObject)),
-    row,
-  );
+  return readRowValue(snapshot, getStoredBase(snapshot, manifest), row);
 }
-
-/** Caches by live object and schema, since neither they nor the base change while the user types. */
-const getStoredBases = memoize((_live: ValueMap) => memoize((_type: SchemaType) => new WeakMap<ValueMap, Value>()));

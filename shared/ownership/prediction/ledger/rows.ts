@@ -21,12 +21,14 @@ import {
   valueAtPath,
 } from "../../../typed/atPath.ts";
 import { groupBy, groupByEachKey, memoize } from "../../../util/collections.ts";
+import type { AdmissionChange } from "../../model/admissionChange.ts";
 import { isGoZeroValue } from "../../model/compareValues.ts";
 import { findDefaultOfLiveField, findDefaultOrigin } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { findAtomicAncestor } from "../../owners/owners.ts";
+import { findAdmissionChange } from "../admission/changes.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import type { FieldConflict } from "../predict.ts";
 import { predict, predictObjectAfterApply } from "../predict.ts";
@@ -51,6 +53,8 @@ export interface LedgerRow {
   readonly conflict: FieldConflict | undefined;
   /** The entries that own the live value. There may be none, and the applier's own may be among them. */
   readonly holders: readonly ManagedFieldsEntry[];
+  /** Set if the live value may be what admission made of the last apply. */
+  readonly admission: AdmissionChange | undefined;
 }
 
 type Sides = Pick<LedgerRow, "mine" | "theirs" | "result">;
@@ -190,6 +194,7 @@ function toRow(
     isUnmet: !isSameStoredValue(snapshot, path, result, mine),
     conflict,
     holders: live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, path)),
+    admission: ordinal === 0 ? findAdmissionChange(snapshot, path) : undefined,
   };
 }
 

@@ -7,12 +7,15 @@ import { templateGenerationAnnotation } from "../../../apply/serverFields.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, union } from "../../../fieldpath/set.ts";
-import type { Value } from "../../../fieldpath/value.ts";
+import type { Value, ValueMap } from "../../../fieldpath/value.ts";
 import { asMap, isList, isMap, withEntry } from "../../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
+import type { SchemaType } from "../../../schema/model.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../util/collections.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { withoutEmptyGeneratorTemplates } from "../generatorTemplates.ts";
 import { isSameValue } from "../history/fieldBase.ts";
@@ -26,6 +29,17 @@ export function toStoredManifest(snapshot: Snapshot, manifest: Value, liveObject
   const normalized = hasOnlyValuesOf(liveObject, folded) ? folded : normalize(folded, liveObject, snapshot.kind.type);
   return toStoredObject(snapshot, normalized, liveObject);
 }
+
+/** `toStoredManifest` for an earlier version of the manifest. Null if the live object is not known. */
+export function getStoredBase(snapshot: Snapshot, manifest: Value): Value {
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  if (!isMap(liveObject) || !isMap(manifest)) return null;
+  const storedBases = getStoredBases(liveObject)(snapshot.kind.type);
+  return getOrCompute(storedBases, manifest, () => toStoredManifest(snapshot, manifest, liveObject));
+}
+
+/** Caches by live object and schema, since neither they nor the base change while the user types. */
+const getStoredBases = memoize((_live: ValueMap) => memoize((_type: SchemaType) => new WeakMap<ValueMap, Value>()));
 
 /**
  * Whether each value of a manifest is literally the live one, and so is normalized already. That is the usual case.

@@ -32,6 +32,7 @@ import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { convertMaskedStringData } from "../../model/stringData.ts";
 import { findAtomicAncestor } from "../../owners/owners.ts";
+import { repeatAdmission } from "../../prediction/admission/repeat.ts";
 import { isPartialManifest } from "../../prediction/completeness.ts";
 import { findDroppedFields } from "../../prediction/fields/droppedFields.ts";
 import { type ErasedLiveValue, findErasedLiveValues } from "../../prediction/fields/lostValues.ts";
@@ -56,10 +57,7 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
         becomes === "unknown" || survivesRemoval(snapshot, path, live) ? undefined : findImmutability(comparison, path);
       return constraint === undefined ? [] : [{ ...constraint, path, live, sent: undefined }];
     });
-    const effectiveChanges = keepChangesServerStores(comparison, [
-      ...findBuiltInImmutableChanges(comparison),
-      ...findCrdImmutableChanges(comparison),
-    ]);
+    const effectiveChanges = findChangesAfterAdmission(snapshot, comparison);
     const immutableChanges = [
       ...effectiveChanges.map((change) => mapToStringData(change, object.value)),
       ...immutableRemovals,
@@ -70,6 +68,24 @@ export const findImmutableFieldChanges: (snapshot: Snapshot) => readonly Immutab
     return immutableChanges;
   },
 );
+
+/**
+ * The server validates an object after admission has changed it. Only the first change below an immutable field is
+ * found, so one that admission may put back must not hide a certain one.
+ */
+function findChangesAfterAdmission(
+  snapshot: Snapshot,
+  comparison: WrittenAndLiveObject & DefaultsContext,
+): readonly ImmutableFieldChange[] {
+  const { value: manifest } = comparison.object;
+  const findChanges = (value: Value): readonly ImmutableFieldChange[] => {
+    const sent = { ...comparison, object: { ...comparison.object, value } };
+    return keepChangesServerStores(sent, [...findBuiltInImmutableChanges(sent), ...findCrdImmutableChanges(sent)]);
+  };
+  if (findChanges(manifest).length === 0) return [];
+  const certainChanges = findChanges(repeatAdmission(snapshot, manifest, "possible"));
+  return certainChanges.length > 0 ? certainChanges : findChanges(repeatAdmission(snapshot, manifest));
+}
 
 /**
  * Whether the stored value stays the same if the field is omitted. That is so if the live value is the zero value that

@@ -15,6 +15,8 @@ import { withDefaults } from "../../model/defaults.ts";
 import { listRequiredFields } from "../../model/recordedValidation.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isPartialManifest } from "../../prediction/completeness.ts";
+import { listAdmittedRows, predictWithFileValues } from "../../prediction/fields/admittedFields.ts";
+import type { LedgerRow } from "../../prediction/ledger/rows.ts";
 import {
   dropRefusedFields,
   listRefusedPaths,
@@ -35,8 +37,39 @@ import {
   listItemsToValidate,
 } from "./model.ts";
 
-/** All fields that fail validation, in the server's order. Memoized. */
+/** The fields that fail validation whatever admission does, in the server's order. Memoized. */
 export const findInvalidFields: (snapshot: Snapshot) => readonly InvalidField[] = memoize((snapshot) => {
+  const doubtfulFields = new Set(findClashesWithAdmission(snapshot).map(({ invalidField }) => invalidField));
+  return validateResult(snapshot).filter((invalidField) => !doubtfulFields.has(invalidField));
+});
+
+/** A value of the file that is invalid only beside one that admission set, and may set anew before the validation. */
+interface ClashWithAdmission {
+  readonly invalidField: InvalidField;
+  /** Whether admission's value is a copy of this field's live value, and so will probably follow the new one. */
+  readonly isFollowed: boolean;
+}
+
+export const findClashesWithAdmission: (snapshot: Snapshot) => readonly ClashWithAdmission[] = memoize((snapshot) => {
+  const { object, kind, live } = snapshot;
+  const read = (version: Value, path: FieldPath): Value | undefined => valueAtPath(version, path, kind.type);
+  const invalidFields = validateResult(snapshot).filter(({ path }) => read(object.value, path) !== undefined);
+  if (invalidFields.length === 0 || live.state !== "live") return [];
+  const liveObject = live.live.object;
+  const admittedRows = listAdmittedRows(snapshot, live.live);
+  const listCuredBy = (rows: readonly LedgerRow[]): readonly InvalidField[] => {
+    if (rows.length === 0) return [];
+    const remaining = findInvalidFieldsInUpdate(snapshot, liveObject, predictWithFileValues(snapshot, rows));
+    const remainingNames = new Set(remaining.map(getPathWithoutIndexes));
+    return invalidFields.filter((invalidField) => !remainingNames.has(getPathWithoutIndexes(invalidField)));
+  };
+  const clashes = listCuredBy(admittedRows);
+  const liveValues = new Set(clashes.map(({ path }) => read(liveObject, path)));
+  const followed = new Set(listCuredBy(admittedRows.filter(({ theirs }) => liveValues.has(theirs))));
+  return clashes.map((invalidField) => ({ invalidField, isFollowed: followed.has(invalidField) }));
+});
+
+const validateResult = memoize((snapshot: Snapshot): readonly InvalidField[] => {
   const { object, kind, live, duplicates } = snapshot;
   const objectAfter = predictObjectAfterApply(snapshot) ?? predictClientSideCreation(snapshot);
   if (objectAfter === undefined || duplicates !== undefined) return [];

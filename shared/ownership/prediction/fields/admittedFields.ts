@@ -1,0 +1,32 @@
+/** Selects the ledger's rows whose result is admission's value, and takes those values out of the result. */
+
+import { fieldSetFromPaths, has } from "../../../fieldpath/set.ts";
+import type { Value } from "../../../fieldpath/value.ts";
+import { toKeyPath } from "../../../manifest/keyPaths.ts";
+import { withValueAtKeyPath } from "../../../manifest/setValue.ts";
+import { getServerAnswer } from "../../model/serverAnswer.ts";
+import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { findMutatorTraces } from "../admission/traces.ts";
+import { type LedgerRow, listLedgerRows, predictStoredResult } from "../ledger/rows.ts";
+import { withoutFields } from "../predict.ts";
+
+/** Empty after a dry run, whose answer leaves no doubt about admission. */
+export function listAdmittedRows(snapshot: Snapshot, live: LiveObject): readonly LedgerRow[] {
+  if (getServerAnswer(snapshot) !== undefined || isSimulated(snapshot.live)) return [];
+  const addedFields = fieldSetFromPaths(findMutatorTraces(snapshot, live).addedPaths);
+  return listLedgerRows(snapshot).filter(
+    ({ path, isUnmet, admission }) => isUnmet && (admission?.recurs || has(addedFields, path)),
+  );
+}
+
+/** The stored result of the apply, with these rows as the file has them. */
+export function predictWithFileValues(snapshot: Snapshot, rows: readonly LedgerRow[]): Value {
+  const { type } = snapshot.kind;
+  let object = predictStoredResult(snapshot);
+  for (const { path, mine } of rows) {
+    const keys = toKeyPath(object, path, type);
+    if (keys !== undefined && mine !== undefined) object = withValueAtKeyPath(object, keys, mine);
+  }
+  const omittedPaths = rows.filter(({ mine }) => mine === undefined).map(({ path }) => path);
+  return withoutFields(object, omittedPaths, type);
+}
