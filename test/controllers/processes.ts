@@ -75,7 +75,7 @@ export function findKubernetes(): string {
 export const programsVariable = "TEST_CONTROLLERS_PROGRAMS";
 
 /** The arguments with which `unshare` runs a command in a network namespace that has only loopback. */
-function toUnshareArguments(command: readonly string[]): readonly string[] {
+export function toUnshareArguments(command: readonly string[]): readonly string[] {
   const flags = process.getuid?.() === 0 ? ["--net"] : ["--net", "--map-root-user"];
   return [...flags, "sh", "-c", 'ip link set lo up && exec "$@"', "sh", ...command];
 }
