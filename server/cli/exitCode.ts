@@ -23,17 +23,15 @@ export function failWith(
 export function chooseExitCode(
   { plans, isComplete, changedFiles }: PlanRun,
   options: Pick<CheckOptions, "strict" | "live" | "base" | "failOn">,
-  willFail: boolean = reachesFailOnSeverity(plans, options.failOn ?? "error"),
+  willFail: boolean = reachesFailOnSeverity(plans, options.failOn ?? "error") || hasRefusedDryRun(plans),
 ): number {
   if (!isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken))) return exitCodes.usage;
   const notCheckedCount = countActions(plans).notChecked + selectUncountedFiles(changedFiles).length;
   if (willFail || (options.strict && notCheckedCount > 0)) return exitCodes.findings;
-  const objects = listSentObjects(plans).filter(
-    ({ action, notChecked }) => action !== "outOfScope" && notChecked?.cause !== "other-target",
-  );
-  const dryRunReports = objects.flatMap((object) => object.verified ?? []);
-  if (dryRunReports.some(({ accepted }) => accepted === false || (options.strict && accepted === undefined)))
-    return exitCodes.findings;
+  const objects = listObjectsInScope(plans);
+  // A hook, or an object with a generated name, often cannot have a dry run.
+  const dryRunReports = objects.flatMap(({ verified, unnamed }) => (unnamed === undefined && verified) || []);
+  if (options.strict && dryRunReports.some(({ accepted }) => accepted === undefined)) return exitCodes.findings;
   // With `--live` or `--base`, no cluster is contacted, so no read of it can fail. In other runs, a denied request and
   // a missing kubeconfig also count as failed reads.
   const hasUnansweredRead =
@@ -41,6 +39,16 @@ export function chooseExitCode(
   return hasUnansweredRead || dryRunReports.some(({ unreachable }) => unreachable)
     ? exitCodes.unreachable
     : exitCodes.clean;
+}
+
+function listObjectsInScope(plans: readonly Plan[]): ReturnType<typeof listSentObjects> {
+  return listSentObjects(plans).filter(
+    ({ action, notChecked }) => action !== "outOfScope" && notChecked?.cause !== "other-target",
+  );
+}
+
+function hasRefusedDryRun(plans: readonly Plan[]): boolean {
+  return listObjectsInScope(plans).some(({ verified }) => verified?.accepted === false);
 }
 
 const severities = ["error", "warning", "information", "hint"];

@@ -44,7 +44,10 @@ export function maskEchoedSecrets(outcome: DryRunOutcome, sentObject: Value, dig
     );
     return { kind: "accepted", object: maskSecret(outcome.object, digest), warnings };
   }
-  if (!hasSecrets || outcome.code === 409) return outcome;
+  if (!hasSecrets || (outcome.code === 409 && outcome.origin === undefined)) return outcome;
+  // A webhook writes the causes too.
+  if (outcome.origin === "policy")
+    return { ...outcome, message: "an admission policy denied it (its reason may quote a Secret value)", causes: [] };
   const fields = [...new Set(outcome.causes.map(({ field }) => field))].join(", ");
   return { ...outcome, message: `HTTP ${outcome.code}${fields === "" ? "" : `: ${fields}`}`, causes: [] };
 }

@@ -20,6 +20,7 @@ import {
   verdictsOfFailures,
   warn,
 } from "../../../shared/ownership/model/finding.ts";
+import { getServerAnswer } from "../../../shared/ownership/model/serverAnswer.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -39,6 +40,7 @@ import { addRowRemarks } from "./ledger/rowRemarks.ts";
 import { raiseToRows } from "./ledger/severity.ts";
 import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
+import { isOverruledByServer } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
@@ -87,9 +89,11 @@ const specificRules = rules.filter((rule) => rule !== applyFails);
  * finding that explains the failure.
  */
 function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]): readonly UnadvisedDraft[] {
-  if (findings.some(reportsFailure)) return [];
+  // A refusal is the snapshot's answer only if the rules did not predict it.
+  const isUnpredicted = getServerAnswer(snapshot)?.kind === "refused";
+  if (!isUnpredicted && findings.some(reportsFailure)) return [];
   const failures = [...runRules(snapshot, [applyFails]).findingsByField.values()];
-  if (failures.length === 0) return [];
+  if (isUnpredicted || failures.length === 0) return failures;
   const snapshotsPerApplier = listSnapshotsPerApplier(snapshot);
   const isSuppressed =
     snapshotsPerApplier.length === 0
@@ -110,9 +114,10 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
   if (getDecisiveSnapshot(snapshot) !== snapshot) return doesAnyRuleReportFailure(getDecisiveSnapshot(snapshot));
   const ruleFindings: RuleFinding[] = [];
   for (const rule of specificRules)
-    rule.check(snapshot, predict(snapshot), (ruleFinding) =>
-      ruleFindings.push({ ...(rule.severity === "error" && { severity: "error" }), ...ruleFinding }),
-    );
+    rule.check(snapshot, predict(snapshot), (ruleFinding) => {
+      if (!isOverruledByServer(snapshot, rule, ruleFinding))
+        ruleFindings.push({ ...(rule.severity === "error" && { severity: "error" }), ...ruleFinding });
+    });
   return ruleFindings.some(reportsFailure) || listSnapshotsPerApplier(snapshot).some(doesAnyRuleReportFailure);
 }
 
@@ -159,6 +164,7 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): RuleResults 
     // A rule that the user has switched off still runs, or its rows would come back under another code.
     if (rule.severity === "off" && (snapshot.levels[code] ?? "off") === "off") continue;
     rule.check(snapshot, prediction, (ruleFinding) => {
+      if (isOverruledByServer(snapshot, rule, ruleFinding)) return;
       const finding = toDraft(snapshot, rule, ruleFinding);
       if (finding === undefined) {
         silenced.push(ruleFinding);

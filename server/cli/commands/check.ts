@@ -6,7 +6,8 @@ import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";
-import { type CliCommand, UsageError } from "../flags/flags.ts";
+import type { CliCommand } from "../flags/flags.ts";
+import { verifyFlags } from "../flags/verifyFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { locateGuides } from "../reports/guideNote.ts";
@@ -35,7 +36,7 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
   flags: [
     ...planFlags.flags,
-    { name: "verify", description: "also run a server-side dry run (needs the patch permission)" },
+    ...verifyFlags.flags,
     {
       name: "markdown-file",
       value: "FILE",
@@ -44,14 +45,9 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
     },
   ],
   read(parsedFlags) {
-    const verify = parsedFlags.getBoolean("verify");
-    if (verify && parsedFlags.getString("live") !== undefined)
-      throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
-    if (verify && parsedFlags.getString("base") !== undefined)
-      throw new UsageError("--verify asks the cluster, --base works without one: use one of them");
     return {
+      ...verifyFlags.read(parsedFlags),
       ...planFlags.read(parsedFlags),
-      verify,
       markdownFile: parsedFlags.getString("markdown-file"),
       resolveCommand: composeResolveCommand(parsedFlags),
     };

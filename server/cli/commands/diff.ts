@@ -4,6 +4,7 @@ import { chooseExitCode } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";
 import type { CliCommand } from "../flags/flags.ts";
+import { verifyFlags } from "../flags/verifyFlags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
@@ -21,8 +22,8 @@ export const diffCommand: CliCommand<CheckOptions> = {
   },
   notes:
     "Exit codes: 0 no differences, 1 differences, 2 bad usage or input, 3 no answer or no permission, 4 the apply will fail or nothing is certain.\nWith --fail-on never, a failing apply counts as a difference.",
-  flags: planFlags.flags,
-  read: (parsedFlags) => ({ ...planFlags.read(parsedFlags), verify: false }),
+  flags: [...planFlags.flags, ...verifyFlags.flags],
+  read: (parsedFlags) => ({ ...verifyFlags.read(parsedFlags), ...planFlags.read(parsedFlags) }),
   run: runDiff,
 };
 

@@ -16,6 +16,7 @@ import { verboseFlags } from "../flags/ciFlags.ts";
 import { colorFlags, createOutputFlags } from "../flags/flagGroups.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { combineFlags, UsageError } from "../flags/flags.ts";
+import { verifyFlags } from "../flags/verifyFlags.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
@@ -23,6 +24,7 @@ import { isAdoptedPlan, isCausedByAdoption, printAdoptionSteps } from "../report
 import type { DisputedField, FieldChoice } from "../resolve/choices.ts";
 import { findChosenIntent, identifyField, namesField, namesManager, parseChoice } from "../resolve/choices.ts";
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
+import { describeUnacceptedObjects } from "../resolve/dryRuns.ts";
 import { askForChoices, askForConfirmation, askToReadReleases } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
 import { listDecisiveReleaseNames } from "../resolve/unreadReleases.ts";
@@ -71,6 +73,7 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
       value: "MANAGER=INTENT",
       description: "decide a manager's other fields, where that intent is possible (repeatable)",
     },
+    ...verifyFlags.flags,
     { name: "write", description: "change the files without asking; otherwise only the diff is printed" },
   ],
   read(parsedFlags) {
@@ -81,6 +84,7 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
     return {
       ...defaultCheckOptions,
       ...options,
+      ...verifyFlags.read(parsedFlags),
       choices: parsedFlags.list("choose").map((text) => parseChoice(text, "choose")),
       managerChoices: parsedFlags.list("choose-all").map((text) => parseChoice(text, "choose-all")),
       takesRecommendations: parsedFlags.getBoolean("yes"),
@@ -103,7 +107,7 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   const toRequest = (tries: ResolutionRequest["tries"]): PlanRequest => ({
     isForReport: true,
     renderCaches,
-    resolutions: { tries, choose },
+    resolutions: { tries, choose, verifiesResult: true },
   });
   // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.
   const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
@@ -121,8 +125,11 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   for (const note of notes) printLine(environment.stderr, note);
   if (run === undefined) return exitCodes.usage;
   const readExitCode = chooseExitCode(run, options, false);
-  if (readExitCode !== exitCodes.clean)
-    return failWith(environment, "nothing was resolved: some inputs or live objects could not be read", readExitCode);
+  if (readExitCode !== exitCodes.clean) {
+    for (const line of describeUnacceptedObjects(run.plans)) printLine(environment.stderr, line);
+    const problem = `some inputs or live objects could not be read${options.verify ? " or verified" : ""}`;
+    return failWith(environment, `nothing was resolved: ${problem}`, readExitCode);
+  }
   let result = combineResult(run);
   const choiceProblem = findChoiceProblem(options, result.fields);
   if (choiceProblem !== undefined) return failWith(environment, choiceProblem);

@@ -53,6 +53,7 @@ type AnnotationDraft = Pick<CiAnnotation, "code" | "severity" | "message" | "sub
   };
 
 export const notCheckedCode = "not-checked";
+export const dryRunCode = "dry-run";
 
 /**
  * Lists a run's annotations by severity, with deletions first within each severity, since CI systems show only the
@@ -173,8 +174,10 @@ function listObjectDrafts(planned: PlannedObject): readonly AnnotationDraft[] {
       isDeletion: action === "delete",
     })),
   );
-  if (verified?.accepted === false)
-    drafts.push(asError(draftStatement("dry-run", planned, name, [verified.summary, ...verified.details].join(" "))));
+  if (verified?.outcome === "failed" && action !== "outOfScope")
+    drafts.push(draftStatement(dryRunCode, locateStart(planned), name, verified.summary));
+  if (verified?.accepted === false && findings.every(({ severity }) => severity !== "error"))
+    drafts.push(asError(draftStatement(dryRunCode, planned, name, [verified.summary, ...verified.details].join(" "))));
   if (notChecked !== undefined && action !== "outOfScope")
     drafts.push(draftNotChecked({ ...notChecked, file, range }, name));
   return drafts;

@@ -34,7 +34,7 @@ import {
 import type { Plan } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { PlanRun } from "../model.ts";
-import { type CiAnnotation, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
+import { type CiAnnotation, dryRunCode, listAnnotations, notCheckedCode, toRepositoryPath } from "./annotations.ts";
 import { listChangedFileSections, withoutUnappliedNotes } from "./changedFiles.ts";
 import { type FindingGroup, groupFindingsByCause } from "./findingGroups.ts";
 import { listChangeItems, listImageItems } from "./markdownChanges.ts";
@@ -50,7 +50,7 @@ import { describeWrongCluster } from "./wrongCluster.ts";
  */
 const emptyPlanMarker = "<!-- kubectl-ownership: empty plan -->";
 
-type Topic = "errors" | "dataLoss" | "broken" | "deletions" | "warnings" | "notChecked" | "notes";
+type Topic = "errors" | "dataLoss" | "broken" | "deletions" | "warnings" | "notChecked" | "notVerified" | "notes";
 
 /**
  * The codes of the rules that report an object which applies successfully but then does not work. Their findings are
@@ -89,6 +89,7 @@ export function printMarkdown(
     { title: "Changes", items: [...describeRestarts(run.plans), ...listChangeItems(diffs)] },
     { title: "Warnings", items: listTexts("warnings") },
     { title: `${countOf("notChecked")} not checked`, items: listTexts("notChecked"), isFolded: true },
+    { title: `${countOf("notVerified")} not verified`, items: listTexts("notVerified"), isFolded: true },
     { title: formatCount(countOf("notes"), "note"), items: listTexts("notes"), isFolded: true },
     {
       title: `${formatCount(sumCounts(preexistingItems), "problem")} that the base already had`,
@@ -167,6 +168,7 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
       .filter(Boolean)
       .join(", "),
     notChecked < counts.notChecked && `${listOldGaps(run).length} not checked in the base either`,
+    countOf("notVerified") > 0 && `${countOf("notVerified")} not verified`,
     openChanges,
     describeDeferredChanges(plans),
     warningCount > 0 && formatCount(warningCount, "warning"),
@@ -244,9 +246,14 @@ function chooseTopic({ plan, finding }: FindingOccurrence): Topic {
   return finding.severity === "warning" ? "warnings" : "notes";
 }
 
+const topicsByCode: ReadonlyMap<string, Topic> = new Map([
+  [notCheckedCode, "notChecked"],
+  [dryRunCode, "notVerified"],
+]);
+
 function toAnnotationItem(group: readonly [CiAnnotation, ...CiAnnotation[]]): CommentItem {
   const [{ code, severity, statement = "", file, start }] = group;
-  const topic = severity === "error" ? "errors" : code === notCheckedCode ? "notChecked" : "notes";
+  const topic = severity === "error" ? "errors" : (topicsByCode.get(code) ?? "notes");
   const subjects = group.map(({ subjectName = file, environment }) => ({ title: subjectName, environment }));
   return {
     topic,

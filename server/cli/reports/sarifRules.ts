@@ -17,7 +17,7 @@ const textsByCode: Readonly<Record<string, string>> = {
   "not-checked":
     "The result of the apply cannot be known here. The message says why, and what would let it be checked.",
   "out-of-scope": "Some results cannot be known, and `--out-of-scope` or `.field-ownership.yaml` accepts that.",
-  "dry-run": "The API server refused a dry run of the apply. The message has its answer.",
+  "dry-run": "The API server refused a dry run of the apply, or the object was not verified. The message says why.",
   note: "The plan rests on an assumption, such as the version that a range resolved to.",
 };
 

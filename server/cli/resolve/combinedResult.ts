@@ -20,6 +20,7 @@ import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import { failsApply, findSuppressedConflict, listDisputedFields } from "./choices.ts";
 import { describeChosenFields } from "./chosenFields.ts";
+import { describeUnacceptedObjects, listDryRuns } from "./dryRuns.ts";
 import { toJsonHunk } from "./hunkJson.ts";
 import { describeOpenFields } from "./openFields.ts";
 import { toJsonPreview, toJsonResolution } from "./resolutionJson.ts";
@@ -128,6 +129,8 @@ export function printCombinedResult(
     blocks.push(printBlock(["The apply deletes, whatever you choose:", ...deletions]));
   blocks.push(...describeOpenFields(openFields, fields, options).map(printBlock));
   for (const field of verdict.leftOutFields) blocks.push(printBlock(describeLeftOutField(field, options)));
+  const dryRunLines = describeUnacceptedObjects(run.plans);
+  if (dryRunLines.length > 0) blocks.push(printBlock(dryRunLines));
   return blocks.map((block) => `${block}\n`).join("");
 }
 
@@ -142,6 +145,7 @@ export function buildResultJson(
   writtenFiles: readonly string[],
 ): object {
   const { fields, openFields, preview, problem, verdict } = result;
+  const dryRuns = listDryRuns(plans).map((report) => ({ ...report, object: toJsonKey(report.object) }));
   return {
     fields: fields.map(({ id, plan, finding, dispute }) => ({
       id,
@@ -173,6 +177,7 @@ export function buildResultJson(
     })),
     otherErrors: verdict.otherErrorCount + verdict.refusedObjects.length,
     notChecked: verdict.notCheckedCount,
+    ...(dryRuns.length > 0 && { verified: dryRuns }),
     problem,
     written: writtenFiles.map(getFileName),
   };

@@ -12,6 +12,7 @@ import { countActions, describeOutOfScope, listFindings } from "../../unit/plan/
 import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
+import { listDryRuns } from "./dryRuns.ts";
 
 export interface Verdict {
   /** The number of errors that no resolution addresses. */
@@ -99,6 +100,10 @@ export function describeRunWithoutChoices({ plans }: PlanRun, verdict: Verdict):
 export function describeApplyAfterSteps({ plans }: PlanRun, verdict: Verdict): string {
   const coverage = describeCoverage(plans, verdict);
   if (verdict.refusedObjects.length > 0) return describeRefusal(verdict);
+  const refusedNames = listDryRuns(plans).flatMap(({ object, accepted }) =>
+    accepted === false ? formatObjectKey(object) : [],
+  );
+  if (refusedNames.length > 0) return `The apply will still fail: the cluster refuses ${formatList(refusedNames)}`;
   if (verdict.succeeds) return `The apply will then succeed${coverage}`;
   const doubt = `Whether the apply then succeeds is not known${coverage}`;
   if (verdict.isResolved || verdict.notCheckedCount === 0) return doubt;
@@ -122,7 +127,12 @@ function describeRefusal({ refusedObjects }: Verdict): string {
 }
 
 function describeCoverage(plans: readonly Plan[], { notCheckedCount }: Verdict): string {
-  const parts = [notCheckedCount === 0 ? undefined : `${notCheckedCount} not checked`, describeOutOfScope(plans)];
+  const unverifiedCount = listDryRuns(plans).filter(({ accepted }) => accepted === undefined).length;
+  const parts = [
+    unverifiedCount === 0 ? undefined : `${unverifiedCount} not verified`,
+    notCheckedCount === 0 ? undefined : `${notCheckedCount} not checked`,
+    describeOutOfScope(plans),
+  ];
   const text = parts.filter((part) => part !== undefined).join(", ");
   return text === "" ? "" : ` (${text})`;
 }

@@ -138,10 +138,10 @@ function buildObjectDiff(
   const verdictText = `${isLoss ? "⚠ " : ""}${describeObjectVerdict(planned, relatedPlans, isUnitNamed ? unitName : undefined)}`;
   const { states, caption } = chooseDiffRightSide(planned);
   const { verified } = planned;
-  const summary = [reconcileWithDryRun(verdictText, planned), ...overview];
+  const summary = [planned.action === "fail" ? `✖ ${verdictText}` : verdictText, ...overview];
   if (verified !== undefined) {
     for (const line of splitServerMessage(verified.summary)) summary.push(line);
-    if (verified.object === undefined) for (const line of verified.details) summary.push(line);
+    if (!verified.accepted) for (const line of verified.details) summary.push(line);
   }
   const { before, after, commentLines } = composeDiff(states, {
     summary,
@@ -181,15 +181,6 @@ function splitServerMessage(text: string): readonly string[] {
   return text.split(/\n(?!- )/);
 }
 
-/** Returns the verdict line of a diff. If a dry run contradicts the prediction, the dry run's result wins. */
-function reconcileWithDryRun(predictedText: string, { action, verdict, verified }: PlannedObject): string {
-  const predictsFailure = verdict === "conflict" || verdict === "refused";
-  if (verified?.accepted === false && !predictsFailure) return "✖ Apply will fail: the cluster rejected the dry run";
-  if (verified?.accepted === true && (predictsFailure || verdict === "undecided"))
-    return "Apply would succeed: the cluster accepted the dry run";
-  return action === "fail" ? `✖ ${predictedText}` : predictedText;
-}
-
 /**
  * The diff comment for a finding. A conflict names only the managers, because the diff already shows the field and both
  * values.
@@ -206,11 +197,6 @@ function chooseDiffRightSide({ action, verdict, verified, differsFromBase, state
 } {
   const states: ObjectBeforeAndAfter = plannedStates ?? { before: undefined, after: undefined, type: deducedType };
   const { before, type } = states;
-  if (verified?.object !== undefined)
-    return {
-      states: { before, after: { object: verified.object }, type },
-      caption: "After the apply, as the dry run returned it",
-    };
   if (action === "delete") return { states, caption: "Deleted" };
   if (differsFromBase && plannedStates?.after !== undefined)
     return {
@@ -225,7 +211,8 @@ function chooseDiffRightSide({ action, verdict, verified, differsFromBase, state
       states: { before, after: before, type },
       caption: action === "fail" ? "Unchanged: the apply is rejected" : "The result is unknown",
     };
-  if (action !== "fail" && verified?.accepted !== false) return { states, caption: "After the apply" };
+  if (action !== "fail")
+    return { states, caption: verified?.accepted ? "After the apply, as the dry run returned it" : "After the apply" };
   return {
     states,
     caption:

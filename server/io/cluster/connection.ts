@@ -1,7 +1,7 @@
 /**
  * A connection to one cluster as one user. Requests return parsed JSON or a failure state; at most four run at once,
- * excluding watches. After a connection failure or Retry-After, requests fail fast for a while, so that each object
- * doesn't wait for its own timeout.
+ * excluding watches and dry runs. After a connection failure or Retry-After, requests fail fast for a while, so that
+ * each object doesn't wait for its own timeout.
  * It cannot write: the only requests besides GET are a dry-run PATCH and the reviews of the user's own permissions.
  */
 
@@ -34,12 +34,15 @@ interface OpenResponse {
 }
 
 const maxConcurrentRequests = 4;
+/** Dry runs cannot be batched as reads are, and wait for webhooks. With slots of their own they hold up no read. */
+const maxConcurrentDryRuns = 16;
 /** The limit on retries and redirects of one request, as in client-go. */
 const maxRetriesAndRedirects = 10;
 
 export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: RequestLimits): ApiServerConnection {
   const { server, serverName } = endpoint;
   const requestSlots = createSemaphore(maxConcurrentRequests);
+  const dryRunSlots = createSemaphore(maxConcurrentDryRuns);
   const backoff = createBackoff(limits.backoffMs, limits.maxBackoffMs);
   let lastFailure: RequestFailure | undefined;
   let rejectedCredentials: RequestCredentials | undefined;
@@ -155,7 +158,8 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
         message: `${serverName} was not asked within ${signInTimeoutMs / 1000} s: ${endpoint.signInDelayReason}`,
       };
     if ("state" in credentials) return credentials;
-    const releaseSlot = await requestSlots.acquire(signal);
+    const isDryRun = request.method === "PATCH";
+    const releaseSlot = await (isDryRun ? dryRunSlots : requestSlots).acquire(signal);
     if (releaseSlot === undefined) return abortedFailure;
     const timeoutSignal = AbortSignal.timeout(timeoutMs);
     const stopSignal = AbortSignal.any([signal, timeoutSignal]);
@@ -174,6 +178,12 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
       );
     } catch (error) {
       if (signal.aborted) return abortedFailure;
+      // A webhook that hangs says nothing about the server, so other objects are still tried.
+      if (isDryRun && timeoutSignal.aborted)
+        return {
+          state: "slow",
+          message: `${serverName} did not answer within ${timeoutMs / 1000} s: an admission webhook may be slow`,
+        };
       return openedResponse === undefined || timeoutSignal.aborted
         ? recordConnectionFailure(error, timeoutSignal.aborted, timeoutMs)
         : toBrokenResponseFailure(error);

@@ -1,17 +1,18 @@
 /**
- * Sends the only PATCH in the product: a server-side apply with `dryRun=All`.
+ * Sends the only PATCH in the product: an apply or a client's patch with `dryRun=All`.
  * Invariant: it is sent only after the server confirms dry-run support and our permission, because a server that
  * ignores the parameter would store the object.
  */
 
 import type { DryRunOutcome } from "../../../shared/apply/dryRunOutcome.ts";
 import { printJson } from "../../../shared/fieldpath/json.ts";
-import { fromPlainJson, listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { type AccessQuestion, reviewAccess } from "./accessReview.ts";
 import { toGroupVersionPath } from "./apiPaths.ts";
 import type { ApiServerConnection } from "./connection.ts";
-import { type ApiAnswer, abortedFailure, type RequestFailure } from "./model.ts";
+import { type ApiAnswer, abortedFailure, describeSecretFailure, type RequestFailure } from "./model.ts";
 import type { DryRunAnswer, DryRunRequest } from "./ports.ts";
-import { accessReviewPath } from "./refuseWrites.ts";
+import { withRefusalOrigin } from "./refusalOrigin.ts";
 import { getObjectPath, type RestLocation } from "./restLocation.ts";
 import type { OpenApiClient } from "./schemas/openapi.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "./singleFlightCache.ts";
@@ -37,12 +38,11 @@ export function createDryRunSender(
     maxCachedAccessReviews,
   );
 
-  async function reviewAccess(reviewJson: string, signal: AbortSignal): Promise<"allowed" | ApiAnswer> {
-    const response = await connection.send(
-      { method: "POST", path: accessReviewPath, body: reviewJson, contentType: "application/json" },
-      signal,
-    );
-    return response.state === "ok" && valueAt(response.body, "status", "allowed") === true ? "allowed" : response;
+  function ask(question: AccessQuestion, signal: AbortSignal): Promise<"allowed" | ApiAnswer | undefined> {
+    return accessCache.get(JSON.stringify(question), signal, async (flightSignal) => {
+      const response = await reviewAccess(connection, question, flightSignal);
+      return response.state === "ok" && valueAt(response.body, "status", "allowed") === true ? "allowed" : response;
+    });
   }
 
   /**
@@ -58,10 +58,10 @@ export function createDryRunSender(
     if (typeof dryRunSupport === "object" && dryRunSupport.state !== "notFound") return dryRunSupport;
     if (dryRunSupport !== true) return { state: "off", message: describeUnsupportedDryRun(location) };
     for (const verb of request.createsObject ? ["patch", "create"] : ["patch"]) {
-      const reviewJson = printJson(buildAccessReview(location, verb));
-      const accessResult = await accessCache.get(reviewJson, signal, (flightSignal) =>
-        reviewAccess(reviewJson, flightSignal),
-      );
+      // One answer covers all objects of a kind. Only a role that names objects needs a question for each.
+      let accessResult = await ask(buildQuestion(location, verb, ""), signal);
+      if (verb === "patch" && typeof accessResult === "object" && accessResult.state === "ok")
+        accessResult = await ask(buildQuestion(location, verb, location.key.name), signal);
       if (accessResult === "allowed") continue;
       if (accessResult === undefined) return abortedFailure;
       if (accessResult.state === "notFound") return { state: "unreachable", message: accessResult.message };
@@ -77,36 +77,50 @@ export function createDryRunSender(
   return async (location, request, signal) => {
     const refusal = await findReasonNotToSend(location, request, signal);
     if (refusal !== undefined) return refusal;
-    const { manager, force, object } = request;
+    const { manager, force, object, patchType, dropsUnknownFields } = request;
     const query = new URLSearchParams({
       dryRun: "All",
       fieldManager: manager,
-      force: String(force),
-      fieldValidation: "Strict",
+      ...(patchType === undefined && { force: String(force) }),
+      fieldValidation: dropsUnknownFields ? "Ignore" : "Strict",
     });
     const path = `${getObjectPath(location)}?${query}`;
-    const patch = { body: printJson(object), contentType: "application/apply-patch+yaml" };
-    return toDryRunAnswer(await connection.send({ method: "PATCH", path, ...patch, answers: "object" }, signal));
+    const contentType =
+      patchType === undefined ? "application/apply-patch+yaml" : `application/${patchType}-patch+json`;
+    const patch = { body: printJson(object), contentType };
+    return toDryRunAnswer(
+      await connection.send({ method: "PATCH", path, ...patch, answers: "object" }, signal),
+      location,
+    );
   };
 }
 
-function toDryRunAnswer(response: ApiAnswer): DryRunAnswer {
+function toDryRunAnswer(response: ApiAnswer, { key }: RestLocation): DryRunAnswer {
   if (response.state === "ok")
     return {
       state: "answered",
       outcome: { kind: "accepted", object: response.body, ...(response.warnings && { warnings: response.warnings }) },
     };
   if (response.state === "notFound")
-    return { state: "answered", outcome: { kind: "refused", code: 404, message: response.message, causes: [] } };
+    return {
+      state: "answered",
+      outcome: withRefusalOrigin({ kind: "refused", code: 404, message: response.message, causes: [] }),
+    };
   const outcome = readObjectRejection(response);
-  return outcome === undefined ? { state: response.state, message: response.message } : { state: "answered", outcome };
+  if (outcome !== undefined) return { state: "answered", outcome };
+  return { state: response.state, message: key.kind === "Secret" ? describeSecretFailure(response) : response.message };
 }
 
 /** Recognizes a rejection of the object itself, as opposed to overload or an authentication failure. */
 function readObjectRejection({ state, status = 0, body }: RequestFailure): DryRunOutcome | undefined {
   const message = stringAt(body, "message");
   if (message === undefined || state === "signedOut" || status === 429 || status === 503) return undefined;
-  return { kind: "refused", code: status, message, causes: listAt(body, "details", "causes").map(readCause) };
+  return withRefusalOrigin({
+    kind: "refused",
+    code: status,
+    message,
+    causes: listAt(body, "details", "causes").map(readCause),
+  });
 }
 
 function readCause(cause: Value): { readonly message: string; readonly field: string } {
@@ -122,21 +136,9 @@ function describeUnsupportedDryRun({ resource }: RestLocation): string {
   return `The server doesn't say that it can only try an apply of ${resource}, and might store it: nothing was sent`;
 }
 
-function buildAccessReview({ key, resource, source }: RestLocation, verb: string): Value {
+function buildQuestion({ key, resource, source }: RestLocation, verb: string, name: string): AccessQuestion {
   const [version = "", group = ""] = key.apiVersion.split("/").reverse();
-  const resourceAttributes = {
-    group,
-    version,
-    resource,
-    namespace: source.namespace ?? "",
-    name: verb === "create" ? "" : key.name,
-    verb,
-  };
-  return fromPlainJson({
-    apiVersion: "authorization.k8s.io/v1",
-    kind: "SelfSubjectAccessReview",
-    spec: { resourceAttributes },
-  });
+  return { resourceAttributes: { group, version, resource, namespace: source.namespace ?? "", name, verb } };
 }
 
 function describeObject({ key, resource, source }: RestLocation): string {

@@ -6,9 +6,9 @@
 import { isList, listAt, stringsAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { type AccessQuestion, reviewAccess } from "./accessReview.ts";
 import type { ApiServerConnection } from "./connection.ts";
 import type { ServedKind } from "./ports.ts";
-import { accessReviewPath, rulesReviewPath } from "./refuseWrites.ts";
 
 export type ListedKind = Pick<ServedKind, "apiVersion" | "resource" | "namespaced">;
 
@@ -25,10 +25,9 @@ export function createListPermissionReader(connection: Pick<ApiServerConnection,
   let hasFailed = false;
 
   /** Returns the review's status. After one failure no other is sent, since a proxy may refuse every POST. */
-  async function review(path: string, kind: string, spec: object): Promise<Value | undefined> {
+  async function review(question: AccessQuestion): Promise<Value | undefined> {
     if (hasFailed) return undefined;
-    const body = JSON.stringify({ apiVersion: "authorization.k8s.io/v1", kind, spec });
-    const answer = await connection.send({ method: "POST", path, body, contentType: "application/json" }, signal);
+    const answer = await reviewAccess(connection, question, signal);
     const status = answer.state === "ok" ? valueAt(answer.body, "status") : undefined;
     hasFailed ||= status === undefined;
     return status;
@@ -36,9 +35,7 @@ export function createListPermissionReader(connection: Pick<ApiServerConnection,
 
   return async (kind, namespace) => {
     const scope = namespace ?? noNamespace;
-    const status = await getOrCompute(statusByNamespace, scope, () =>
-      review(rulesReviewPath, "SelfSubjectRulesReview", { namespace: scope }),
-    );
+    const status = await getOrCompute(statusByNamespace, scope, () => review({ namespace: scope }));
     if (listAt(status, "resourceRules").some((rule) => allowsList(rule, kind))) return true;
     if (valueAt(status, "incomplete") === false && isList(valueAt(status, "resourceRules"))) return false;
     // A list across namespaces only saves requests, so it is not worth one of its own.
@@ -49,10 +46,7 @@ export function createListPermissionReader(connection: Pick<ApiServerConnection,
       resource: kind.resource,
       namespace,
     };
-    const isAllowed = valueAt(
-      await review(accessReviewPath, "SelfSubjectAccessReview", { resourceAttributes }),
-      "allowed",
-    );
+    const isAllowed = valueAt(await review({ resourceAttributes }), "allowed");
     return typeof isAllowed === "boolean" ? isAllowed : undefined;
   };
 }

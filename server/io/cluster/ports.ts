@@ -1,6 +1,6 @@
 /** The cluster module's public interface. Failures are returned as states with a message. */
 
-import type { DryRunOutcome } from "../../../shared/apply/dryRunOutcome.ts";
+import type { DryRunOutcome, DryRunRequest } from "../../../shared/apply/dryRunOutcome.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
@@ -137,15 +137,7 @@ export interface WatchHistoryListener {
 /** How many objects one cluster client watches by name at a time. */
 export const maxWatches = 32;
 
-/** A server-side apply with `dryRun=All`. */
-export interface DryRunRequest {
-  /** The complete object to send, including Secret values. */
-  readonly object: Value;
-  readonly manager: string;
-  readonly force: boolean;
-  /** True if no live object exists, so that the apply would create it. */
-  readonly createsObject: boolean;
-}
+export type { DryRunRequest };
 
 /** The result of a dry run. `denied`: the user lacks permission, and the object was not sent. */
 export type DryRunAnswer =

@@ -7,6 +7,7 @@ import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/co
 import { findReplacedSecretName } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { getServerAnswer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
@@ -129,6 +130,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
 function canBeCreatedAnew(snapshot: Snapshot): boolean {
   const { live, policy } = snapshot;
   if (live.state !== "live" || policy === undefined) return false;
+  const answer = getServerAnswer(snapshot);
+  if (answer?.kind === "refused" && answer.isByPolicy) return false;
   return getFinalApplyOutcome({ ...snapshot, live: { state: "absent", source: live.source } }).verdict === "creates";
 }
 

@@ -55,9 +55,9 @@ export function planFile(
       .flatMap((finding) => sourceMap.locateFinding(finding) ?? [])
       // The first `localeCompare` of a process takes 10 ms to load the collation tables.
       .sort((a, b) => (a.file === b.file ? 0 : a.file.localeCompare(b.file)) || a.range.start - b.range.start);
-    const dryRunReport = outcome.unnamed === undefined ? context.getDryRun(object) : undefined;
+    const dryRunReport = context.getDryRun(object);
     const plannedObject: PlannedObject = {
-      ...(dryRunReport?.accepted === false ? toRefusedOutcome(outcome) : outcome),
+      ...outcome,
       ...sourceMap.locateObject(document, shiftRange(object.range, object.yamlDocument.start)),
       object: object.summary.key,
       findings,
@@ -168,11 +168,6 @@ function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): r
 /** Helm 3 removes fields based on its last release, which the live object doesn't reveal. */
 export const estimatedRemovalsNote =
   "removed fields are estimated, since Helm's last release was not read. Read it with --read-release";
-
-/** Marks an outcome as failed because the server rejected the dry run, which overrides the prediction. */
-function toRefusedOutcome({ notChecked: _, ...outcome }: ObjectOutcome): ObjectOutcome {
-  return { ...outcome, action: "fail" };
-}
 
 const pipeManifestAdvice = "Pipe the final manifest into: kubectl ownership check -f -";
 

@@ -32,7 +32,6 @@ import { resolveUnit } from "./resolutions/resolveUnit.ts";
 import type { PlannedScope } from "./resolutions/unitObjects.ts";
 import { planFileRewrites } from "./rewrites.ts";
 import { findSourceFile } from "./sourceFiles.ts";
-import { createFailedDryRunReport } from "./verifications.ts";
 
 /** See `UnitPlanner.planUnit`. */
 export async function planUnit(
@@ -46,14 +45,13 @@ export async function planUnit(
   const linked: LinkedObject[][] = [];
   const plannedScopes: PlannedScope[] = [];
   let builtFile: OpenFile | undefined;
+  const dryRuns = await runDryRuns(context, uris, options);
   for (const uri of uris) {
     const file = await context.getUpToDateFile(uri, true);
     if (file === undefined) continue;
-    const dryRunsByPosition = await runDryRuns(context, file, options);
     const planContext = {
       ...createPlanContext(context),
-      getDryRun: ({ yamlDocument, objectIndex }: LocatedObject) =>
-        dryRunsByPosition.get(`${yamlDocument.start}/${objectIndex}`),
+      getDryRun: (object: LocatedObject) => dryRuns.get(identifyByPosition(object)),
     };
     const build = builds.findBuild(file);
     builtFile ??= build?.file;
@@ -75,7 +73,8 @@ export async function planUnit(
   const related = options.links
     ? await relateObjects(assembled, linked.flat(), context, options.links === "unaffected")
     : assembled;
-  const resolved = options.resolutions && (await resolveUnit(unit.id, plannedScopes, options.resolutions));
+  const resolved =
+    options.resolutions && (await resolveUnit(unit.id, plannedScopes, options.resolutions, options.onDryRun));
   const plan =
     resolved === undefined
       ? related
@@ -203,25 +202,22 @@ export function createPlanContext(context: QueryContext): PlanContext {
   };
 }
 
-/**
- * Sends a dry run for each object if `onDryRun` is set, and returns the reports keyed by the object's position in the
- * file.
- */
+/** Sends the dry runs of all files together if `onDryRun` is set, and returns the reports by `identifyByPosition`. */
 async function runDryRuns(
-  { analysis, verifications }: QueryContext,
-  file: OpenFile,
+  context: QueryContext,
+  uris: readonly string[],
   { onDryRun }: PlanOptions,
 ): Promise<ReadonlyMap<string, DryRunReport>> {
-  const dryRunsByPosition = new Map<string, DryRunReport>();
-  if (onDryRun === undefined) return dryRunsByPosition;
-  for (const object of listObjectsOfFile(analysis, file)) {
-    if (analysis.getSnapshot(object) === undefined) continue;
-    const request = await verifications.propose(object);
-    if (!("problem" in request)) onDryRun(request);
-    dryRunsByPosition.set(
-      `${object.yamlDocument.start}/${object.objectIndex}`,
-      "problem" in request ? createFailedDryRunReport(request.problem) : await verifications.run(object, request),
-    );
-  }
-  return dryRunsByPosition;
+  if (onDryRun === undefined) return new Map();
+  const { analysis, verifications } = context;
+  const files = await Promise.all(uris.map((uri) => context.getUpToDateFile(uri, true)));
+  const entries = files
+    .flatMap((file) => (file === undefined ? [] : listObjectsOfFile(analysis, file)))
+    .filter((object) => analysis.getSnapshot(object) !== undefined)
+    .map(async (object) => [identifyByPosition(object), await verifications.verify(object, onDryRun)] as const);
+  return new Map(await Promise.all(entries));
+}
+
+function identifyByPosition({ file, yamlDocument, objectIndex }: LocatedObject): string {
+  return `${yamlDocument.start}/${objectIndex}/${file.uri}`;
 }

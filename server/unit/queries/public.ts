@@ -27,11 +27,11 @@ export {
   listRemarks,
   summarizeEffects,
 } from "./resolutions/resolutionText.ts";
+export { createFailedDryRunReport } from "./sendDryRun.ts";
 export { listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
 export { needsDecision } from "./unowned/disputeChoices.ts";
 export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCluster.ts";
 export { describeOpenChoices } from "./unowned/unitRemoval.ts";
 export { getUnownedFields } from "./unowned.ts";
-export { createFailedDryRunReport } from "./verifications.ts";
 export { parseRequestBody } from "./writes.ts";
 export { listWrittenLinks, type WrittenLink } from "./writtenLinks.ts";

@@ -205,7 +205,7 @@ export interface ReadableHelmRelease extends HelmReleaseStatus {
 export interface DryRunReport {
   /** How the dry run compares with the prediction; `failed` if the server gave no response to compare. */
   readonly outcome: DryRunVerification["outcome"] | "failed";
-  /** Whether the server would accept the apply; undefined if no dry run was sent. */
+  /** Whether the server would accept the apply; undefined if it is not verified. */
   readonly accepted: boolean | undefined;
   /**
    * Set if the dry run failed because the cluster did not respond, rather than because it is impossible or not
@@ -215,8 +215,6 @@ export interface DryRunReport {
   readonly summary: string;
   /** One sentence per difference from the prediction. */
   readonly details: readonly string[];
-  /** The object that the server returned, with Secrets masked. Only the plans of open files have it. */
-  readonly object?: Value;
 }
 
 /**

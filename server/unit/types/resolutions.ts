@@ -15,6 +15,8 @@ import type { FileEdits } from "./fileEdits.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */
 export interface ResolutionRequest {
+  /** If dry runs are sent at all, each object reports that of its resolved version. */
+  readonly verifiesResult?: true;
   /**
    * Which resolutions to simulate. `all` means every resolution of each field. `needed` means only the resolutions that
    * the advice mentions or that are chosen.

@@ -4,6 +4,7 @@
  */
 import { formatConflictCause } from "../../apply/conflictText.ts";
 import type { DryRunOutcome, StatusCause } from "../../apply/dryRunOutcome.ts";
+import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry, ManagerIdentity } from "../../apply/model.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
@@ -57,7 +58,7 @@ export function verifyPrediction(snapshot: Snapshot, dryRunOutcome: DryRunOutcom
   if (prediction.verdict === "undecided") return { outcome: "decided", answer: dryRunOutcome, differences };
   const isVerdictPredicted =
     dryRunOutcome.kind === "accepted"
-      ? prediction.result !== undefined
+      ? prediction.verdict !== "conflict" && prediction.verdict !== "refused"
       : isPredictedRefusal(prediction, dryRunOutcome.code);
   const matchesPrediction = isVerdictPredicted && differences.every(isExpectedDryRunDifference);
   return { outcome: matchesPrediction ? "agrees" : "differs", answer: dryRunOutcome, differences };
@@ -107,9 +108,8 @@ function diffAcceptedDryRun(
   const { object, managedFields } = decodeLiveObject(answer);
   const { type, resetFields } = snapshot.kind;
   // The server drops the namespace of a cluster-scoped object.
-  const ignoredPaths = snapshot.kind.namespaced
-    ? serverSetMetadataPaths
-    : [...serverSetMetadataPaths, fieldPath("metadata", "namespace")];
+  const namespacePaths = snapshot.kind.namespaced ? [] : [fieldPath("metadata", "namespace")];
+  const ignoredPaths = [...serverSetMetadataPaths, lastAppliedPath, ...namespacePaths];
   const { removed, modified, added } = compare(result.object, object, type);
   const differingPaths = listTopmostPaths(union(union(removed, modified), added)).filter(
     (path) => !ignoredPaths.some((ignoredPath) => isAtOrBelow(path, ignoredPath)),
@@ -130,7 +130,12 @@ function diffAcceptedDryRun(
       return { cause: "defaulted", ...values };
     return { cause: !isAdded ? "changed" : defaulted.isCertain ? "admitted" : "filledIn", ...values };
   };
-  return [...differingPaths.map(explainDifference), ...diffManagedFieldsEntries(result.managedFields, managedFields)];
+  // A patch's manager also gets the defaults that the server fills in, which are not predicted.
+  const isApply = snapshot.applier.decided && snapshot.applier.with === "server-side";
+  return [
+    ...differingPaths.map(explainDifference),
+    ...(isApply ? diffManagedFieldsEntries(result.managedFields, managedFields) : []),
+  ];
 }
 
 /** Metadata that every write sets, even in a dry run. */

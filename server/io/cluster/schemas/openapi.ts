@@ -6,8 +6,8 @@
  * invalidates no cache. If the schema equals the bundled one, the bundled object is returned, so a server of the
  * bundled Kubernetes version costs no extra memory.
  */
-import { printJson } from "../../../../shared/fieldpath/json.ts";
-import { asMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { parseJson, printJson } from "../../../../shared/fieldpath/json.ts";
+import { asMap, isList, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { type OpenApiSchema, toKindKey } from "../../../../shared/schema/fromOpenApi.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
@@ -106,6 +106,20 @@ export function createOpenApiClient(
     return { documentUrl, definitions: response.body };
   }
 
+  /** The paths have a cache entry of their own, so that a run without dry runs never parses them. */
+  async function readDryRunPaths(documentUrl: string, signal: AbortSignal): Promise<DryRunPaths> {
+    const cacheKey = `${identity}\n${documentUrl}\ndry-run paths`;
+    const cache = hasContentHash(documentUrl) ? files : undefined;
+    const cached = parseJson((await cache?.read(cacheKey)) ?? "", "copies", maxValues);
+    if (cached.problem === undefined && isList(cached.value))
+      return { documentUrl, response: { state: "ok", paths: new Set(stringsAt(cached.value)) } };
+    const response = await connection.get(documentUrl, signal);
+    if (response.state !== "ok") return { documentUrl, response };
+    const paths = listDryRunPaths(response.body);
+    void cache?.write(cacheKey, JSON.stringify([...paths]));
+    return { documentUrl, response: { state: "ok", paths } };
+  }
+
   /** Looks up a kind's schema through the given index. */
   async function lookUpSchemaType(
     indexResponse: ApiAnswer,
@@ -161,14 +175,9 @@ export function createOpenApiClient(
       if (indexResponse.state !== "ok") return indexResponse;
       const documentUrl = readDocumentUrl(indexResponse, apiVersion);
       if (documentUrl === undefined) return false;
-      // Fetch from the server, since the disk cache holds only schemas, not paths.
-      const dryRunPaths = await dryRunPathsCache.get(documentUrl, signal, async (flightSignal) => {
-        const response = await connection.get(documentUrl, flightSignal);
-        return {
-          documentUrl,
-          response: response.state === "ok" ? { state: "ok", paths: listDryRunPaths(response.body) } : response,
-        };
-      });
+      const dryRunPaths = await dryRunPathsCache.get(documentUrl, signal, (flightSignal) =>
+        readDryRunPaths(documentUrl, flightSignal),
+      );
       if (dryRunPaths === undefined) return abortedFailure;
       return dryRunPaths.response.state === "ok" ? dryRunPaths.response.paths.has(path) : dryRunPaths.response;
     },

@@ -1,11 +1,14 @@
 import type { Intent } from "../../../../shared/intents.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
+import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
+import { applyFails } from "../../../checks/rules/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
 import type { PlannedObject } from "../../types/plannedObject.ts";
+import type { PlanOptions } from "../../types/planOptions.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { buildDiffsByFinding } from "./findingDiffs.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
-import { tryChoices } from "./trial.ts";
+import { noSteps, type Trial, tryChoices } from "./trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "./unitObjects.ts";
 import {
   decidesToo,
@@ -29,6 +32,7 @@ export async function resolveUnit(
   unitId: string,
   scopes: readonly PlannedScope[],
   request: ResolutionRequest,
+  onDryRun?: PlanOptions["onDryRun"],
 ): Promise<ResolvedUnit> {
   const findings = scopes.flatMap(({ objects }) => objects.flatMap((object) => object.findings));
   const disputeCount = findings.filter(({ isDisputed }) => isDisputed).length;
@@ -37,17 +41,24 @@ export async function resolveUnit(
   const diffsByFinding = buildDiffsByFinding(objects);
   const resolved = request.admits?.(unitId, disputeCount) === false ? [] : await resolveDisputes(objects, request);
   const completedFindings = new Map(resolved.map(({ target, finding }) => [target.finding, finding]));
-  const choices = listChoices(resolved);
+  const trial =
+    completedFindings.size === 0
+      ? undefined
+      : await tryChoices(objects, listChoices(resolved), true, noSteps, request.verifiesResult && onDryRun);
   return {
-    complete: (object) => ({
-      ...object,
-      findings: object.findings.map((finding) => {
-        const diff = diffsByFinding.get(finding);
-        const completed = completedFindings.get(finding) ?? finding;
-        return diff === undefined ? completed : { ...completed, diff };
-      }),
-    }),
-    recipe: completedFindings.size === 0 ? undefined : await combineChoices(objects, choices),
+    complete(object) {
+      const verified = trial && "dryRuns" in trial ? trial.dryRuns.get(object) : undefined;
+      // The answer to the resolved object supersedes a refusal of the present one.
+      const findings = object.findings
+        .filter(({ code }) => !verified?.accepted || code !== applyFails.code)
+        .map((finding) => {
+          const diff = diffsByFinding.get(finding);
+          const completed = completedFindings.get(finding) ?? finding;
+          return diff === undefined ? completed : { ...completed, diff };
+        });
+      return { ...object, findings, ...(verified && { verified }) };
+    },
+    recipe: trial && toRecipe(trial),
   };
 }
 
@@ -97,8 +108,7 @@ function listChoices(resolved: readonly ResolvedDispute[]): readonly Choice[] {
   return resolved.flatMap(({ choice }) => choice ?? []);
 }
 
-async function combineChoices(objects: readonly UnitObject[], choices: readonly Choice[]): Promise<Recipe> {
-  const trial = await tryChoices(objects, choices, true);
+function toRecipe(trial: Trial | SimulationFailure): Recipe {
   return "failure" in trial
     ? { kind: "failed", reason: trial.failure }
     : { kind: "tried", ...trial.preview, isAccepted: trial.isAccepted };

@@ -35,9 +35,13 @@ import {
 } from "../../../checks/resolutions/public.ts";
 import { findCommandHarm } from "../../../checks/rules/public.ts";
 import { flagValuesName } from "../../../repository/render/public.ts";
+import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { describeNeededFlags, explainNeededFlags } from "../../builds/fixes/neededFlags.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
+import type { DryRunReport, PlannedObject } from "../../types/plannedObject.ts";
+import type { PlanOptions } from "../../types/planOptions.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
+import { createFailedDryRunReport } from "../sendDryRun.ts";
 import type { EditedObjects } from "./editedObjects.ts";
 import { readEditedObjects } from "./editedObjects.ts";
 import { addPostRendererSteps } from "./postRendererSteps.ts";
@@ -57,6 +61,8 @@ export interface Trial {
   /** Whether some conflict has no chosen resolution. A forced apply would take over that field too. */
   readonly hasOpenConflict: boolean;
   readonly steps: Steps;
+  /** If dry runs were asked for, their reports for the objects that the choices change. */
+  readonly dryRuns: ReadonlyMap<PlannedObject, DryRunReport>;
 }
 
 /** What is done before an apply, and its options. */
@@ -83,6 +89,7 @@ export async function tryChoices(
   choices: readonly Choice[],
   coversWholeApply: boolean,
   earlier: Steps = noSteps,
+  onDryRun: PlanOptions["onDryRun"] = undefined,
 ): Promise<Trial | SimulationFailure> {
   const contradiction = findContradiction(choices);
   if (contradiction !== undefined) return { failure: contradiction };
@@ -111,15 +118,16 @@ export async function tryChoices(
       ? coversWholeApply || options.length > 0
       : coversWholeApply && (action === "update" || action === "replace");
   };
-  const results: ObjectTrial[] = [];
+  const predicted: ObjectTrial[] = [];
   const commands = new Map(earlier.commands);
   for (const object of objects.filter(isReached)) {
     const result = tryObject(object, { edited, earlier, options }, choicesByObject.get(object) ?? [], coversWholeApply);
     if (result === undefined) continue;
     if ("failure" in result) return result;
-    results.push(result);
+    predicted.push(result);
     commands.set(object.located.summary.id, result.commands);
   }
+  const results = onDryRun ? await Promise.all(predicted.map((result) => verifyTrial(result, onDryRun))) : predicted;
   const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
   const possibleEffects = coversWholeApply
     ? objects.filter((object) => !isReached(object)).flatMap(listPossibleEffects)
@@ -145,6 +153,7 @@ export async function tryChoices(
     destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),
     hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
     steps: { files: written.files, commands, options },
+    dryRuns: new Map(results.flatMap(({ object, verified }) => (verified ? [[object.planned, verified]] : []))),
   };
 }
 
@@ -181,6 +190,32 @@ function staysInObject({ object: { scope }, proposal }: Choice): boolean {
 interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOthersData" | "hasOpenConflict"> {
   readonly commands: readonly AdvisedCommand[];
   readonly effects: ObjectEffects;
+  readonly object: UnitObject;
+  /** The object before and after the steps. Absent if it is no longer applied under its name. */
+  readonly snapshots?: { readonly before: Snapshot; readonly after: Snapshot };
+  readonly verified?: DryRunReport;
+}
+
+/** Replaces the simulated result with the server's answer to the object as the steps leave it. */
+async function verifyTrial(trial: ObjectTrial, onDryRun: NonNullable<PlanOptions["onDryRun"]>): Promise<ObjectTrial> {
+  const { object, snapshots, commands, effects } = trial;
+  const skip = (reason: string): ObjectTrial => ({ ...trial, verified: createFailedDryRunReport(reason) });
+  if (snapshots === undefined) return skip("It is no longer applied under this name");
+  const { before, after } = snapshots;
+  if (trial.hasOpenConflict || after === before) return trial;
+  if (commands.length > 0) return skip("A command changes the live object first");
+  const { report, facts } = await object.scope.context.verifications.verifySimulated(object.located, after, onDryRun);
+  const answered = withDryRunFacts(after, facts);
+  return {
+    ...trial,
+    verified: report,
+    isAccepted: isAcceptedWithoutError(answered),
+    ...(report.accepted && { effects: { ...effects, consequences: listConsequencesOfApply(before, answered) } }),
+  };
+}
+
+function isAcceptedWithoutError(snapshot: Snapshot): boolean {
+  return ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict) && !hasError(snapshot);
 }
 
 /** Undefined for an object that is not compared with a live one, such as a hook. */
@@ -212,6 +247,7 @@ function tryObject(
     const triedChoices = choices.map((choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit }));
     return {
       choices: triedChoices,
+      object,
       commands: keepingCommands,
       effects: { object: key, consequences: [] },
       isAccepted: true,
@@ -247,6 +283,8 @@ function tryObject(
     .map(({ path }) => path);
   return {
     choices: triedChoices,
+    object,
+    snapshots: { before: snapshot, after: prepared },
     commands,
     effects: {
       object: key,
@@ -254,7 +292,7 @@ function tryObject(
       ...(!keepsConflictsOpen && { incidental: selectIncidentalConsequences(snapshot, consequences) }),
     },
     hasOpenConflict: openPaths.length > 0,
-    isAccepted: openPaths.length === 0 && ["unchanged", "changes", "creates"].includes(verdict) && !hasError(prepared),
+    isAccepted: openPaths.length === 0 && isAcceptedWithoutError(prepared),
     destroysOthersData: destroyedPaths.some((path) => !isDecidedElsewhere(object, choices, path)),
   };
 }
