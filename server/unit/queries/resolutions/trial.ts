@@ -10,6 +10,7 @@ import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { isAcceptedByServer } from "../../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -274,7 +275,9 @@ function tryObject(
     triedChoices.push({ ...choice, ...outcome, ...(choice.pinsValue && { laterEdit: "ignored" }) });
   }
   const applied = setConflictsAside(prepared);
-  if (choices.length === 0 && causesNewFailure(snapshot, applied))
+  // A simulation has no answer of the server, so a failure is new only if the prediction lacks it too.
+  const predicted = isAcceptedByServer(snapshot) ? { ...snapshot } : snapshot;
+  if (choices.length === 0 && causesNewFailure(predicted, applied))
     return { failure: `the apply of ${formatObjectKey(key)} would fail` };
   const { verdict } = getFinalApplyOutcome(prepared);
   const consequences = verdict === "refused" && choices.length === 0 ? [] : listConsequencesOfApply(snapshot, applied);
