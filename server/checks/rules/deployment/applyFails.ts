@@ -32,7 +32,7 @@ export const applyFails: Rule = {
         severity: "error",
         verdict: "fails",
         // A policy engine gives its reason after the first line.
-        detail: toSanitizedLine(answer.message.slice(0, maxMessageLength).replace(/\s+/g, " ").trim()),
+        detail: toSanitizedLine(answer.message.slice(0, maxMessageLength).trim()),
         advice: answer.isByPolicy
           ? "Meet the policy, or ask the cluster's administrators for an exception"
           : "Correct what the dry run's answer names",
