@@ -1,4 +1,6 @@
 /** A dry run's request, and the API server's answer. */
+
+import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
 
 /** A PATCH with `dryRun=All`. */
@@ -30,6 +32,14 @@ export interface DryRunRefusal {
    * `unanswered`: a webhook or the storage failed or timed out. `sideEffects`: a webhook takes no dry runs.
    */
   readonly origin?: "policy" | "unanswered" | "sideEffects" | "permission" | "missingObject";
+}
+
+/** A dry run that the server answered, with Secret values masked. */
+export interface DryRunFacts {
+  readonly request: DryRunRequest;
+  readonly outcome: DryRunOutcome;
+  /** The fields whose sent values admission changed. */
+  readonly changedPaths: readonly FieldPath[];
 }
 
 /** One entry of `details.causes` in the server's error response. */

@@ -218,6 +218,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   }
 
   function invalidatePlans(cause: "cluster" | "settings"): void {
+    liveReads.dryRuns.factsByObject.clear();
     tracker.invalidate(cause);
     store.check.invalidate();
   }

@@ -6,8 +6,11 @@ import { isMap, listAt, stringAt, valueAt } from "../../../shared/fieldpath/valu
 import type { Cluster, ClusterTarget, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { getClusterObjectId } from "../../unit/openFiles/public.ts";
+import type { SharedDryRuns } from "../../unit/types/public.ts";
 
 export interface LiveReads {
+  /** A new answer to a dry run counts as a change in the cluster. */
+  readonly dryRuns: SharedDryRuns;
   /** Wraps the editor's client, so that each object that it reads for an open file is compared with the cached one. */
   observe(cluster: Cluster): Cluster;
   /**
@@ -54,6 +57,7 @@ export function createLiveReads(now: () => number): LiveReads {
 
   return {
     clear,
+    dryRuns: { factsByObject: new Map(), onChange: () => listener() },
     observe: (cluster) => ({
       ...cluster,
       async get(target, key, signal) {

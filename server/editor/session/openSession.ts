@@ -49,6 +49,7 @@ export function openSession(options: EditorOptions): Session {
   const fileSession = createSession({
     ...options,
     ...(liveReads && loadCluster && { cluster: () => loadCluster().then(liveReads.observe) }),
+    ...(liveReads && { sharedDryRuns: liveReads.dryRuns }),
     files,
     readKubectlDefaults: () => readKubectlDefaults(env),
     renderings: catalog,

@@ -1,7 +1,6 @@
 /** Keeps the results of dry runs for the rules, for as long as the object's text and live state stay the same. */
 import { isDeepStrictEqual } from "node:util";
-import type { DryRunOutcome, DryRunRequest } from "../../../shared/apply/dryRunOutcome.ts";
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { DryRunFacts } from "../../../shared/apply/dryRunOutcome.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { withDryRunOutcome } from "../../../shared/ownership/refusals/dryRun/answer.ts";
 import { buildDryRunRequest } from "../../../shared/ownership/refusals/dryRun/request.ts";
@@ -10,13 +9,7 @@ import type { IncrementalGraph } from "../../io/caching/graph.ts";
 import type { SavedObjectOrLiveAnswer } from "../liveState/liveStore.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 
-/** A dry run that the server answered, with Secret values masked. */
-export interface DryRunFacts {
-  readonly request: DryRunRequest;
-  readonly outcome: DryRunOutcome;
-  /** The fields whose sent values admission changed. */
-  readonly changedPaths: readonly FieldPath[];
-}
+export type { DryRunFacts };
 
 /** Gives the snapshot the server's answer, if it would send the very request that was answered. */
 export function withDryRunFacts(snapshot: Snapshot, facts: DryRunFacts | undefined): Snapshot {

@@ -16,6 +16,7 @@ import { setImmediate } from "node:timers/promises";
 import { isSameJson } from "../../io/caching/graph.ts";
 import { createFileAnalyzer } from "../analysis/analysis.ts";
 import { type ChangeEvents, createChangeEvents } from "../analysis/changeEvents.ts";
+import { shareDryRunFacts } from "../analysis/sharedDryRuns.ts";
 import { createSnapshotDependencies } from "../analysis/snapshots.ts";
 import { type AnalyzedFiles, extendAnalysisWithBuilds } from "../builds/buildAnalysis.ts";
 import { createBuilds } from "../builds/builds.ts";
@@ -52,7 +53,9 @@ export function createUnitSession(options: SessionOptions): UnitSession {
     onSchemaChange: () => scheduler.scheduleAllLiveReads(maxLiveAgeMs.view),
     onObjectListChange: () => refresher.scan(),
   });
-  const sources = createSnapshotDependencies(sessionSources, (file, deployer) => builds.appliedBy(file, deployer));
+  const dependencies = createSnapshotDependencies(sessionSources, (file, deployer) => builds.appliedBy(file, deployer));
+  const dryRunFacts = shareDryRunFacts(dependencies.dryRunFacts, sessionSources, options.sharedDryRuns);
+  const sources = { ...dependencies, dryRunFacts };
   const { files: disk, targets, openFiles, clusters, live, kinds, crds, inventories, objectLists } = sources;
   options.renderings?.setChartClusterLookup(createChartTargets(sources));
   const builds = createBuilds(sources, (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view));

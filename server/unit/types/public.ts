@@ -45,6 +45,7 @@ export type {
   RenderedHelmRelease,
   SessionHost,
   SessionOptions,
+  SharedDryRuns,
 } from "./session.ts";
 export type {
   LocatedUnownedField,

@@ -1,5 +1,6 @@
 /** The session's input and output types, shared by the language server and the CLI. */
 
+import type { DryRunFacts } from "../../../shared/apply/dryRunOutcome.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
@@ -40,6 +41,7 @@ export interface SourceFile {
 }
 
 export interface SessionOptions {
+  readonly sharedDryRuns?: SharedDryRuns;
   readonly settings: Settings;
   /** Settings of workspace folders that override the global ones. */
   readonly folders?: readonly FolderSettings[];
@@ -293,3 +295,9 @@ export type ExplainedWrite =
 
 /** The dry run for the user to confirm, or why none can be sent. */
 export type DryRunProposal = PlannedDryRun | { readonly problem: string };
+
+/** The answered dry runs of an editor. Its own session writes them, and those that plan in the background read them. */
+export interface SharedDryRuns {
+  readonly factsByObject: Map<string, DryRunFacts>;
+  onChange(): void;
+}
