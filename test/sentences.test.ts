@@ -13,6 +13,7 @@ const root = path.resolve(import.meta.dirname, "..");
 const readersOfOtherTools: readonly string[] = [
   "server/checks/rules/validity/serverWarning.ts",
   "server/io/cluster/answers.ts",
+  "server/io/cluster/refusalOrigin.ts",
   "server/io/cluster/restLocation.ts",
   "server/io/cluster/transport/agent.ts",
   "server/io/remoteSources/fetchError.ts",
@@ -24,6 +25,7 @@ const readersOfOtherTools: readonly string[] = [
   "server/repository/render/runIsolated.ts",
   "shared/masking/toolErrors.ts",
   "shared/ownership/consequences/predictWrite.ts",
+  "shared/ownership/refusals/dryRun/isolation.ts",
 ];
 
 const exceptionsByReason: Readonly<Record<string, readonly string[]>> = {

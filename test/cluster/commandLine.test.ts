@@ -188,7 +188,7 @@ test.each([
     title: "no dry run without patch permission",
     args: ["-f", "clean.yaml", "--context", "reader"],
     code: 0,
-    says: /Not checked with the cluster: A dry run needs the right to patch deployments "checked" in namespace default: nothing was sent/,
+    says: /Not verified: A dry run needs the right to patch deployments "checked" in namespace default: nothing was sent/,
   },
 ])("--verify: $title", async ({ args, code, says }) => {
   const result = await check("--verify", "--field-manager", "ci", ...args);
@@ -198,9 +198,12 @@ test.each([
   );
 });
 
-test("--verify of a client-side apply is not an unreachable cluster", async () => {
+test("--verify of a client-side apply is sent too", async () => {
   const result = await check("--verify", "--apply-with", "client-side", "-f", "new.yaml");
-  expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining("1 without a dry run") });
+  expect(result).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining("As expected, the cluster would accept it"),
+  });
 });
 
 test("an apply without findings is accepted", async () => {

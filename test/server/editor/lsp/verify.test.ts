@@ -131,7 +131,7 @@ test("a dry run that differs from the confirmed one is not sent", async () => {
       ...given,
     });
     expect(answer).toMatchObject({
-      summary: "Not checked with the cluster: the object or its cluster changed after you confirmed",
+      summary: "Not verified: the object or its cluster changed after you confirmed",
       severity: "warning",
     });
   }
@@ -161,12 +161,12 @@ test("without patch permission no dry run is sent, and the reason is shown", asy
   await untilTitles(editor, conflicts);
   const answer = await verified(editor, { uri, position: { line: 3, character: 0 } });
   expect(answer).toEqual({
-    summary:
-      'Not checked with the cluster: A dry run needs the right to patch deployments "web" in namespace shop: nothing was sent',
+    summary: 'Not verified: A dry run needs the right to patch deployments "web" in namespace shop: nothing was sent',
     details: [],
     severity: "warning",
   });
-  expect(server.requests.filter(isSent)).toEqual([reviews]);
+  // For the kind, and then for the object's name.
+  expect(server.requests.filter(isSent)).toEqual([reviews, reviews]);
   await untilTitles(editor, `${conflicts} · the dry run didn't work`);
 });
 
@@ -177,7 +177,7 @@ test("a server without dry-run support is sent nothing, and the reason is shown"
   await untilTitles(editor, conflicts);
   expect(await verified(editor, { uri, position: { line: 3, character: 0 } })).toEqual({
     summary:
-      "Not checked with the cluster: The server doesn't say that it can only try an apply of deployments, and might store it: nothing was sent",
+      "Not verified: The server doesn't say that it can only try an apply of deployments, and might store it: nothing was sent",
     details: [],
     severity: "warning",
   });
@@ -254,8 +254,26 @@ test("a rejected dry run of my change is a failure in the Changes view and its b
     (answer) => "plan" in answer,
   );
   await editor.connection.sendRequest(dryRunRequest, { ...location, agreed: "plan" in proposal && proposal.plan });
-  expect(await viewWith("fail shop/web")).toContain("Apply will fail: the cluster rejected Deployment web");
+  expect(await viewWith("fail shop/web")).toContain(`Fails: ${denial.message}`);
   expect((await getTree())?.harmCount).toBe(1);
   await type("web.yaml", "web:2", "web:3");
+  expect(await viewWith("update shop/web")).not.toContain("fail");
+});
+
+test("an accepted dry run ends a predicted failure in the Changes view too", async () => {
+  const { server } = await start();
+  server.answer(dryRun(), { body: JSON.parse(JSON.stringify(liveObject("web")).replace("web:1", "web:2")) });
+  const settings = { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } };
+  const { editor, uriOf, type, viewWith } = await editRepository(repositoryWith({ "web.yaml": manifest }), {
+    settings,
+  });
+  await type("web.yaml", "web:1", "web:2");
+  await viewWith("fail shop/web");
+  const location: DocumentPositionParams = { uri: uriOf("web.yaml"), position: { line: 0, character: 0 } };
+  const proposal = await editor.until(
+    () => editor.connection.sendRequest<DryRunPlanResponse>(dryRunPlanRequest, location),
+    (answer) => "plan" in answer,
+  );
+  await editor.connection.sendRequest(dryRunRequest, { ...location, agreed: "plan" in proposal && proposal.plan });
   expect(await viewWith("update shop/web")).not.toContain("fail");
 });

@@ -288,3 +288,24 @@ test("only reads, dry runs and access reviews can be sent", async () => {
   }
   expect(server.requests).toHaveLength(2);
 });
+
+const dryRun = { method: "PATCH", path: "/x?dryRun=All", body: "{}" } as const;
+
+test("at most 16 dry runs wait for the server, and they hold up no read", async () => {
+  const { server, connection } = await start();
+  server.answer(dryRun.path, { open: () => undefined });
+  server.answer("/y", { body: {} });
+  const stop = new AbortController();
+  const dryRuns = Array.from({ length: 30 }, () => connection.send(dryRun, stop.signal));
+  await eventually(() => expect(server.requests).toHaveLength(16));
+  expect(await connection.get("/y", never)).toMatchObject({ state: "ok" });
+  expect(server.requests).toHaveLength(17);
+  stop.abort();
+  await Promise.all(dryRuns);
+});
+
+test("a throttled dry run is sent again", async () => {
+  const { server, connection } = await start();
+  server.answer(dryRun.path, { status: 429, body: "", headers: { "Retry-After": "0" } }, { body: {} });
+  expect(await connection.send(dryRun, never)).toMatchObject({ state: "ok" });
+});

@@ -73,7 +73,7 @@ test("an apply is sent as a dry run, with its field manager and options", async 
         version: "v1",
         resource: "deployments",
         namespace: "shop",
-        name: "web",
+        name: "",
         verb: "patch",
       },
     },
@@ -173,4 +173,10 @@ test.each<[string, Awaited<ReturnType<OpenApiClient["supportsDryRun"]>>, object]
   const request = { object, manager: "ci", force: false, createsObject: false };
   expect(await createDryRunSender(connection, declares(told))(place, request, signal)).toEqual(expected);
   expect(asks).toEqual([]);
+});
+
+test("a role that names the object is enough", async () => {
+  const { asks, answer } = await run([forbidden, allowed], { state: "ok", body: object });
+  expect(JSON.parse(asks[1]?.body ?? "")).toMatchObject({ spec: { resourceAttributes: { name: "web" } } });
+  expect(answer.state).toBe("answered");
 });

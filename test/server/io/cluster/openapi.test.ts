@@ -215,3 +215,14 @@ test("dry-run support is read from the PATCH parameters, once per group-version"
   expect(await takes("/apis/y.dev/v1/gadgets/{name}", "y.dev/v1")).toBe(false);
   expect(connection.requests).toEqual(["/openapi/v3", address("x.dev/v1")]);
 });
+
+test("a later run reads dry-run support from the disk cache", async () => {
+  const files = memory();
+  const paths = { "/gadgets/{name}": { patch: { parameters: [{ name: "dryRun", in: "query" }] } } };
+  const answers = { "/openapi/v3": index({ "x.dev/v1": address("x.dev/v1") }), [address("x.dev/v1")]: { paths } };
+  await start(answers, files).openApi.supportsDryRun("x.dev/v1", "/gadgets/{name}", never);
+  const { connection, openApi } = start(answers, files);
+  expect(await openApi.supportsDryRun("x.dev/v1", "/gadgets/{name}", never)).toBe(true);
+  expect(await openApi.supportsDryRun("x.dev/v1", "/others/{name}", never)).toBe(false);
+  expect(connection.requests).toEqual(["/openapi/v3"]);
+});

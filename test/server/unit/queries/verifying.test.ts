@@ -115,11 +115,6 @@ test.each([
     manifest.replace("# field-manager: ci\n", "").replace('a: "2"', 'b: "1"'),
     "Who applies this file is not known",
   ],
-  [
-    "it is applied client-side",
-    manifest.replace("# field", "# apply-with: client-side\n# field"),
-    "applies it client-side",
-  ],
   ["it has a placeholder", manifest.replace('"2"', `"\${VERSION}"`), "filled in before it is applied"],
 ])("nothing is sent where %s", async (_name, text, reason) => {
   const { cluster: port, sent } = cluster(live, createAcceptedAnswer(stored));
@@ -140,7 +135,7 @@ test("the hover keeps each manager of a refusal above its own fields, and the re
   const hover = await session.hoverAt("a.yaml", manifest.indexOf("kind"));
   expect(hover?.markdown).toContain('conflicts with "one":  \n• .data.a  \nconflicts with "two":  \n• .data.b');
   expect(JSON.stringify(await collectViews(session, "a.yaml"))).toContain(
-    '"after":"# ✖ Apply will fail: the cluster rejected',
+    '"after":"# ✖ Apply will fail\\n# Not as expected: the cluster would refuse it',
   );
   session.dispose();
 });
@@ -199,7 +194,7 @@ test("a denied dry run is reported as not checked", async () => {
   const session = await openInSession(manifest, port);
   expect(await confirmDryRun(session)).toMatchObject({
     outcome: "failed",
-    summary: "Not checked with the cluster: A dry run needs the right to patch",
+    summary: "Not verified: A dry run needs the right to patch",
   });
   expect((await session.getLenses("a.yaml")).map(({ title }) => title)).toEqual([
     "Apply would change 1 field · the dry run didn't work",
