@@ -7,7 +7,7 @@ import { printPath } from "../fieldpath/printPath.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { getOwnProperty } from "../schema/bundled.ts";
 import { listValueChildren } from "../typed/atPath.ts";
-import { YamlError, type YamlNode } from "../yaml/node.ts";
+import { YamlError } from "../yaml/node.ts";
 import { looksLikeJson } from "../yaml/parseJson.ts";
 import {
   type DocumentSyntaxTrees,
@@ -28,21 +28,28 @@ export interface KubectlDocuments {
 export function readDocumentsAsKubectl(text: string): KubectlDocuments {
   const documents: Value[] = [];
   const errors: string[] = [];
-  const addDocumentObjects = (root: YamlNode): void => {
-    const trees = evaluateTrees({ roots: [root], error: undefined });
-    if (trees instanceof YamlError) return void errors.push(trees.message);
-    const value = trees[0]?.value ?? null;
-    if (value === null) return;
+  for (const value of readDocumentValues(text, (message) => errors.push(message))) {
     const { objects, error } = listDocumentObjects(value);
     for (const object of objects) documents.push(object);
     if (error !== undefined) errors.push(error);
-  };
-  for (const { roots, error } of parseYamlOrJsonStream(text)) {
-    for (const root of roots) addDocumentObjects(root);
-    if (error !== undefined) errors.push(error.message);
   }
   const [error] = errors;
   return error === undefined ? { documents } : { documents, error };
+}
+
+/** Yields the value of each document that is readable and not empty, also after an error. */
+export function* readDocumentValues(
+  text: string,
+  onError: (message: string) => void,
+): Generator<Value, void, undefined> {
+  for (const { roots, error } of parseYamlOrJsonStream(text)) {
+    for (const root of roots) {
+      const trees = evaluateTrees({ roots: [root], error: undefined });
+      if (trees instanceof YamlError) onError(trees.message);
+      else if (trees[0] !== undefined && trees[0].value !== null) yield trees[0].value;
+    }
+    if (error !== undefined) onError(error.message);
+  }
 }
 
 /**
@@ -89,7 +96,7 @@ export function inheritTypeMetaFromList(item: Value, kind: string, apiVersion: s
  * A text that starts as JSON is read as a stream of JSON values. If the first or second value is invalid, the rest is
  * YAML; after two values there is no fallback to YAML.
  */
-export function* parseYamlOrJsonStream(
+function* parseYamlOrJsonStream(
   text: string,
 ): Generator<Pick<DocumentSyntaxTrees, "roots" | "error">, void, undefined> {
   let yamlText = text;
