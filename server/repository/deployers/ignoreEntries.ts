@@ -119,10 +119,19 @@ export function holdsPosition(pointer: Value): boolean {
 
 /** Whether one of Flux's ignore rules selects a list item of this object by its position. */
 export function isIgnoredByPosition(list: IgnoreList, controller: ControllerObject, manifest: Value): boolean {
-  return listAt(controller.value, ...list.keys).some(
-    (entry) =>
-      listAt(entry, "paths").some(holdsPosition) &&
-      list.listMismatches(entry, { controller, manifest, live: undefined }).length === 0,
+  return listAt(controller.value, ...list.keys).some((entry) => selectsByPosition(list, entry, controller, manifest));
+}
+
+/** Like `isIgnoredByPosition`, for one rule. */
+export function selectsByPosition(
+  list: IgnoreList,
+  entry: Value,
+  controller: ControllerObject,
+  manifest: Value,
+): boolean {
+  return (
+    listAt(entry, "paths").some(holdsPosition) &&
+    list.listMismatches(entry, { controller, manifest, live: undefined }).length === 0
   );
 }
 

@@ -56,7 +56,7 @@ export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
 export { digestChartValues, hasUntestedPosition, readPatchEffect, readPointer } from "./helm/patchEntries.ts";
 export { helmfileDiscovery } from "./helmfile/discovery.ts";
 export { findDeployersHelm } from "./helmMajor.ts";
-export { dropIgnoreEntry, holdsPosition, readIgnoring } from "./ignoreEntries.ts";
+export { dropIgnoreEntry, holdsPosition, readIgnoring, selectsByPosition } from "./ignoreEntries.ts";
 export {
   diffInventory,
   getIdentityWithoutHash,

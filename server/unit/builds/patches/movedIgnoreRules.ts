@@ -10,6 +10,7 @@ import {
   itemsAt,
   parseLocatedObjects,
   readPointer,
+  selectsByPosition,
   type UnitFindingDraft,
 } from "../../../repository/deployers/public.ts";
 import { locateValue, parseIfValid } from "../../../repository/render/public.ts";
@@ -27,9 +28,7 @@ export function listMovedIgnoreRules(build: UnitBuild, sources: SnapshotDependen
     ({ value }) => formatKindAndName(value) === formatKindAndName(controller.value),
   );
   return itemsAt(written, ...list.keys).flatMap((entry) => {
-    const objects = rendering.objects.filter(
-      ({ value }) => list.listMismatches(entry.value, { controller, manifest: value, live: undefined }).length === 0,
-    );
+    const objects = rendering.objects.filter(({ value }) => selectsByPosition(list, entry.value, controller, value));
     const pointers = itemsAt(entry, "paths");
     return pointers
       .filter(({ value }) => holdsPosition(value))
