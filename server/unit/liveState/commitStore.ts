@@ -117,21 +117,27 @@ export function createCommitStore({
   }
 
   /**
-   * Whether a search of a plain file's commits shows that it never had the requested fields. Most live objects have
-   * fields that their files lack, and the search is much cheaper than to parse each version and check the file again.
+   * Searches a plain file's commits for the requested fields, and opens its history unless it never had them. Most live
+   * objects have fields that their files lack, and the search is much cheaper than to parse each version and check the
+   * file again. Undefined if a search cannot answer the request.
    */
-  async function provesFieldsUnused(file: OpenFile, { fieldWords }: HistoryRequest): Promise<boolean> {
+  async function searchCommits(
+    file: OpenFile,
+    { fieldWords }: HistoryRequest,
+  ): Promise<GitHistory | "unused" | undefined> {
     const { path: filePath, rendered, text } = file;
-    if (fieldWords === undefined || filePath === undefined || rendered !== undefined) return false;
-    if (getEntry(file).listedAt !== undefined || fieldWords.some((word) => text.includes(word))) return false;
+    if (fieldWords === undefined || filePath === undefined || rendered !== undefined) return undefined;
+    if (getEntry(file).listedAt !== undefined || fieldWords.some((word) => text.includes(word))) return undefined;
     const root = createFileSource(documentCache, file)?.root;
-    return root !== undefined && !(await getReader(root).mentionsAny(filePath, fieldWords));
+    if (root === undefined) return undefined;
+    return (await getReader(root).openIfMentioning(filePath, fieldWords)) ?? "unused";
   }
 
   async function startReading(
     file: OpenFile,
     request: HistoryRequest,
     build: RenderedUnit | undefined,
+    openedHistory: GitHistory | undefined,
   ): Promise<Reading | undefined> {
     const { objectsByTexts, published } = getEntry(file);
     if (objectsByTexts.size > maxKeptRenders) objectsByTexts.clear();
@@ -140,7 +146,7 @@ export function createCommitStore({
         ? createFileSource(documentCache, file)
         : build && createUnitSource(build, objectsByTexts);
     if (source === undefined) return undefined;
-    const git = await getReader(source.root).open([...source.texts.keys()]);
+    const git = openedHistory ?? (await getReader(source.root).open([...source.texts.keys()]));
     if (git === undefined) return undefined;
     const listedIds = git.commits.map(({ id }) => id);
     const [lastId = ""] = listedIds;
@@ -168,13 +174,16 @@ export function createCommitStore({
     const known = entry.listedAt === startedAt ? entry.published.get() : undefined;
     let reading: Reading | undefined;
     try {
-      if (await provesFieldsUnused(file, request)) {
+      const searched = await searchCommits(file, request);
+      if (searched === "unused") {
         const earlierWords = entry.unusedWords?.foundAt === startedAt ? entry.unusedWords.words : [];
         entry.unusedWords = { words: new Set([...earlierWords, ...(request.fieldWords ?? [])]), foundAt: startedAt };
         entry.pendingRead = undefined;
         return;
       }
-      reading = await (known === undefined ? startReading(file, request, build) : continueReading(known, request));
+      reading = await (known === undefined
+        ? startReading(file, request, build, searched)
+        : continueReading(known, request));
     } catch (error) {
       log(
         "warn",

@@ -29,6 +29,6 @@ test("the search covers every listed commit, and only those of the file", async 
   const file = write("a.yaml", "second: 1\n");
   commit();
   const reader = createHistoryReader(root, { roots: [root], env: process.env });
-  const answers = await Promise.all(["first", "second", "other"].map((word) => reader.mentionsAny(file, [word])));
-  expect(answers).toEqual([true, true, false]);
+  const answers = await Promise.all(["first", "second", "other"].map((word) => reader.openIfMentioning(file, [word])));
+  expect(answers.map((history) => history?.commits.length)).toEqual([2, 2, undefined]);
 });

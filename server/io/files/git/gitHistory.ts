@@ -26,8 +26,8 @@ export interface HistoryReader {
    * Lists the commits that changed any of the files. Undefined if there are none, or git cannot read the repository.
    */
   open(files: readonly string[]): Promise<GitHistory | undefined>;
-  /** Whether the file has one of the words in a commit that `open` lists. True if a commit cannot be read. */
-  mentionsAny(file: string, words: readonly string[]): Promise<boolean>;
+  /** Like `open`, but also undefined if every listed commit can be read and has none of the words in the file. */
+  openIfMentioning(file: string, words: readonly string[]): Promise<GitHistory | undefined>;
 }
 
 interface FileCommits {
@@ -48,7 +48,7 @@ const commitIdPattern = /^[\da-f]{40,64}$/;
 
 export function createHistoryReader(root: string, options: Pick<GitOptions, "roots" | "env">): HistoryReader {
   const git = findLocalGit(root, { ...options, ...gitLimits });
-  if (git === undefined) return { open: async () => undefined, mentionsAny: async () => false };
+  if (git === undefined) return { open: async () => undefined, openIfMentioning: async () => undefined };
   // Request one commit more than `maxCommits`, to find out whether older commits exist.
   const listLastCommits = createBatchQueue({
     runAlone: (names: readonly string[]) => listCommits(git, names, maxCommits + 1),
@@ -71,41 +71,43 @@ export function createHistoryReader(root: string, options: Pick<GitOptions, "roo
     return { namesByFile, listed: (isListable ? await listLastCommits([...namesByFile.values()]) : undefined) ?? [] };
   }
 
+  const toHistory = async ({ namesByFile, listed }: FileCommits): Promise<GitHistory | undefined> => {
+    if (listed.length === 0) return undefined;
+    const isShallow = listed.some(({ isGrafted }) => isGrafted);
+    // A shallow clone lacks the merge base with the default branch, so no commit counts as merged there. If the only
+    // commit is the root commit, it counts as merged, since every branch has it.
+    let isMerged: MergeCheck = () => !isShallow;
+    if (!isShallow && listed[0]?.firstParent !== undefined) {
+      mergeCheck ??= readMergeCheck(git);
+      isMerged = await mergeCheck;
+    }
+    const toCommit = ({ id, firstParent, authoredAt, committedAt }: ListedCommit): HistoryCommit => ({
+      id,
+      authoredAt,
+      committedAt,
+      isRoot: firstParent === undefined && !isShallow,
+      isMerged: isMerged(id),
+    });
+    return {
+      commits: listed.slice(0, maxCommits).map(toCommit),
+      isComplete: !isShallow && listed.length <= maxCommits,
+      readTexts: (commitIds) => readTexts(git, readObjects, namesByFile, commitIds),
+      removesLines: (commitId) => removesLines(git, commitId),
+    };
+  };
+
   return {
-    async mentionsAny(file, words) {
-      const { namesByFile, listed } = await listCommitsOfFiles([file]);
-      if (listed.length === 0) return false;
-      const commitIds = listed.slice(0, maxCommits).map(({ id }) => id);
-      const textsByCommit = await readTexts(git, readObjects, namesByFile, commitIds);
-      return commitIds.some((id) => {
+    open: async (files) => toHistory(await listCommitsOfFiles(files)),
+    async openIfMentioning(file, words) {
+      const commits = await listCommitsOfFiles([file]);
+      if (commits.listed.length === 0) return undefined;
+      const commitIds = commits.listed.slice(0, maxCommits).map(({ id }) => id);
+      const textsByCommit = await readTexts(git, readObjects, commits.namesByFile, commitIds);
+      const mayMention = commitIds.some((id) => {
         const text = textsByCommit.get(id)?.get(file);
         return text === undefined || words.some((word) => text.includes(word));
       });
-    },
-    async open(files) {
-      const { namesByFile, listed } = await listCommitsOfFiles(files);
-      if (listed.length === 0) return undefined;
-      const isShallow = listed.some(({ isGrafted }) => isGrafted);
-      // A shallow clone lacks the merge base with the default branch, so no commit counts as merged there. If the only
-      // commit is the root commit, it counts as merged, since every branch has it.
-      let isMerged: MergeCheck = () => !isShallow;
-      if (!isShallow && listed[0]?.firstParent !== undefined) {
-        mergeCheck ??= readMergeCheck(git);
-        isMerged = await mergeCheck;
-      }
-      const toCommit = ({ id, firstParent, authoredAt, committedAt }: ListedCommit): HistoryCommit => ({
-        id,
-        authoredAt,
-        committedAt,
-        isRoot: firstParent === undefined && !isShallow,
-        isMerged: isMerged(id),
-      });
-      return {
-        commits: listed.slice(0, maxCommits).map(toCommit),
-        isComplete: !isShallow && listed.length <= maxCommits,
-        readTexts: (commitIds) => readTexts(git, readObjects, namesByFile, commitIds),
-        removesLines: (commitId) => removesLines(git, commitId),
-      };
+      return mayMention ? toHistory(commits) : undefined;
     },
   };
 }
