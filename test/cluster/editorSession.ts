@@ -6,11 +6,14 @@ import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import type { FileFinding, FileFix } from "../../server/unit/types/public.ts";
+import type { StatusBarState } from "../../shared/messages.ts";
 
 export interface OpenedFile {
   readonly findings: readonly FileFinding[];
   /** The quick fixes at each finding. */
   readonly fixes: readonly FileFix[];
+  readonly status: StatusBarState | undefined;
+  readonly lensTitles: readonly string[];
 }
 
 export async function openInSession(
@@ -34,5 +37,6 @@ export async function openInSession(
   await session.waitForLiveReads(file);
   const findings = await session.getDiagnostics(file);
   const fixes = await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)));
-  return { findings, fixes: fixes.flat() };
+  const lensTitles = (await session.getLenses(file)).map(({ title }) => title);
+  return { findings, fixes: fixes.flat(), status: await session.getStatus(file), lensTitles };
 }

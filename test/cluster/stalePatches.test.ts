@@ -93,6 +93,9 @@ describe("a new first item", () => {
     await release.pack({ "all.yaml": printRole("secrets", "configmaps") });
     expect((await release.check()).stdout).toMatch(/patches.yaml:3:3: error: .* has moved from position 0 to 1/);
     await expect(release.upgrade(`${flags} --force-conflicts`)).rejects.toThrow("plugin");
+    expect((await release.openInEditor("prod.yaml")).findings).toMatchObject([
+      { code: "build-fails", related: [{ uri: expect.stringContaining(patchesFile) }] },
+    ]);
     await release.fix("Point the patch");
     await release.upgrade(`${flags} --force-conflicts`);
     expect(await release.shell(readRules)).toBe("secrets=get;configmaps=get delete;");
@@ -118,9 +121,15 @@ describe("a change that the patch hides", () => {
     expect((await release.runOnChart(`check ${flags} --set tls=true`)).stdout).toMatch(warning);
     await release.pack({ "all.yaml": printSettings("web", "level: warn") });
     expect((await release.check()).stdout).toMatch(warning);
-    expect((await release.openInEditor("prod.yaml")).findings).toMatchObject([
-      { code: "stale-patch", related: [{ uri: expect.stringContaining(patchesFile) }] },
-    ]);
+    expect(await release.openInEditor("prod.yaml")).toMatchObject({
+      findings: [{ code: "stale-patch", related: [{ uri: expect.stringContaining(patchesFile) }] }],
+      status: {
+        icon: "information",
+        text: expect.stringContaining("no change, 1 patch warning"),
+        tooltip: expect.stringContaining("does not arrive"),
+      },
+      lensTitles: ["Upgrade of queue: no change, 1 patch warning"],
+    });
     await release.fix("Keep the patch");
     expect(await release.check()).toMatchObject(clean);
   });

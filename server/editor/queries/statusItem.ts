@@ -14,12 +14,13 @@ import {
   appendVerdict,
   applierQuestion,
   describeDataLoss,
+  describeReservations,
   describeSummary,
-  describeUnexpectedVerdict,
   explainUncheckedObject,
   findDataLoss,
   getPlaceName,
   isUnitFailure,
+  listPatchWarnings,
   listVerdictLines,
   needsApplierChoice,
   summarize,
@@ -68,9 +69,8 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const loss = findDataLoss(plans);
   const verdict =
     loss === undefined ? appendVerdict(describeSummary(summary), plans) : lowerFirst(describeDataLoss(loss));
-  // An Application that stays OutOfSync gets no tick.
-  const icon =
-    outcome === "unchanged" && describeUnexpectedVerdict(plans) !== "" ? "information" : iconByOutcome[outcome];
+  // An Application that stays OutOfSync gets no tick, nor does a release with a stale patch.
+  const icon = outcome === "unchanged" && describeReservations(plans) !== "" ? "information" : iconByOutcome[outcome];
   const leadingObjects = objects.filter(
     ({ action, live }) => action === outcome && live !== undefined && "source" in live,
   );
@@ -81,6 +81,7 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
   const detail =
     (failure && composeFindingHeadline(failure)) ??
     deletionText ??
+    listPatchWarnings(plans)[0]?.detail ??
     describeMostCommonReason(plans, objects) ??
     plans[0]?.warnings[0] ??
     describeProgress(objects);

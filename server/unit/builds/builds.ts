@@ -47,6 +47,7 @@ export interface UnitBuilds {
   listAllBuilds(file: OpenFile): readonly UnitBuild[];
   /** Whether the file is a source of a unit, even one that fails to render. */
   isBuildSource(file: OpenFile): boolean;
+  readonly findOpenFileUri: UnitBuild["findOpenFileUri"];
   /** The open source files of a build; empty for an ordinary file. */
   listSourceFiles(buildFile: OpenFile): readonly OpenFile[];
   /**
@@ -274,6 +275,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
   }
 
   return {
+    findOpenFileUri,
     listUnits,
     getBuild: (file) => listBuilds(listUnits(file), "applies")[0],
     listOverlayPaths: (file) => overlayPathsByPath.get(file.path ?? "") ?? noPaths,

@@ -140,11 +140,17 @@ export function listChartLineNotes(build: UnitBuild): readonly RelatedLocation[]
     : [toLocatedNote(build, { ...chartLine, message: "the chart decides this, and is set here" })];
 }
 
+type RenderedFiles = Pick<UnitBuild, "rendering" | "findOpenFileUri">;
+
 /**
  * Moves a finding in a closed file of the release's post-renderer to the top of `file`, since the edit that a patch
- * hides is made there. Undefined for any other finding.
+ * hides or fails on is made there. Undefined for any other finding.
  */
-export function relocatePatchFinding(build: UnitBuild, file: OpenFile, finding: UnitFinding): FileFinding | undefined {
+export function relocatePatchFinding(
+  build: RenderedFiles,
+  file: OpenFile,
+  finding: UnitFinding,
+): FileFinding | undefined {
   const { file: homeFile, range, fixes: _, ...statement } = finding;
   const folder = build.rendering.postRenderer?.folder;
   if (folder === undefined || !isWithin(homeFile, folder) || finding.severity === "hint") return undefined;
@@ -154,7 +160,7 @@ export function relocatePatchFinding(build: UnitBuild, file: OpenFile, finding: 
 }
 
 function toLocatedNote(
-  { findOpenFileUri, rendering }: UnitBuild,
+  { findOpenFileUri, rendering }: RenderedFiles,
   { file, ...note }: ObjectFinding<PlanFinding>["related"][number],
 ): RelatedLocation {
   const uri = findOpenFileUri(file);

@@ -1,6 +1,8 @@
 /** The sentences that state a plan's result in the status bar, the lenses, the hovers and the preview. */
 
 import { formatCount, formatList } from "../../../shared/util/text.ts";
+import { stalePatch } from "../../checks/rules/public.ts";
+import type { UnitFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
 import type { ApplyExtent, PlannedObject } from "../types/plannedObject.ts";
 import { isCertainLoss } from "./dataLoss.ts";
@@ -68,9 +70,22 @@ export function describeUnexpectedVerdict(plans: readonly Plan[]): string {
   return hasVerdict("no-sync") && !hasVerdict("syncs") && outcome !== "unchanged" ? "no sync starts" : "";
 }
 
-/** Appends `describeUnexpectedVerdict` to a text. */
+/** A stale patch can be the very reason why nothing changes, and its warning is in a file that is rarely open. */
+export function listPatchWarnings(plans: readonly Plan[]): readonly UnitFinding[] {
+  return plans.flatMap(({ findings }) =>
+    findings.filter(({ code, severity }) => code === stalePatch.code && severity === "warning"),
+  );
+}
+
+/** States what the plans' object counts do not show; empty if there is nothing. */
+export function describeReservations(plans: readonly Plan[]): string {
+  const { length } = listPatchWarnings(plans);
+  return joinWithCommas(describeUnexpectedVerdict(plans), length === 0 ? "" : formatCount(length, "patch warning"));
+}
+
+/** Appends `describeReservations` to a text. */
 export function appendVerdict(text: string, plans: readonly Plan[]): string {
-  return joinWithCommas(text, describeUnexpectedVerdict(plans));
+  return joinWithCommas(text, describeReservations(plans));
 }
 
 function joinWithCommas(...texts: readonly string[]): string {

@@ -81,12 +81,18 @@ export function listUnitFindingsIn(
   file: OpenFile,
   decidedPlans?: ReadonlyMap<UnitBuild, Plan>,
 ): readonly (FileFinding & Pick<UnitFinding, "fixes">)[] {
-  const isInFile = (finding: UnitFinding): boolean => finding.file === file.path;
+  const { findOpenFileUri } = builds;
   return builds.listUnits(file).flatMap(({ build, failed }) => {
-    if (build === undefined)
-      return failed === undefined ? [] : planRenderProblems(failed, file).findings.filter(isInFile);
-    return (decidedPlans?.get(build)?.findings ?? listUnitFindings(sources, build)).flatMap((finding) =>
-      isInFile(finding) ? finding : (relocatePatchFinding(build, file, finding) ?? []),
+    const unit = build ?? failed;
+    if (unit === undefined) return [];
+    const findings =
+      build === undefined
+        ? planRenderProblems(unit, file).findings
+        : (decidedPlans?.get(build)?.findings ?? listUnitFindings(sources, build));
+    return findings.flatMap((finding) =>
+      finding.file === file.path
+        ? finding
+        : (relocatePatchFinding({ rendering: unit.rendering, findOpenFileUri }, file, finding) ?? []),
     );
   });
 }
