@@ -9,7 +9,8 @@ import { equalPaths, field, fieldPath, isAtOrBelow, serializePath } from "../../
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
-import { isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import { findAtomicAncestor, isEntryOfApplier } from "../../../shared/ownership/owners/owners.ts";
+import { convertFieldPath, getRecordedType } from "../../../shared/ownership/owners/recordedType.ts";
 import {
   describeWriteMethod,
   formatShortFieldPath,
@@ -17,6 +18,7 @@ import {
 } from "../../../shared/ownership/wording/words.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import type { OwnershipTreeNode } from "../../../shared/protocol/units.ts";
+import type { SchemaType } from "../../../shared/schema/model.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import { isTooLargeToPrint, listFieldOwners, type OwnedField } from "../../checks/printers/public.ts";
 import { makeIdsUnique, toFileLocation } from "../../unit/plan/public.ts";
@@ -36,7 +38,8 @@ export function buildManagerTree(
   const fieldsByManager = new Map<ManagedFieldsEntry, OwnedField[]>(
     states.before.managedFields.map((entry) => [entry, []]),
   );
-  for (const ownedField of listFieldOwners(states.before, states.type)) {
+  const recordedType = getRecordedType(states.before, states.type);
+  for (const ownedField of listFieldOwners(states.before, recordedType)) {
     for (const entry of ownedField.managers) fieldsByManager.get(entry)?.push(ownedField);
   }
   const managerNodes = [...fieldsByManager].map(([entry, fields]): OwnershipTreeNode => {
@@ -44,7 +47,7 @@ export function buildManagerTree(
     const managerId = toSanitizedLine(`${entry.manager} (${describeWriteMethod(entry)})`);
     const children = fields
       .slice(0, maxFieldsPerManager)
-      .map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, target));
+      .map((ownedField) => buildFieldNode(plan, plannedObject, ownedField, recordedType, target));
     if (fields.length > maxFieldsPerManager)
       children.push({
         ...createNote("note", `${fields.length - maxFieldsPerManager} more in the live object`),
@@ -74,12 +77,16 @@ function buildFieldNode(
   plan: Plan,
   { states, findings, object }: PlannedObject,
   { path, value }: OwnedField,
+  recordedType: SchemaType,
   target: PreviewTarget,
 ): OwnershipTreeNode {
-  const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, path));
+  // Findings and the live view go by the kind's own type, in which the field may be part of an atomic value.
+  const kindPath = (states && convertFieldPath(states.before?.object ?? null, path, recordedType, states.type)) ?? path;
+  const findingPath = (states && findAtomicAncestor(states.type, kindPath)) ?? kindPath;
+  const error = findings.find((finding) => finding.severity === "error" && equalPaths(finding.path, findingPath));
   const isSecretData = object.kind === "Secret" && isAtOrBelow(path, fieldPath("data"));
   const sourceLocation =
-    states?.locate(path) ??
+    states?.locate(path, recordedType) ??
     (isSecretData ? states?.locate([field("stringData"), ...path.slice(1)]) : undefined) ??
     error;
   const valueText = equalPaths(path, lastAppliedPath)
@@ -96,7 +103,7 @@ function buildFieldNode(
     tooltip: tooltipLines.join("\n"),
     ...(error && { outcome: "fail" }),
     ...(sourceLocation === undefined
-      ? { target, livePath: serializePath(path) }
+      ? { target, livePath: serializePath(kindPath) }
       : { source: toFileLocation(plan, sourceLocation) }),
   };
 }

@@ -6,6 +6,7 @@ import { hasPlaceholderAtOrBelow } from "../../../shared/manifest/placeholders.t
 import { predictStateAfter } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { randomInputName } from "../../../shared/ownership/model/renderFacts.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { convertFieldPath } from "../../../shared/ownership/owners/recordedType.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { findUndeployedReason } from "../../checks/rules/public.ts";
@@ -22,7 +23,10 @@ export function predictBeforeAfterStates(snapshot: Snapshot, locate: BeforeAfter
     isUnknown: (path) =>
       (hasPlaceholderAtOrBelow(object, path, kind.type) && !isAsInBase(snapshot, path)) ||
       (findUnknownInputAffecting(snapshot, path) !== undefined && differsFromLive(snapshot, path)),
-    locate,
+    locate(path, pathType = kind.type) {
+      const writtenPath = convertFieldPath(object.value, path, pathType, kind.type);
+      return writtenPath && locate(writtenPath);
+    },
   };
 }
 

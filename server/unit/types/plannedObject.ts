@@ -240,6 +240,9 @@ export interface BeforeAfterStates {
   readonly names: ManagerNameSettings;
   /** Whether a field's value after the apply is only known at apply time. */
   isUnknown(path: FieldPath): boolean;
-  /** Returns a field's location in the source files; undefined if the unit does not send the field. */
-  locate(path: FieldPath): SourceLocation | undefined;
+  /**
+   * Returns a field's location in the source files; undefined if the unit does not send the field. `pathType` is the
+   * type by which the path names list items, if that is not `type`.
+   */
+  locate(path: FieldPath, pathType?: SchemaType): SourceLocation | undefined;
 }

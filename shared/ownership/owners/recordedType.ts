@@ -19,7 +19,10 @@ import type { LiveObject } from "../model/snapshot.ts";
 const getTypeCache = memoize((_entries: LiveObject["managedFields"]) => new Map<SchemaType, SchemaType>());
 
 /** Returns `type` itself if the entries agree with it. */
-export function getRecordedType({ object, managedFields }: LiveObject, type: SchemaType): SchemaType {
+export function getRecordedType(
+  { object, managedFields }: Pick<LiveObject, "object" | "managedFields">,
+  type: SchemaType,
+): SchemaType {
   return getOrCompute(getTypeCache(managedFields), type, () => {
     const recordedFields = managedFields
       .filter(({ apiVersion }) => apiVersion === stringAt(object, "apiVersion"))
@@ -37,8 +40,19 @@ export function toRecordedField(
   type: SchemaType,
 ): { readonly type: SchemaType; readonly path: FieldPath } {
   const recordedType = getRecordedType(live, type);
-  const keys = recordedType === type ? undefined : toKeyPath(object, path, type);
-  return { type: recordedType, path: keys ? jsonPointerToFieldPath(object, toJsonPointer(keys), recordedType) : path };
+  return { type: recordedType, path: convertFieldPath(object, path, type, recordedType) ?? path };
+}
+
+/** Names the same field of `object` under another type. Undefined if the types differ and `object` lacks the field. */
+export function convertFieldPath(
+  object: Value,
+  path: FieldPath,
+  from: SchemaType,
+  to: SchemaType,
+): FieldPath | undefined {
+  if (from === to) return path;
+  const keys = toKeyPath(object, path, from);
+  return keys && jsonPointerToFieldPath(object, toJsonPointer(keys), to);
 }
 
 function adaptType(schema: Schema, ref: TypeRef, fields: FieldSet): TypeRef {

@@ -1,6 +1,7 @@
 /** An entry's own keys decide who owns an item, where our schema is missing or newer than the entry. */
 import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
+import { buildManagerTree } from "../../../server/editor/views/managerTree.ts";
 import { cli } from "../../support/cli.ts";
 import { createSavedObject } from "../../support/savedObjects.ts";
 import { startSession } from "../../support/session.ts";
@@ -71,5 +72,40 @@ test("the editor names an item's owner in the saved object, and in a manifest th
   }
   expect(await session.ownersIn("edge.yaml", { start: offset, end: offset + 4 })).toMatchObject([
     { others: ['"team-b"'] },
+  ]);
+});
+
+const manifestWithNewItem =
+  "apiVersion: example.com/v1\nkind: Router\nmetadata: {name: edge, namespace: shop}\nspec:\n  listeners:\n  - name: dns\n    port: 53\n  - name: ssh\n    port: 22\n  - name: mail\n    port: 25\n";
+
+function openWithNewItem() {
+  const { session, open } = startSession({ "live/edge.json": JSON.stringify(router) });
+  onTestFinished(() => session.dispose());
+  open("edge.yaml", manifestWithNewItem);
+  return session;
+}
+
+test("an item that the live list lacks is not credited to the owner of its position", async () => {
+  const session = openWithNewItem();
+  const offset = manifestWithNewItem.indexOf("port");
+  const hover = await session.hoverAt("edge.yaml", offset);
+  expect(hover?.markdown).not.toMatch(/installer|team/);
+  expect(await session.ownersIn("edge.yaml", { start: offset, end: offset + 4 })).toEqual([]);
+});
+
+test("the tree gives each manager its own item, at the line that the manifest has it", async () => {
+  const [plan = expect.unreachable()] = await openWithNewItem().getPlans("edge.yaml", { states: true });
+  const managers = plan.objects.flatMap((planned) => buildManagerTree(plan, planned, { uri: "edge.yaml" }));
+  const listFields = (manager: string) =>
+    managers
+      .find(({ id }) => id.startsWith(manager))
+      ?.children?.map(({ id, source }) => [id, source?.range.start.line]);
+  expect(listFields("installer")).toEqual([
+    ['.spec.listeners[name="web"].name', undefined],
+    ['.spec.listeners[name="web"].port', undefined],
+  ]);
+  expect(listFields("team-b")).toEqual([
+    ['.spec.listeners[name="mail"].name', 9],
+    ['.spec.listeners[name="mail"].port', 10],
   ]);
 });
