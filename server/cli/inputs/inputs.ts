@@ -56,6 +56,8 @@ export interface InputReadOptions {
   readonly cwd: string;
   readonly recursive?: boolean;
   readonly includesJsonLines?: boolean;
+  /** The files that are not read again, by path. A pipe would be empty the second time. */
+  readonly knownFiles?: ReadonlyMap<string | undefined, InputFileText>;
   /**
    * Called for each `vendor` folder, which is skipped. Set only if the inputs are the files to check. Setting it also
    * makes a folder's listing include Jsonnet files.
@@ -86,7 +88,9 @@ export async function readInputs(
         if (seenPaths.has(listedFile.path)) continue;
         seenPaths.add(listedFile.path);
       }
-      listedFiles.push(listedFile);
+      listedFiles.push(
+        "reason" in listedFile ? listedFile : (readOptions.knownFiles?.get(listedFile.path) ?? listedFile),
+      );
     }
   }
 
@@ -181,7 +185,7 @@ function readWithoutBlocking(fd: number, buffer: Buffer): number | undefined {
 
 async function listInputFiles(
   name: string,
-  { cwd, recursive, includesJsonLines, onVendorFolder }: InputReadOptions,
+  { cwd, recursive, includesJsonLines, knownFiles, onVendorFolder }: InputReadOptions,
   onSkippedFolder: (name: string) => void,
 ): Promise<readonly ListedInput[]> {
   if (name === "-") return [{ name: "<stdin>", path: undefined, isNamed: true }];
@@ -201,7 +205,8 @@ async function listInputFiles(
         if (!entry.isDirectory()) {
           const isJsonLines = includesJsonLines && jsonLinesExtensions.includes(path.extname(entry.name));
           if (!isJsonLines && !isInputName(entry.name, folder.path, onVendorFolder !== undefined)) continue;
-          const text = entry.isFile() ? readTextWithoutWaiting(entryPath, true) : undefined;
+          const text =
+            entry.isFile() && !knownFiles?.has(entryPath) ? readTextWithoutWaiting(entryPath, true) : undefined;
           files.push({ name: entryName, path: entryPath, isNamed: false, isInNamedFolder, text });
         } else if (recursive && entry.name === "vendor" && onVendorFolder !== undefined) onVendorFolder(entryName);
         else if (recursive && entry.name !== ".git") folders.push({ name: entryName, path: entryPath });

@@ -24,7 +24,11 @@ export async function toSavedLiveFilesOptions(options: SavedInputOptions, cwd: s
   const isFolder = (await findStats(livePath))?.isDirectory();
   if (!isFolder) return { roots: [path.dirname(livePath)], liveGlobs: [path.basename(livePath)] };
   const prefix = readsSubfolders(options, cwd) ? "**/" : "";
-  return { roots: [livePath], liveGlobs: savedObjectExtensions.map((extension) => `${prefix}*${extension}`) };
+  return {
+    roots: [livePath],
+    liveGlobs: savedObjectExtensions.map((extension) => `${prefix}*${extension}`),
+    skipsNestedManifests: !options.recursive,
+  };
 }
 
 /** Not if the folder also holds what is checked, since those manifests would be taken for live objects. */

@@ -22,7 +22,6 @@ import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
 import { clusterFlags, selectorFlags } from "../flags/flagGroups.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { planInputs } from "../inputs/planInputs.ts";
-import { describeSkippedFolders, readSavedInputs } from "../inputs/savedInputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { type DumpedObject, readFilesOrDump } from "./dumpFiles.ts";
@@ -30,6 +29,7 @@ import { readManagerNames } from "./managerNames.ts";
 import { type NamedObjects, openSessionForNamedObjects, stubManifestUri } from "./namedObjects.ts";
 import { type ObjectSelection, readObjectSelection } from "./objectSelection.ts";
 import { listObjectsOfTypes, type TypeQuery } from "./objectsOfType.ts";
+import { type ObjectSourceOptions, readOfflineObjects } from "./offlineObjects.ts";
 
 export interface LiveObjectOptions extends ClusterFlags {
   readonly selection: ObjectSelection;
@@ -68,24 +68,17 @@ export async function readLiveObjects(
   options: LiveObjectOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
-  const result = await readSelection(options, environment);
-  // With `-f`, the plan of the manifests names those folders.
-  if (result.exitCode === exitCodes.findings && options.selection.by !== "file")
-    for (const warning of describeSkippedFolders(await readSavedInputs(options, environment), "add -R"))
-      printLine(environment.stderr, warning);
-  return result;
-}
-
-function readSelection(options: LiveObjectOptions, environment: CliEnvironment): Promise<LiveObjectsResult> {
   const { selection } = options;
-  switch (selection.by) {
-    case "name":
-      return readNamedObjects(selection, options, environment);
-    case "type":
-      return readObjectsOfTypes(selection, options, environment);
-    case "file":
-      return readObjectsOfFiles(selection, options, environment);
-  }
+  if (selection.by === "file") return readObjectsOfFiles(selection, options, environment);
+  const offlineObjects = await readOfflineObjects(options, environment);
+  if ("problem" in offlineObjects) return fail(environment, offlineObjects.problem);
+  const result = await (selection.by === "name"
+    ? readNamedObjects(selection, { ...options, offlineObjects }, environment)
+    : readObjectsOfTypes(selection, { ...options, offlineObjects }, environment));
+  // What was skipped does not matter once every named object is found.
+  if (selection.by === "type" || result.exitCode !== exitCodes.clean)
+    for (const warning of offlineObjects.warnings) printLine(environment.stderr, warning);
+  return result;
 }
 
 function fail(environment: CliEnvironment, problem: string, exitCode: number = exitCodes.usage): LiveObjectsResult {
@@ -94,7 +87,7 @@ function fail(environment: CliEnvironment, problem: string, exitCode: number = e
 
 async function takeSnapshots(
   named: NamedObjects,
-  options: ClusterFlags & { readonly isOffline?: boolean },
+  options: ObjectSourceOptions & { readonly isOffline?: boolean },
   environment: CliEnvironment,
 ): Promise<readonly ObjectSnapshot[] | { readonly problem: string }> {
   const session = await openSessionForNamedObjects(named, options, environment);
@@ -106,7 +99,7 @@ async function takeSnapshots(
 
 async function readNamedObjects(
   named: NamedObjects,
-  options: ClusterFlags,
+  options: ObjectSourceOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
   const snapshots = await takeSnapshots(named, options, environment);
@@ -117,7 +110,7 @@ async function readNamedObjects(
 
 async function readObjectsOfTypes(
   query: TypeQuery,
-  options: ClusterFlags,
+  options: ObjectSourceOptions,
   environment: CliEnvironment,
 ): Promise<LiveObjectsResult> {
   const { objects: listed, failures, place } = await listObjectsOfTypes(query, options, environment);
@@ -144,7 +137,7 @@ async function readObjectsOfFiles(
 ): Promise<LiveObjectsResult> {
   const { inputs: paths, selector = "" } = selection;
   const { recursive } = options;
-  const { files, dump } = await readFilesOrDump(paths, recursive, environment);
+  const { files, contents, dump } = await readFilesOrDump(paths, recursive, environment);
   if (files.problems[0] !== undefined) return fail(environment, files.problems[0]);
   const isSelected = ({ value }: { readonly value: Value }): boolean => matchesLabelSelector(selector, value) === true;
   const failForSelector = (): LiveObjectsResult =>
@@ -155,10 +148,13 @@ async function readObjectsOfFiles(
     const selectedObjects = dump.objects.filter(isSelected);
     return selectedObjects.length === 0 ? failForSelector() : readSavedObjects(selectedObjects, options, environment);
   }
-  const brokenFile = files.inputs.find(({ text }) =>
-    splitDocuments(text).some((document) => parseDocument(document.text).kind === "broken"),
+  // A template has syntax errors too, but is left to the plan.
+  const brokenFile = contents.find(
+    ({ input, syntaxError, otherCount }) =>
+      (syntaxError !== undefined || otherCount > 0) &&
+      splitDocuments(input.text).some((document) => parseDocument(document.text).kind === "broken"),
   );
-  if (brokenFile !== undefined) return fail(environment, `${brokenFile.name} does not parse`);
+  if (brokenFile !== undefined) return fail(environment, `${brokenFile.input.name} does not parse`);
   const planRun = await planInputs({ ...options, ...defaultCheckOptions, inputs: paths, recursive }, environment, {
     snapshots: true,
   });

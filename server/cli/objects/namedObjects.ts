@@ -7,11 +7,11 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { openObjectSession } from "../../commit/planner/public.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
 import type { UnitSession } from "../../unit/session/session.ts";
-import { type ClusterFlags, defaultCheckOptions } from "../flags/arguments.ts";
+import { defaultCheckOptions } from "../flags/arguments.ts";
 import { toSavedLiveFilesOptions } from "../inputs/savedInputs.ts";
 import { toWorkspaceOptions } from "../inputs/workspaceOptions.ts";
 import type { CliEnvironment } from "../model.ts";
-import { describeUnknownType, readOfflineObjects } from "./offlineObjects.ts";
+import { describeUnknownType, type ObjectSourceOptions, readOfflineObjects } from "./offlineObjects.ts";
 
 export const stubManifestUri = "object";
 
@@ -23,10 +23,10 @@ export type NamedObjects = { readonly references: readonly string[] } | { readon
 /** The caller must dispose of the session. */
 export async function openSessionForNamedObjects(
   named: NamedObjects,
-  options: ClusterFlags & { readonly isOffline?: boolean },
+  options: ObjectSourceOptions & { readonly isOffline?: boolean },
   environment: CliEnvironment,
 ): Promise<UnitSession | Problem> {
-  const offlineObjects = await readOfflineObjects(options, environment);
+  const offlineObjects = options.offlineObjects ?? (await readOfflineObjects(options, environment));
   if ("problem" in offlineObjects) return offlineObjects;
   const { definitions } = offlineObjects;
   const sessionFlags = { ...options, ...defaultCheckOptions };

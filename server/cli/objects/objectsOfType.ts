@@ -4,10 +4,9 @@ import { matchesLabelSelector } from "../../../shared/manifest/labelSelector.ts"
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { getGroupKind, isNameOfKind } from "../../../shared/schema/kindNames.ts";
 import type { ClusterSurvey, MetadataListFailure, MetadataQuery, ServedKind } from "../../io/cluster/ports.ts";
-import type { ClusterFlags } from "../flags/arguments.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { type SurveyedCluster, withClusterSurvey } from "./clusterSurvey.ts";
-import { describeUnknownType, readOfflineObjects } from "./offlineObjects.ts";
+import { describeUnknownType, type ObjectSourceOptions, readOfflineObjects } from "./offlineObjects.ts";
 
 export interface TypeQuery {
   readonly types: readonly string[];
@@ -33,7 +32,7 @@ const maxObjectsPerKind = 5_000;
 
 export async function listObjectsOfTypes(
   query: TypeQuery,
-  options: ClusterFlags,
+  options: ObjectSourceOptions,
   environment: CliEnvironment,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<TypeListing> {
@@ -51,10 +50,10 @@ function toFailedListing(problem: string, exitCode: number): TypeListing {
 /** Without `-n`, saved objects of all namespaces count, since no context names one. */
 async function listSavedObjects(
   { types, selector = "" }: TypeQuery,
-  options: ClusterFlags,
+  options: ObjectSourceOptions,
   environment: CliEnvironment,
 ): Promise<TypeListing> {
-  const offlineObjects = await readOfflineObjects(options, environment);
+  const offlineObjects = options.offlineObjects ?? (await readOfflineObjects(options, environment));
   if ("problem" in offlineObjects) return toFailedListing(offlineObjects.problem, exitCodes.usage);
   const { savedObjects, findKind } = offlineObjects;
   const unknownType = types.find((type) => findKind(type) === undefined);

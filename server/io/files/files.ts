@@ -68,6 +68,8 @@ export interface WorkspaceFilesOptions {
   /** Folders that relative globs start from. */
   readonly roots: readonly string[];
   readonly liveGlobs: readonly string[];
+  /** If true, an object in a subfolder of `roots` is a saved one only if it has metadata that a server sets. */
+  readonly skipsNestedManifests?: boolean;
   /** The upward search for `.field-ownership.yaml` stops at these folders. Defaults to `roots`. */
   readonly repositoryRoots?: readonly string[];
   /** Explicit CRDs. If set, the workspace is not searched for CRDs. */
@@ -151,7 +153,7 @@ export function createWorkspaceFiles(initialOptions: WorkspaceFilesOptions): Wor
     unreadableFiles.add(file);
     options.onUnread?.(file, code);
   };
-  const savedObjects = createSavedLiveObjectIndex(onUnread);
+  const savedObjects = createSavedLiveObjectIndex(onUnread, options.skipsNestedManifests);
   const kustomizationGaps = createUnindexedPaths();
   const indexGaps = createUnindexedPaths();
   const createUnreadableRecorder =

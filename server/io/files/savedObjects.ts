@@ -3,11 +3,12 @@
  * is parsed only when it mentions a requested name, and the parsed objects may be garbage-collected later.
  */
 
+import path from "node:path";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
-import { readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
+import { hasServerMetadata, readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { getApiGroup } from "../../../shared/schema/kindNames.ts";
 import { groupByEachKey } from "../../../shared/util/collections.ts";
 import { type GlobScope, getDisplayName } from "./findFiles.ts";
@@ -47,7 +48,10 @@ interface SavedDocument {
 const maxBytes = maxFileBytes.savedObjects;
 const maxTotalBytes = 200 * 1024 * 1024;
 
-export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): SavedLiveObjectIndex {
+export function createSavedLiveObjectIndex(
+  onUnread: UnreadableFileHandler,
+  skipsNestedManifests = false,
+): SavedLiveObjectIndex {
   const files = createParsedFileCache({
     parse: splitSavedDocuments,
     maxBytes,
@@ -58,6 +62,11 @@ export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): Sav
   let roots: readonly string[] = [];
   /** Indexed by object name, because thousands of objects are looked up in thousands of files. */
   let mentionsByName: ReadonlyMap<string, readonly ObjectNameMention[]> = new Map();
+  const isSaved = (object: Value, file: string): boolean =>
+    !skipsNestedManifests ||
+    hasServerMetadata(object) ||
+    roots.includes(path.dirname(file)) ||
+    stringAt(object, "metadata", "name") === undefined;
   return {
     async refresh(scope) {
       roots = scope.roots;
@@ -70,13 +79,13 @@ export function createSavedLiveObjectIndex(onUnread: UnreadableFileHandler): Sav
     },
     isEmpty: files.isEmpty,
     findObjectsContaining: (text) =>
-      [...files.all()].flatMap(([, { parsedContent }]) =>
+      [...files.all()].flatMap(([file, { parsedContent }]) =>
         (parsedContent ?? []).flatMap((savedDocument) =>
-          savedDocument.text.includes(text) ? savedDocument.objects() : [],
+          savedDocument.text.includes(text) ? savedDocument.objects().filter((object) => isSaved(object, file)) : [],
         ),
       ),
     find: (query) =>
-      pickBestSavedObject(listMatchingSavedObjects(mentionsByName.get(query.name) ?? [], roots, query), query),
+      pickBestSavedObject(listMatchingSavedObjects(mentionsByName.get(query.name) ?? [], roots, query, isSaved), query),
   };
 }
 
@@ -95,14 +104,20 @@ function createSavedDocument(text: string): SavedDocument {
   const names = new Set([...text.matchAll(/\bname["']?\s*:\s*["']?([^"'\s,}]+)/g)].map((match) => match[1] ?? ""));
   let parsedObjectsRef: WeakRef<readonly Value[]> | undefined;
   const objects = (): readonly Value[] => {
-    const parsedObjects = parsedObjectsRef?.deref() ?? readSavedDocuments(text).objects;
+    const parsedObjects = parsedObjectsRef?.deref() ?? readObjectsAndCapabilities(text);
     parsedObjectsRef = new WeakRef(parsedObjects);
     return parsedObjects;
   };
   return { text, mentionedObjectNames: names, objects };
 }
 
+function readObjectsAndCapabilities(text: string): readonly Value[] {
+  const { objects, capabilities } = readSavedDocuments(text);
+  return [...objects, ...capabilities];
+}
+
 interface SavedObjectCandidate extends SavedLiveObject {
+  readonly isExport: boolean;
   readonly apiVersion: string;
 }
 
@@ -110,12 +125,13 @@ function* listMatchingSavedObjects(
   mentions: readonly ObjectNameMention[],
   roots: readonly string[],
   query: SavedLiveObjectQuery,
+  isSaved: (object: Value, file: string) => boolean,
 ): Iterable<SavedObjectCandidate> {
   for (const { file, parsedFile, savedDocument } of mentions) {
     for (const [index, object] of savedDocument.objects().entries()) {
       const apiVersion = stringAt(object, "apiVersion") ?? "";
       if (stringAt(object, "metadata", "name") !== query.name || stringAt(object, "kind") !== query.kind) continue;
-      if (getApiGroup(apiVersion) !== getApiGroup(query.apiVersion)) continue;
+      if (getApiGroup(apiVersion) !== getApiGroup(query.apiVersion) || !isSaved(object, file)) continue;
       const value = (): Value => savedDocument.objects()[index] ?? null;
       const namespace = stringAt(object, "metadata", "namespace");
       const { modifiedAt: readAt, fingerprint } = parsedFile;
@@ -126,6 +142,7 @@ function* listMatchingSavedObjects(
         namespace,
         apiVersion,
         value,
+        isExport: hasServerMetadata(object),
       };
     }
   }
@@ -133,7 +150,7 @@ function* listMatchingSavedObjects(
 
 /**
  * Picks the candidate in the requested namespace. Without one, picks the only candidate or the one in `default`, as
- * kubectl would. Prefers the requested API version, then the newest file.
+ * kubectl would. Prefers an export to what may be a manifest, then the requested API version, then the newest file.
  */
 function pickBestSavedObject(
   candidates: Iterable<SavedObjectCandidate>,
@@ -146,5 +163,7 @@ function pickBestSavedObject(
   const namespaceMatches = hasSingleNamespace
     ? newestFirst
     : newestFirst.filter(({ namespace }) => namespace === wantedNamespace || namespace === undefined);
-  return namespaceMatches.find((candidate) => candidate.apiVersion === query.apiVersion) ?? namespaceMatches[0];
+  const exports = namespaceMatches.filter(({ isExport }) => isExport);
+  const preferred = exports.length > 0 ? exports : namespaceMatches;
+  return preferred.find((candidate) => candidate.apiVersion === query.apiVersion) ?? preferred[0];
 }

@@ -1,4 +1,7 @@
 /** Saved objects open in the forms in which support bundles and must-gather have them, and nothing is skipped in silence. */
+
+import { utimesSync } from "node:fs";
+import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -47,7 +50,7 @@ test("what is skipped is named, and the other objects are shown without a cluste
   expect([code, names]).toEqual([0, ["one"]]);
   expect(stderr.trimEnd().split("\n")).toEqual([
     expect.stringMatching(/^warning: cannot read all of dump.broken.yaml: /),
-    expect.stringMatching(/^warning: skipped what is no Kubernetes object in dump.version.json$/),
+    expect.stringMatching(/^warning: skipped what lacks an apiVersion, a kind or a name in dump.version.json$/),
     expect.stringMatching(/^warning: ConfigMap shop\/bare in dump.all.json has no managedFields$/),
   ]);
 });
@@ -76,6 +79,36 @@ test("blame in the dump's own folder names the subfolders that it skips, and rea
   const files = { "one.json": `${one}`, "more/two.json": `${two}` };
   expect((await blame("cm two -n shop --live .", files)).stderr).toContain("more was not read: add -R");
   expect((await blame("cm two -n shop --live . -R", files)).names).toEqual(["two"]);
+});
+
+test.each([
+  ["dump/app/all.yaml", ""],
+  ["dump/app/all.yaml", " -R"],
+  ["dump/all.yaml", ""],
+])("a newer manifest in %s%s does not replace the saved object", async (name, flag) => {
+  const { root } = folderWith({ "app.yaml": manifests, "dump/all.json": `[${one}, ${two}]`, [name]: manifests });
+  utimesSync(path.join(root, "dump/all.json"), 1, 1);
+  const { stdout } = await cli(`check -f app.yaml --live dump --field-manager ci${flag}`, { cwd: root });
+  expect(stdout).toContain("2 unchanged");
+});
+
+test("a manifest in a subfolder is no live object", async () => {
+  const account = "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: web, namespace: shop}\n";
+  const files = { "app.yaml": account, "dump/one.json": `${one}`, "dump/app/account.yaml": account };
+  expect((await run("check -f app.yaml --live dump --field-manager ci", files)).stdout).toContain("1 not checked");
+});
+
+test.each(["blame cm", "blame cm two -n shop"])("%s names what it skips in --live", async (command) => {
+  const { stderr } = await run(`${command} --live dump`, {
+    "app.yaml": manifests,
+    "dump/all.json": `[${one}, {"metadata": {"name": "two"}}]`,
+    "dump/app/all.yaml": manifests,
+    "dump/broken.yaml": "a: [",
+    "dump/server.yaml": "kind: Capabilities\nkubeVersion: v1.34.3\n",
+  });
+  expect(stderr).toMatch(/cannot read all of dump.broken.yaml/);
+  expect(stderr).toMatch(/skipped what lacks an apiVersion, a kind or a name in dump.all.json\n/);
+  expect(stderr).toMatch(/skipped what was not exported from a cluster in dump.app.all.yaml\n/);
 });
 
 test("a claim template from a server before 1.34 is unchanged", async () => {

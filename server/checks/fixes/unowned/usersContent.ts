@@ -13,7 +13,8 @@ import {
   size,
   union,
 } from "../../../../shared/fieldpath/set.ts";
-import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { hasServerMetadata } from "../../../../shared/manifest/savedDocuments.ts";
 import type { LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { getEntryTime } from "../../../../shared/ownership/owners/appliers/applierEvidence.ts";
@@ -26,9 +27,7 @@ import { memoize } from "../../../../shared/util/collections.ts";
 
 /** Whether the object was read from a cluster, as by `kubectl get -o yaml`. */
 export function isExportedFromCluster({ object }: Snapshot): boolean {
-  return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) =>
-    Boolean(valueAt(object.value, "metadata", name)),
-  );
+  return hasServerMetadata(object.value);
 }
 
 /**
