@@ -5,6 +5,8 @@
  */
 
 import { type Intent, intents } from "../../../../shared/intents.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
+import { listPossibleAppliers } from "../../../checks/fixes/public.ts";
 import { identifyDispute, listProposals } from "../../../checks/resolutions/public.ts";
 import type { ReviewRequest } from "../../types/unowned.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
@@ -29,10 +31,13 @@ export async function chooseInReview(
   const getChoice = ({ dispute }: UnitDispute): string | undefined =>
     options.review.choices.get(identifyDispute(dispute));
   const toIntent = (choice: string): Intent | undefined => intents.find((intent) => intent === choice);
+  const getPossibleAppliers = memoize(listPossibleAppliers);
   const resultsByTarget = new Map<UnitDispute, ChosenDispute>();
   for (const [lead, partners] of groupCoupledDisputes(targets)) {
     const choice = [lead, ...partners].map(getChoice).find((candidate) => candidate !== undefined);
-    const initial = isInScope(lead, options) ? "recommended" : undefined;
+    // While the review asks who applies the object, the other manager may be the user.
+    const initial =
+      isInScope(lead, options) && getPossibleAppliers(lead.dispute.snapshot).length === 0 ? "recommended" : undefined;
     const leadResult = await resolve(lead, choice === undefined ? initial : toIntent(choice));
     resultsByTarget.set(lead, leadResult);
     const leadProposal = leadResult.choice?.proposal;

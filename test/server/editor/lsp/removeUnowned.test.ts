@@ -31,10 +31,14 @@ const withSpotToleration = (text: string): string =>
 /** What is done without a review: the autoscaler's field goes, and the operator's toleration comes. */
 const fixed = withSpotToleration(withoutReplicas);
 
-async function open(text: string, options: WireOptions = {}): Promise<LspClient> {
+async function open(
+  text: string,
+  options: WireOptions = {},
+  live: object = parse(read("changedFiles/export/live.yaml")),
+): Promise<LspClient> {
   const server = await startApiServer();
   onTestFinished(() => server.close());
-  server.answer(objectPath("api"), { body: parse(read("changedFiles/export/live.yaml")) });
+  server.answer(objectPath("api"), { body: live });
   const editor = await startWire({
     settings: { cluster: { connect: "auto", kubeconfig: server.kubeconfig() } },
     ...options,
@@ -137,6 +141,24 @@ test("the review asks whose fields to keep, until the applier is named", async (
   const answered = await review({ manager: choices[0]?.manager, with: choices[0]?.applyWith });
   expect(answered.applierQuestion).toBeUndefined();
   expect(parse(textAfter(answered)).data).toEqual({ Corefile: ". { cache 60 }" });
+});
+
+test("no resolution is preselected while the review asks who applies the object", async () => {
+  const live = parse(read("changedFiles/export/live.yaml"));
+  const fieldsV1 = { "f:spec": { "f:revisionHistoryLimit": {} } };
+  live.metadata.managedFields.push({
+    ...live.metadata.managedFields[0],
+    manager: "helm",
+    operation: "Update",
+    time: "2030-01-01T00:00:00Z",
+    fieldsV1,
+  });
+  live.metadata.resourceVersion = "999999";
+  const shown = await preview(await open(exported, {}, live));
+  expect(shown.applierQuestion).toBeDefined();
+  const row = shown.rows.find(({ name }) => name === "replicas");
+  expect(row?.choices.find(({ isRecommended }) => isRecommended)?.id).toBe("leave");
+  expect(row?.chosen).toBeUndefined();
 });
 
 test("an export has a lens that opens its clean-up", async () => {
