@@ -109,3 +109,18 @@ describe.each(plantedCases)("$name", (planted) => {
       expect(edited.flatMap(Object.values).join()).toContain(written);
   });
 });
+
+describe.each([
+  ["Flux fills a text from a Secret, and another line was edited", /password = \$\{DB_PASSWORD\}/],
+  ["the line with the password was edited", /\(hidden, 34 bytes\)/],
+  ["either of two arguments may be the filled one", /\(hidden, 15 bytes\)/],
+])("%s", (caseName, masked) => {
+  test.each(["blame", "extract --field-manager kubectl-edit"])("%s masks the Secret value", async (command) => {
+    const planted = plantedCases.find(({ name }) => name === caseName) ?? expect.unreachable();
+    const { code, output } = await run(planted, command);
+    expect(code).toBe(0);
+    expect(output).toMatch(masked);
+    expect(output).not.toContain(password);
+    expect(output).not.toContain("hidden:");
+  });
+});
