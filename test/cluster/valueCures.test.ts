@@ -148,7 +148,9 @@ test.each([
     });
     const release = await install({ templates: printTemplates("1Gi"), values: 'memory: "1073741824"\n' });
     await release.pack(printTemplates("{{ .Values.memory | quote }}"));
-    await release.runOnChart("fix --write");
+    const { stderr } = await release.runOnChart("fix --write");
+    const refusal = /prod.yaml: a fix is left out: its edit would make the apply of ConfigMap \S*settings fail/;
+    expect(refusal.test(stderr), stderr).toBe(isImmutable);
     expect(parse(release.read("prod.yaml"))).toEqual({ memory: expected });
   },
 );

@@ -150,6 +150,7 @@ export async function startLspClient(
         codeAction: {
           codeActionLiteralSupport: { codeActionKind: { valueSet: ["quickfix"] } },
           isPreferredSupport: true,
+          disabledSupport: true,
           dataSupport: true,
         },
       },

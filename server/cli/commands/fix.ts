@@ -108,7 +108,7 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
     ? [...describeUnownedFields(planRun, rewrites), ...describeUnitOutcomes(planRun, overlappingRewrites)]
     : keepLivePaths !== undefined
       ? describeKeepLiveOutcomes(outcomes)
-      : describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites]);
+      : [...describeRefusedFixes(planRun), ...describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites])];
   const overlapNotes = [...new Set(overlappingRewrites.map(({ file }) => planRun.getFileName(file)))].map(
     (name) => `${name}: more changes overlap these; run the command again once these are written`,
   );
@@ -133,6 +133,15 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
 function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): PlanRequest {
   if (keepLivePaths !== undefined) return { rewrite: { keepLivePaths }, locations: true };
   return removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" };
+}
+
+function describeRefusedFixes({ plans, getFileName }: PlanRun): readonly string[] {
+  const notes = plans
+    .flatMap(({ rewrites = [] }) => rewrites)
+    .flatMap(({ file, refusal }) =>
+      refusal === undefined ? [] : `${getFileName(file)}: a fix is left out: ${refusal}`,
+    );
+  return [...new Set(notes)];
 }
 
 function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {

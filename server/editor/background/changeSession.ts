@@ -247,8 +247,8 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
       return linkLossFixes(hover, listPlansOfFile(listChangePlans(changes), followed.file), followed, offset);
     },
     menuAt: (uri, offset) => session.menuAt(uri, offset, createStandingFinder(uri)),
-    async fixesAt(uri, range) {
-      const ownFixes = await session.fixesAt(uri, range);
+    async fixesAt(uri, range, onRefusal) {
+      const ownFixes = await session.fixesAt(uri, range, onRefusal);
       const followed = filesByUri.get(uri);
       if (followed === undefined) return ownFixes;
       return addPlannedFixes(ownFixes, (await store.readFile(uri, followed.file)).plans, followed, range);

@@ -8,6 +8,7 @@ export interface ClientAbilities {
   readonly supportsVersionedEdits: boolean;
   /** An edit may create and rename files. */
   readonly supportsFileOperations: boolean;
+  readonly supportsDisabledActions: boolean;
   /** The client supports `workspace/configuration`. */
   readonly supportsConfiguration: boolean;
   readonly watchesFiles: boolean;
@@ -32,6 +33,7 @@ export function readClientAbilities({ capabilities, initializationOptions }: Ini
     // Without refresh support, pulled diagnostics would not update when the live object arrives.
     pullsDiagnostics: textDocument?.diagnostic !== undefined && workspace?.diagnostics?.refreshSupport === true,
     supportsVersionedEdits: workspace?.workspaceEdit?.documentChanges === true,
+    supportsDisabledActions: textDocument?.codeAction?.disabledSupport === true,
     supportsFileOperations: (["create", "rename"] as const).every((kind) =>
       workspace?.workspaceEdit?.resourceOperations?.includes(kind),
     ),

@@ -9,12 +9,13 @@ import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import { fitTextIntoTitle } from "../../checks/resolutions/public.ts";
 import { maxExportLength } from "../../unit/queries/public.ts";
-import type { FileFinding, FileFix, UnownedFieldRemoval } from "../../unit/types/public.ts";
+import type { FileFinding, FileFix, FixRefusalHandler, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle, hasRows } from "../views/review.ts";
 import type { LspHandlerContext } from "./feature.ts";
 import { listOfferActions } from "./offerActions.ts";
 import {
+  fixAllActionKind,
   fromProtocolRange,
   readRequestedActionKinds,
   removeUnownedActionKind,
@@ -56,6 +57,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     session: Session,
     document: TextDocument,
     params: CodeActionParams,
+    onRefusal: FixRefusalHandler,
   ): Promise<CodeAction[]> {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
@@ -63,7 +65,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const roleActions = clientAbilities.isOwnExtension
       ? toRoleActions(offered.findings, { uri, position: params.range.start })
       : [];
-    const otherFixes = (await session.fixesAt(uri, range))
+    const otherFixes = (await session.fixesAt(uri, range, onRefusal))
       .filter(({ copies }) => copies === undefined || clientAbilities.isOwnExtension)
       .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations);
     const toActions = (selected: readonly FileFix[]): readonly CodeAction[] =>
@@ -119,14 +121,26 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const requestedKinds = readRequestedActionKinds(params.context.only);
     // A request without a trigger kind may be an automatic one on save.
     const isExplicit = params.context.triggerKind === CodeActionTriggerKind.Invoked;
-    const combinedFix = requestedKinds.fixAll ? await session.getFixAll(uri, isExplicit) : undefined;
+    const refusedActions = new Map<string, CodeAction>();
+    const collectRefusals =
+      (kind: string): FixRefusalHandler =>
+      (title, reason) => {
+        const disabled = { reason: toSanitizedLine(`The fix is left out: ${reason}`) };
+        if (isExplicit && clientAbilities.supportsDisabledActions)
+          refusedActions.set(`${kind} ${title}`, { title: toSanitizedLine(title), kind, disabled });
+      };
+    const combinedFix = requestedKinds.fixAll
+      ? await session.getFixAll(uri, isExplicit, collectRefusals(fixAllActionKind))
+      : undefined;
     // Never remove unowned fields on save: the user must first review what the file will lose.
     const removalActions =
       requestedKinds.removeUnowned && isExplicit ? await findRemovalActions(session, document) : [];
     const fixAllAction = combinedFix && toFixAllAction(document, combinedFix, clientAbilities, isExplicit);
-    const actions = requestedKinds.quickFix ? await findQuickFixes(session, document, params) : [];
+    const actions = requestedKinds.quickFix
+      ? await findQuickFixes(session, document, params, collectRefusals(CodeActionKind.QuickFix))
+      : [];
     if (fixAllAction !== undefined) actions.push(fixAllAction);
-    return [...actions, ...removalActions];
+    return [...actions, ...removalActions, ...refusedActions.values()];
   }
 
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));

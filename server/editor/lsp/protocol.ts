@@ -105,7 +105,7 @@ export function toRulesFileDiagnostic(
 }
 
 /** The code action kind that applies all safe fixes. Editors may run it on save. */
-const fixAllActionKind = "source.fixAll.fieldOwnership";
+export const fixAllActionKind = "source.fixAll.fieldOwnership";
 
 export const removeUnownedActionKind = "source.removeUnowned.fieldOwnership";
 

@@ -42,9 +42,10 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
       withFile(uri, undefined, (file) => buildStatusMenu(context, file, offset, findStanding)),
     getLenses: (uri) => withFile(uri, [], (file) => listLenses(context, file)),
     ownersIn: (uri, range) => withFile(uri, [], (file) => listLineOwners(context, file, range)),
-    fixesAt: (uri, range) => withFile(uri, [], (file) => listQuickFixes(context, file, range)),
+    fixesAt: (uri, range, onRefusal) => withFile(uri, [], (file) => listQuickFixes(context, file, range, onRefusal)),
     // On save or "Fix all", typing counts as finished, so the word last typed is checked too.
-    getFixAll: (uri, isExplicit) => withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit), true),
+    getFixAll: (uri, isExplicit, onRefusal) =>
+      withFile(uri, undefined, (file) => findFixAll(context, file, isExplicit, onRefusal), true),
     getUnownedFields: (uri, removalOptions) => getUnownedFields(context, uri, removalOptions),
     tryField: (uri, field) => withFile(uri, undefined, (file) => tryField(context, file, field)),
     compareField: (uri, field) => withFile(uri, undefined, (file) => compareField(context, file, field)),

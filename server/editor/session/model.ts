@@ -19,6 +19,7 @@ import type {
   DryRunReport,
   FileFinding,
   FileFix,
+  FixRefusalHandler,
   LocatedHover,
   LocatedLens,
   ObjectQueries,
@@ -52,12 +53,12 @@ export interface EditorQueries extends ObjectQueries {
   ownersIn(uri: string, range: Range): Promise<readonly LocatedFieldOwners[]>;
   /** The object that the text at an offset contributes to. */
   objectKeyAt(uri: string, offset: number): Promise<ObjectKey | undefined>;
-  fixesAt(uri: string, range: Range): Promise<readonly FileFix[]>;
+  fixesAt(uri: string, range: Range, onRefusal?: FixRefusalHandler): Promise<readonly FileFix[]>;
   /**
    * Combines a file's safe fixes; undefined if there are none. `isExplicit`: invoked by the user rather than on
    * save.
    */
-  getFixAll(uri: string, isExplicit: boolean): Promise<FileFix | undefined>;
+  getFixAll(uri: string, isExplicit: boolean, onRefusal?: FixRefusalHandler): Promise<FileFix | undefined>;
   /** Computes what the command "Remove Fields I Don't Own" would remove; undefined if the file is not open. */
   getUnownedFields(uri: string, options: RemoveUnownedFieldsOptions): Promise<UnownedFieldRemoval | undefined>;
   /**

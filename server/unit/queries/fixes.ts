@@ -6,7 +6,7 @@ import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFix
 import { listBuilds } from "../builds/fileUnits.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../builds/fixes/sourceFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { FileFix } from "../types/findings.ts";
+import type { FileFix, FixRefusalHandler } from "../types/findings.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
 import type { FixScope } from "./leaveFields.ts";
@@ -14,14 +14,19 @@ import { selectHarmlessFixes } from "./resolutions/fixGate.ts";
 import { listSettlingFixes } from "./settlingFixes.ts";
 import { listFindingsInSameCluster, listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
 
-export async function listQuickFixes(context: QueryContext, file: OpenFile, range: Range): Promise<readonly FileFix[]> {
+export async function listQuickFixes(
+  context: QueryContext,
+  file: OpenFile,
+  range: Range,
+  onRefusal?: FixRefusalHandler,
+): Promise<readonly FileFix[]> {
   const { builds } = context;
   const { version } = file;
   const fixes: FileFix[] = [];
   for (const build of [builds.getBuild(file), ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
     const scope = { context, file, build };
     fixes.push(
-      ...(await selectHarmlessFixes(scope, listFixesInScope(scope, range))),
+      ...(await selectHarmlessFixes(scope, listFixesInScope(scope, range), onRefusal)),
       ...(await listSettlingFixes(scope, range)),
     );
   }
@@ -38,13 +43,14 @@ export async function findFixAll(
   context: QueryContext,
   file: OpenFile,
   isExplicit: boolean,
+  onRefusal?: FixRefusalHandler,
 ): Promise<FileFix | undefined> {
   const { analysis, builds } = context;
   const build = builds.getBuild(file);
   if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
   const fix = mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
-  const [harmlessFix] = await selectHarmlessFixes({ context, file, build }, fix === undefined ? [] : [fix]);
+  const [harmlessFix] = await selectHarmlessFixes({ context, file, build }, fix === undefined ? [] : [fix], onRefusal);
   return harmlessFix?.version === file.version ? harmlessFix : undefined;
 }
 

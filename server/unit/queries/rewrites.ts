@@ -23,7 +23,7 @@ import type { FileRewrite, RewriteKind } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
 import { planKeepLiveRewrites } from "./keepLive.ts";
 import type { FixScope } from "./leaveFields.ts";
-import { type FixRewrite, selectHarmlessRewrites } from "./resolutions/fixGate.ts";
+import { type FixRewrite, withdrawHarmfulRewrites } from "./resolutions/fixGate.ts";
 import { planUnitRemoval } from "./unowned/unitRemoval.ts";
 
 /**
@@ -56,7 +56,7 @@ export async function planFileRewrites(
   if (build === undefined) return rewrites.filter(hasEdits);
   const withOverrides = addOverlayOrValuesRewrites(context, build, files, rewrites);
   const allRewrites = await addSettlingRewrites(context, build, files, withOverrides);
-  return selectHarmlessRewrites({ context, file: appliedFile, build }, allRewrites.filter(hasEdits));
+  return withdrawHarmfulRewrites({ context, file: appliedFile, build }, allRewrites.filter(hasEdits));
 }
 
 /**

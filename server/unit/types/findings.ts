@@ -105,6 +105,9 @@ export interface FileFix extends Fix {
   readonly version: number;
 }
 
+/** Called for each fix that is left out because of what it would do to the rest of its unit. */
+export type FixRefusalHandler = (title: string, reason: string) => void;
+
 /** Creates an empty file at `path` or, if `renamedFrom` is set, renames that file to `path`. */
 export interface FileOperation {
   readonly path: string;

@@ -6,6 +6,7 @@ export type {
   FileFinding,
   FileFix,
   FileOperation,
+  FixRefusalHandler,
   ObjectFinding,
   PlanFinding,
   PlanFix,

@@ -36,6 +36,8 @@ export interface FileRewrite {
   readonly edits: readonly TextEdit[];
   readonly fields: readonly LocatedUnownedField[];
   readonly resolved: readonly Finding[];
+  /** Why the file's safe fixes are left out. There are no edits then. */
+  readonly refusal?: string;
   /** The result of a `KeepLiveRewrite`. `matchedPaths` are the entries of `keepLivePaths` that matched a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
   /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */

@@ -3,12 +3,14 @@
  * but its edit of a value, a template or a base may reach all others.
  */
 
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { causesNewFailure } from "../../../checks/resolutions/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
+import { explainNeededFlags } from "../../builds/fixes/neededFlags.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/fileEdits.ts";
-import type { FileFix } from "../../types/findings.ts";
+import type { FileFix, FixRefusalHandler } from "../../types/findings.ts";
 import type { FileRewrite } from "../../types/rewrites.ts";
 import { type FixScope, maxFieldSearches } from "../leaveFields.ts";
 import { readEditedObjects } from "./editedObjects.ts";
@@ -16,10 +18,14 @@ import { listScopeObjects } from "./scopePlan.ts";
 import { getSnapshot } from "./unitObjects.ts";
 
 /** Caches verdicts, since editors ask for quick fixes whenever the cursor moves. */
-const getVerdictCache = memoize((_rendering: Rendering) => new Map<string, Promise<boolean>>());
+const getVerdictCache = memoize((_rendering: Rendering) => new Map<string, Promise<string | undefined>>());
 
 /** Leaves out the fixes that the gate refuses. `scope.file` is the source file in which they were asked for. */
-export async function selectHarmlessFixes(scope: FixScope, fixes: readonly FileFix[]): Promise<readonly FileFix[]> {
+export async function selectHarmlessFixes(
+  scope: FixScope,
+  fixes: readonly FileFix[],
+  onRefusal?: FixRefusalHandler,
+): Promise<readonly FileFix[]> {
   const { file, build } = scope;
   if (build === undefined) return fixes;
   const verdicts = getVerdictCache(build.rendering);
@@ -28,9 +34,14 @@ export async function selectHarmlessFixes(scope: FixScope, fixes: readonly FileF
   for (const fix of fixes) {
     const edited = { path: getPlanFileName(file), uri: file.uri, text: file.text, ...fix.otherFile, edits: fix.edits };
     const key = JSON.stringify([edited.path, fix.edits]);
-    if (fix.edits.length > 0 && !verdicts.has(key) && ++trialCount > maxFieldSearches) continue;
-    const tryFix = (): Promise<boolean> => isHarmless({ ...scope, file: build.file }, fix.findings, [edited]);
-    if (fix.edits.length === 0 || (await getOrCompute(verdicts, key, tryFix))) selected.push(fix);
+    if (fix.edits.length > 0 && !verdicts.has(key) && ++trialCount > maxFieldSearches) {
+      onRefusal?.(fix.title, "there are too many fixes to try. Select fewer lines");
+      continue;
+    }
+    const tryFix = () => findRefusal({ ...scope, file: build.file }, fix.findings, [edited]);
+    const refusal = fix.edits.length === 0 ? undefined : await getOrCompute(verdicts, key, tryFix);
+    if (refusal === undefined) selected.push(fix);
+    else onRefusal?.(fix.title, refusal);
   }
   return selected;
 }
@@ -40,29 +51,34 @@ export interface FixRewrite extends FileRewrite {
   readonly resolved: FileFix["findings"];
 }
 
-/** Leaves out the rewrites that the gate refuses. `scope.file` is the rendered text. */
-export async function selectHarmlessRewrites(
+/** Replaces the edits of each refused rewrite with the reason. `scope.file` is the rendered text. */
+export async function withdrawHarmfulRewrites(
   scope: FixScope,
   rewrites: readonly FixRewrite[],
 ): Promise<readonly FixRewrite[]> {
-  const areHarmless = (tried: readonly FixRewrite[]): Promise<boolean> =>
-    isHarmless(
+  const tryRewrites = (tried: readonly FixRewrite[]): Promise<string | undefined> =>
+    findRefusal(
       scope,
       tried.flatMap(({ resolved }) => resolved),
       tried.map(({ file, text, edits }) => ({ path: file, uri: undefined, text, edits })),
     );
-  if (rewrites.length === 0 || (await areHarmless(rewrites))) return rewrites;
+  const jointRefusal = rewrites.length === 0 ? undefined : await tryRewrites(rewrites);
+  if (jointRefusal === undefined) return rewrites;
   const selected: FixRewrite[] = [];
-  for (const rewrite of rewrites.length > 1 ? rewrites : [])
-    if (await areHarmless([...selected, rewrite])) selected.push(rewrite);
-  return selected;
+  const withdrawn: FixRewrite[] = [];
+  for (const rewrite of rewrites) {
+    const refusal = rewrites.length === 1 ? jointRefusal : await tryRewrites([...selected, rewrite]);
+    if (refusal === undefined) selected.push(rewrite);
+    else withdrawn.push({ ...rewrite, edits: [], resolved: [], refusal });
+  }
+  return [...selected, ...withdrawn];
 }
 
-async function isHarmless(
+async function findRefusal(
   scope: FixScope,
   findings: FileFix["findings"],
   files: readonly FileEdits[],
-): Promise<boolean> {
+): Promise<string | undefined> {
   const objects = listScopeObjects(scope);
   // A fix may correct its own object's kind or name.
   const ownObjects = new Set(
@@ -71,11 +87,12 @@ async function isHarmless(
     ),
   );
   const edited = await readEditedObjects(objects, files, ownObjects);
-  if ("failure" in edited || edited.neededFlags !== undefined) return false;
-  return [...edited.snapshots].every(([object, after]) => {
-    const before = getSnapshot(object);
-    return (
-      ownObjects.has(object) || before === undefined || typeof after === "string" || !causesNewFailure(before, after)
-    );
-  });
+  if ("failure" in edited) return edited.failure;
+  if (edited.neededFlags !== undefined) return explainNeededFlags(edited.neededFlags);
+  for (const [object, after] of edited.snapshots) {
+    const before = ownObjects.has(object) ? undefined : getSnapshot(object);
+    if (before !== undefined && typeof after !== "string" && causesNewFailure(before, after))
+      return `its edit would make the apply of ${formatObjectKey(object.planned.object)} fail`;
+  }
+  return undefined;
 }
