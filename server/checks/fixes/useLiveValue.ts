@@ -4,6 +4,7 @@ import { isList, isMap, listAt, stringAt, type Value } from "../../../shared/fie
 import { listClaimTemplateNames } from "../../../shared/ownership/consequences/data/judgeDeletion.ts";
 import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { findImmutableFieldChanges } from "../../../shared/ownership/refusals/validation/immutable.ts";
 import { compareCollections } from "../../../shared/ownership/wording/changeText.ts";
@@ -25,7 +26,7 @@ export const useLiveValue: FixProvider = {
   id: "use-live-value",
   findingCodes: ["immutable-field", "spelling", "image-rollback"],
   propose({ snapshot, code, path, isDisputed, wantsPreferredOnly }) {
-    if (isDisputed) return [];
+    if (isDisputed || mayDifferByAdmission(snapshot, path)) return [];
     const change = findLiveAndSentValues(snapshot, code, path);
     if (change?.live === undefined || change.live === null || change.sent === undefined) return [];
     const { live, sent } = change;

@@ -13,6 +13,7 @@ import { isList, isMap, mapChildren, type Value, type ValueMap } from "../../../
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.ts";
 import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
+import type { AdmissionChange } from "../../../shared/ownership/model/admissionChange.ts";
 import { type FieldDefault, findServerDefault } from "../../../shared/ownership/model/defaults.ts";
 import type { KindInfo, LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
@@ -20,6 +21,7 @@ import { findFieldOwners, isAtomicCollection } from "../../../shared/ownership/o
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
+import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
@@ -40,6 +42,7 @@ export interface PrintedLiveObject {
 export interface LiveObjectWithSchema extends Pick<Snapshot, "kind" | "names" | "evidentControllers"> {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
   readonly live: Extract<LiveLookupResult, { readonly live: LiveObject }>;
+  readonly findAdmissionChange?: (path: FieldPath) => AdmissionChange | undefined;
 }
 
 /**
@@ -206,7 +209,7 @@ function formatTime(time: number): string {
 
 /** Creates the function that describes a value's owners. Untracked fields get no comment. */
 function createOwnerDescriber(
-  { live: { live }, object, kind, names }: LiveObjectWithSchema,
+  { live: { live }, object, kind, names, findAdmissionChange }: LiveObjectWithSchema,
   type: SchemaType,
   isBlame: boolean,
 ) {
@@ -215,8 +218,11 @@ function createOwnerDescriber(
   return (path: FieldPath, value: Value, siblings: ValueMap): string => {
     if (managedFields.length === 0 || isEmpty(stripMeta(createFieldSet(path)))) return "";
     const { owners } = findFieldOwners(liveWithDataOwners, path, type);
-    if (isBlame && owners.length > 0)
-      return owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
+    if (isBlame && owners.length > 0) {
+      const ownerText = owners.map((entry) => `${entry.manager} (${describeOperation(entry)})`).join(", ");
+      const admission = findAdmissionChange?.(path);
+      return admission === undefined ? ownerText : `${ownerText}. ${describeAdmissionChange(admission)}`;
+    }
     if (owners.length > 0)
       return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
     return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind)

@@ -32,28 +32,28 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
   for (const write of writes) {
     const mark = isValueOfSecret(snapshot, write) ? ({ kind: "secret" } as const) : findValueMark(snapshot, write);
     if (mark !== undefined) return describeMark(mark);
-    if (findAdmissionChange(snapshot, write.path)?.recurs)
-      return "admission probably sets the live value at each apply";
   }
   return undefined;
 }
 
 /**
- * Like `findWriteRefusal`, and also refuses what only may be admission's. `keep-mine` copies nothing from the cluster, so
- * it always passes.
+ * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change. `keep-mine` copies nothing
+ * from the cluster, so it always passes.
  */
-export function findProposalRefusal(
-  { snapshot, isNamedByUser }: Dispute,
-  { intent, writes = [] }: Proposal,
-): string | undefined {
+export function findProposalRefusal(dispute: Dispute, { intent, writes = [] }: Proposal): string | undefined {
   if (intent === "keep-mine") return undefined;
-  const mayCopyAdmission = !isNamedByUser && writes.some(({ path }) => mayDifferByAdmission(snapshot, path));
-  return (
-    findWriteRefusal(snapshot, writes) ??
-    (mayCopyAdmission
-      ? "the live value may come from admission. A dry run (--verify) tells whether it does"
-      : undefined)
-  );
+  return findWriteRefusal(dispute.snapshot, writes) ?? findAdmissionRefusal(dispute, writes);
+}
+
+function findAdmissionRefusal(
+  { snapshot, isNamedByUser }: Dispute,
+  writes: readonly FieldValueWrite[],
+): string | undefined {
+  if (writes.some(({ path }) => findAdmissionChange(snapshot, path)?.recurs))
+    return "admission probably sets the live value at each apply";
+  return !isNamedByUser && writes.some(({ path }) => mayDifferByAdmission(snapshot, path))
+    ? "the live value may come from admission. A dry run (--verify) tells whether it does"
+    : undefined;
 }
 
 /** Says why these edits of a rendered unit's files must not be made; undefined if they may be. */

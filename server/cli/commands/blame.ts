@@ -83,6 +83,7 @@ function toBlameJson({
   kind: { type },
   names,
   evidentControllers,
+  findAdmissionChange,
 }: LiveObjectWithSchema): object {
   const context = { names, live, evidentControllers };
   const toManagerWithRole = (entry: ManagedFieldsEntry): object => {
@@ -90,7 +91,11 @@ function toBlameJson({
     return { ...toJsonManager(entry), role, evidence, isGuess };
   };
   const fields = [...listFieldOwners(live, getRecordedType(live, type))]
-    .map(({ path, managers }) => ({ path: printPath(path), managers: managers.map(toManagerWithRole) }))
+    .map(({ path, managers }) => {
+      const change = findAdmissionChange?.(path);
+      const admission = change && (change.recurs ? "probable" : "possible");
+      return { path: printPath(path), managers: managers.map(toManagerWithRole), admission };
+    })
     .filter(({ path }) => path !== ".metadata.managedFields");
   return { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name, fields };
 }

@@ -10,6 +10,7 @@ import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findChangeOfLastApply } from "../../../shared/ownership/prediction/admission/lastApply.ts";
 import { describeLiveSource, formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -185,13 +186,17 @@ async function readSavedObjects(
   for (const { file, value } of savedObjects) {
     const snapshot = snapshotsById.get(identify(value));
     const live = toSavedAnswer(maskSecret(value, hashWithProcessKey), file, Number.NaN);
-    if (snapshot !== undefined && live.state === "live") objects.push({ ...snapshot, live });
+    if (snapshot !== undefined && live.state === "live") objects.push(toLiveObject({ ...snapshot, live }));
     else {
       const reason = live.state === "live" ? "cannot be read as an object" : "has no managedFields";
       printLine(environment.stderr, `warning: ${formatObjectKey(readObjectKey(value))} in ${file} ${reason}`);
     }
   }
   return { objects, exitCode: exitCodes.clean };
+}
+
+function toLiveObject(snapshot: Snapshot & Pick<LiveObjectWithSchema, "live">): LiveObjectWithSchema {
+  return { ...snapshot, findAdmissionChange: (path) => findChangeOfLastApply(snapshot, path) };
 }
 
 function listSnapshots(plans: readonly Plan[]): readonly ObjectSnapshot[] {
@@ -210,7 +215,7 @@ function collectLiveObjects(
   for (const snapshot of snapshots) {
     const { live, key } = snapshot;
     if (live.state === "live") {
-      objects.push({ ...snapshot, live });
+      objects.push(toLiveObject({ ...snapshot, live }));
       continue;
     }
     printLine(stderr, `error: ${describeMissingLiveObject(live, formatObjectKey(key))}`);

@@ -1,4 +1,7 @@
-/** Names the fields that others hold and the apply leaves, one line per object and manager. It prints no value. */
+/**
+ * Names the fields that others hold and the apply leaves, one line per object and manager, and those that admission
+ * changes. It prints no value.
+ */
 
 import { formatObjectKey, formatShortFieldPath, withVerbSet } from "../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
@@ -19,5 +22,10 @@ export function listHeldLines(plans: readonly Plan[]): readonly string[] {
       return `= ${formatObjectKey(object)}   ${names} ${pluralize(paths.length, "stays", "stay")}: ${withVerbSet(holderNames)} ${pronoun}${restart}`;
     }),
   );
-  return [...new Set(lines)].map(sanitizeLine);
+  const admissionLines = objects.flatMap(({ object, admittedPaths }) => {
+    if (admittedPaths === undefined) return [];
+    const names = formatList(admittedPaths.map(formatShortFieldPath), maxNamedFields);
+    return `= ${formatObjectKey(object)}   ${names}: probably changed by admission`;
+  });
+  return [...new Set([...lines, ...admissionLines])].map(sanitizeLine);
 }

@@ -157,6 +157,8 @@ export interface JsonObjectReport {
   readonly notJudged?: readonly string[];
   /** The Helm 3 release whose last manifest determines which fields are removed. */
   readonly release?: HelmReleaseStatus;
+  /** The paths that admission changed at the last apply, and is expected to change again. */
+  readonly changedByAdmission?: readonly string[];
   /** The dry-run result; absent without `--verify`. */
   readonly verified?: DryRunReport;
 }
@@ -316,7 +318,7 @@ function toJsonPosition({ texts }: Plan, file: string, offset: number): Position
 }
 
 function toJsonObject(file: string, sentObject: SentObject): JsonObjectReport {
-  const { object, applier, live, verdict, serverMessage, notJudged, release, verified } = sentObject;
+  const { object, applier, live, verdict, serverMessage, notJudged, release, admittedPaths, verified } = sentObject;
   return {
     object: toJsonKey(object),
     file,
@@ -326,6 +328,7 @@ function toJsonObject(file: string, sentObject: SentObject): JsonObjectReport {
     message: serverMessage ?? null,
     ...(notJudged.length > 0 && { notJudged }),
     ...(release && { release }),
+    ...(admittedPaths && { changedByAdmission: admittedPaths.map(printPath) }),
     ...(verified && { verified }),
   };
 }

@@ -7,6 +7,7 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { type Range, shiftRange } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { admissionNote } from "../../../shared/ownership/wording/admissionText.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
@@ -128,7 +129,9 @@ export function planFile(
   const hasUnreadRelease = objects.some(
     ({ release, live, isReleaseMissing }) => release?.isKnown === false && live?.state === "live" && !isReleaseMissing,
   );
-  const schemaNotes = noteMissingSchemas(objects);
+  const notes = [...noteMissingSchemas(objects)];
+  if (hasUnreadRelease) notes.unshift(estimatedRemovalsNote);
+  if (objects.some(({ admittedPaths, verified }) => admittedPaths && !verified?.accepted)) notes.push(admissionNote);
   return {
     objects,
     gaps: [
@@ -137,7 +140,7 @@ export function planFile(
       ),
       ...objects.filter(({ caveats }) => caveats?.length).flatMap(listCaveatGaps),
     ],
-    notes: hasUnreadRelease ? [estimatedRemovalsNote, ...schemaNotes] : schemaNotes,
+    notes,
     leftOut: skippedDocuments.filter(({ cause }) => cause === undefined),
     warnings: file.configWarnings,
     texts: sourceMap.texts,

@@ -45,6 +45,7 @@ export async function planUnit(
   const linked: LinkedObject[][] = [];
   const plannedScopes: PlannedScope[] = [];
   let builtFile: OpenFile | undefined;
+  if (uris.length > 1) await countCommonChanges(context, uris);
   const dryRuns = await runDryRuns(context, uris, options);
   for (const uri of uris) {
     const file = await context.getUpToDateFile(uri, true);
@@ -89,6 +90,16 @@ export async function planUnit(
   const hasAllObjects = rendering !== undefined && sentCount >= rendering.objects.length;
   const { assumesHelmEnabled = false, editedHooks } = rendering ?? {};
   return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled, editedHooks });
+}
+
+/** The same change in several of a unit's files is a sign of admission, so all are analyzed before any is planned. */
+async function countCommonChanges(context: QueryContext, uris: readonly string[]): Promise<void> {
+  const files: OpenFile[] = [];
+  for (const uri of uris) {
+    const file = await context.getUpToDateFile(uri, true);
+    if (file !== undefined) files.push(file);
+  }
+  context.sources.commonChanges.join(files);
 }
 
 /** One of an open file's units, with its plan. */

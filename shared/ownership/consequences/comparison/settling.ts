@@ -21,6 +21,7 @@ import { isSetWriteBack } from "../../owners/managers.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
 import { listContestedChanges } from "../../owners/ownershipChanges.ts";
 import { classifyManager } from "../../owners/roles.ts";
+import { findAdmissionChange } from "../../prediction/admission/changes.ts";
 import { listOverwrittenFields } from "../../prediction/contestedFields.ts";
 import { isEmptyGeneratorTemplate } from "../../prediction/generatorTemplates.ts";
 import type { FieldConflict } from "../../prediction/predict.ts";
@@ -53,11 +54,13 @@ export const listRemainingDifferences: (snapshot: Snapshot) => readonly Remainin
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listRemainingDifferences(getDecisiveSnapshot(snapshot));
   if (!["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict)) return [];
   if (comparison.skipsEqualObjects && compareAsDeployer(snapshot)?.state === "same") return [];
+  const mutatedFields = listMutatedFields(snapshot, comparison);
+  const mutatedPaths = new Set(mutatedFields.map(({ path }) => printPath(path)));
   const differences = [
     ...listRewrittenFields(snapshot, comparison),
-    ...listMutatedFields(snapshot, comparison),
+    ...mutatedFields,
     ...listGeneratorTemplates(snapshot, comparison),
-    ...listDifferencesFromStored(snapshot, comparison),
+    ...listDifferencesFromStored(snapshot, comparison).filter(({ path }) => !mutatedPaths.has(printPath(path))),
   ];
   if (differences.length === 0 || comparison.reportedState !== "same") return differences;
   // The deployer reports that the live object is in sync. If this model still finds a difference in the live object,
@@ -176,7 +179,10 @@ function listDifferencesFromStored(snapshot: Snapshot, comparison: ComparisonPol
     const otherPaths = new Set(otherDifferences.map(({ path }) => printPath(path)));
     differences = differences.filter(({ path }) => otherPaths.has(printPath(path)));
   }
-  return differences.map((difference) => {
+  return differences.flatMap((difference): RemainingDifference | readonly never[] => {
+    // The deployer's dry run passes through admission too.
+    if (findAdmissionChange(snapshot, difference.path)?.recurs)
+      return isDryRun ? [] : { ...difference, cause: "mutated", managers: [] };
     const isKept = (isDryRun && !discardsFields) || keptLists.some(({ path }) => isAtOrBelow(difference.path, path));
     const written = valueAtPath(object.value, difference.path, kind.type);
     return { ...difference, cause: isKept ? "kept" : classifyDifference(difference, written), managers: [] };

@@ -1,0 +1,27 @@
+/** Finds what admission changed in a live object whose file need not be at hand. */
+
+import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { memoize } from "../../../util/collections.ts";
+import type { AdmissionChange } from "../../model/admissionChange.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
+import { findAdmissionChange } from "./changes.ts";
+
+export function findChangeOfLastApply(snapshot: Snapshot, path: FieldPath): AdmissionChange | undefined {
+  const recorded = toRecordedApply(snapshot);
+  return (recorded && findAdmissionChange(recorded, path)) ?? findAdmissionChange(snapshot, path);
+}
+
+/** The snapshot of the client-side apply that the last-applied annotation records. */
+const toRecordedApply = memoize((snapshot: Snapshot): Snapshot | undefined => {
+  const { live, object } = snapshot;
+  if (live.state !== "live" || snapshot.isInLastRelease) return undefined;
+  const value = readLastAppliedObject(live.live);
+  const entry = live.live.managedFields.find(ownsLastAppliedAnnotation);
+  if (value === undefined || entry === undefined) return undefined;
+  return {
+    ...snapshot,
+    object: { ...object, value },
+    applier: { decided: true, manager: entry.manager, with: "client-side", force: null, inferred: false, evidence: "" },
+  };
+});
