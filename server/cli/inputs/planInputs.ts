@@ -1,7 +1,6 @@
 /** Turns the input flags into plans. Every command that takes `-f`, `-k` or `--helm` starts here. */
 
 import path from "node:path";
-import { readSavedDocuments } from "../../../shared/manifest/savedDocuments.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
@@ -13,7 +12,7 @@ import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { RenderCaches } from "../../repository/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
 import { countActions, listFindings, listSentObjects, splitPreexisting } from "../../unit/plan/public.ts";
-import type { ChangedFile, InputFileText, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
+import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { listStderrNotes } from "../reports/notes.ts";
@@ -23,14 +22,9 @@ import { printLine } from "../terminal/printable.ts";
 import { createProgressLine } from "../terminal/progress.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
-import {
-  describePartlyUnreadable,
-  describeUnreadable,
-  type InputReadResult,
-  readCrdFiles,
-  readInputs,
-} from "./inputs.ts";
+import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
+import { describeSkippedDocuments, describeSyntaxErrors, parseLiveFiles } from "./savedContents.ts";
 import {
   describeSkippedFolders,
   liveSubfolderRemedy,
@@ -293,7 +287,9 @@ async function planWithSavedLiveFiles(
     service.dispose();
     base?.close();
   }
-  const savedFileErrors = listSavedLiveParseErrors(plans, savedLiveFiles.inputs);
+  // What the `--live` files hold besides matters only if some object was not found in them.
+  const savedContents = lacksSavedObject(plans) ? parseLiveFiles(savedLiveFiles.inputs, options.recursive) : [];
+  const savedFileErrors = describeSyntaxErrors(savedContents, "error");
   const objectFiles = plans.flatMap(({ objects }) => objects.map(({ file }) => file));
   const fileCount = new Set([...displayNamesByPath.keys(), ...objectFiles]).size;
   const planRun = {
@@ -307,7 +303,12 @@ async function planWithSavedLiveFiles(
     ...caveat,
   };
   const folderWarnings = lacksSavedObject(plans) ? describeSkippedFolders(savedLiveFiles, liveSubfolderRemedy) : [];
-  for (const line of [...savedFileErrors, ...folderWarnings, ...listStderrNotes(planRun, options.live)])
+  for (const line of [
+    ...savedFileErrors,
+    ...folderWarnings,
+    ...describeSkippedDocuments(savedContents),
+    ...listStderrNotes(planRun, options.live),
+  ])
     (request.onNote ?? printNote)(line);
   return planRun;
 }
@@ -352,18 +353,6 @@ function toClusterRequestOptions(
       },
     }),
   };
-}
-
-/**
- * Reports parse errors in the `--live` files, but only if some object was not found in them: otherwise the errors do
- * not matter.
- */
-function listSavedLiveParseErrors(plans: readonly Plan[], savedLiveFiles: readonly InputFileText[]): readonly string[] {
-  if (!lacksSavedObject(plans)) return [];
-  return savedLiveFiles.flatMap(({ name, text }) => {
-    const { syntaxError } = readSavedDocuments(text);
-    return syntaxError === undefined ? [] : `error: ${describePartlyUnreadable(name, syntaxError)}`;
-  });
 }
 
 function lacksSavedObject(plans: readonly Plan[]): boolean {

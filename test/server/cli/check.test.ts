@@ -195,7 +195,9 @@ describe("exit codes", () => {
     await writeFile(path.join(folder, "values.yaml"), "replicas: 2\n");
     const { code, stderr } = await cli("check -f - --live .", { cwd: folder, stdin: manifest });
     await rm(folder, { recursive: true });
-    expect(stderr).toMatch(/^error: cannot read all of live\.yaml: .+\nnot checked: ConfigMap shop\/settings; .*\n$/);
+    expect(stderr).toMatch(
+      /^error: cannot read all of live\.yaml: .+\nwarning: skipped .* in values\.yaml\nnot checked: ConfigMap shop\/settings; .*\n$/,
+    );
     expect(code).toBe(2);
   });
 

@@ -98,18 +98,21 @@ test("a manifest in a subfolder is no live object", async () => {
   expect((await run("check -f app.yaml --live dump --field-manager ci", files)).stdout).toContain("1 not checked");
 });
 
-test.each(["blame cm", "blame cm two -n shop"])("%s names what it skips in --live", async (command) => {
-  const { stderr } = await run(`${command} --live dump`, {
-    "app.yaml": manifests,
-    "dump/all.json": `[${one}, {"metadata": {"name": "two"}}]`,
-    "dump/app/all.yaml": manifests,
-    "dump/broken.yaml": "a: [",
-    "dump/server.yaml": "kind: Capabilities\nkubeVersion: v1.34.3\n",
-  });
-  expect(stderr).toMatch(/cannot read all of dump.broken.yaml/);
-  expect(stderr).toMatch(/skipped what lacks an apiVersion, a kind or a name in dump.all.json\n/);
-  expect(stderr).toMatch(/skipped what was not exported from a cluster in dump.app.all.yaml\n/);
-});
+test.each(["blame cm", "blame cm two -n shop", "check -f app.yaml"])(
+  "%s names what it skips in --live",
+  async (command) => {
+    const { stderr } = await run(`${command} --live dump`, {
+      "app.yaml": manifests,
+      "dump/all.json": `[${one}, {"metadata": {"name": "two"}}]`,
+      "dump/app/all.yaml": manifests,
+      "dump/broken.yaml": "a: [",
+      "dump/server.yaml": "kind: Capabilities\nkubeVersion: v1.34.3\n",
+    });
+    expect(stderr).toMatch(/cannot read all of dump.broken.yaml/);
+    expect(stderr).toMatch(/skipped what lacks an apiVersion, a kind or a name in dump.all.json\n/);
+    expect(stderr).toMatch(/skipped what was not exported from a cluster in dump.app.all.yaml\n/);
+  },
+);
 
 test("a claim template from a server before 1.34 is unchanged", async () => {
   const createSpec = (timestamp: object): object => ({
