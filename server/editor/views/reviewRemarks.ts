@@ -68,10 +68,13 @@ export function listRowRemarks(members: readonly ReviewedDispute[]): readonly st
 }
 
 export function listNoticeRemarks({ finding, reversion }: ReviewNotice): readonly string[] {
-  return [
-    ...(finding.advice === undefined ? [] : [finding.advice]),
-    ...adviseOnReversion(finding, reversion, undefined),
-  ];
+  return [...listAdvice(finding), ...adviseOnReversion(finding, reversion, undefined)];
+}
+
+/** The row links the guide, so its remark does not name it. */
+function listAdvice({ advice, guide, adviceWithoutGuide }: FindingStatement): readonly string[] {
+  const text = (guide && adviceWithoutGuide?.join(". ")) ?? advice;
+  return text ? [text] : [];
 }
 
 /** The deployer reads from Git, so saving the review's edits does not stop it. */
@@ -87,10 +90,9 @@ function adviseOnReversion(
 
 /** The lines of a plain conflict speak for themselves. Other findings need their sentence. */
 function describeOpenField({ finding }: ReviewedDispute): readonly string[] {
-  const { dispute, verdict, advice } = finding;
+  const { dispute, verdict } = finding;
   const headline = composeShortHeadline(finding);
-  if (dispute.resolutions.length === 0 || dispute.adoption !== undefined)
-    return advice === undefined ? [headline] : [headline, advice];
+  if (dispute.resolutions.length === 0 || dispute.adoption !== undefined) return [headline, ...listAdvice(finding)];
   if (dispute.hunks.length === 0) return [headline];
   if (dispute.kind === "conflict" && (verdict === "fails" || verdict === "failsServerSide")) return [];
   if (dispute.kind === "overwrite" && verdict === "changes") return ["otherwise the apply overwrites theirs"];

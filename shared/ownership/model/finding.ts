@@ -91,6 +91,8 @@ export interface FindingStatement {
   readonly advice?: string | undefined;
   /** The page that the advice points to, so that an output can link it. `composeAdvice` sets this with `advice`. */
   readonly guide?: GuidePage | undefined;
+  /** The parts of the advice other than the pointer to `guide`, for an output that links it. Void without `guide`. */
+  readonly adviceWithoutGuide?: readonly string[] | undefined;
   /**
    * The sentences of the advice and the notes that warn of harm: "Don't force it: that would cut replicas". An output
    * that replaces the advice or leaves out the notes must still print them. `composeAdvice` sets this with `advice`.
@@ -223,6 +225,7 @@ export type Advice = Pick<
   FindingStatement,
   | "advice"
   | "guide"
+  | "adviceWithoutGuide"
   | "warnings"
   | "isForceHarmless"
   | "adviceWithoutForce"
@@ -233,7 +236,7 @@ export type Advice = Pick<
   | "unknownManagers"
 >;
 
-export type AdviceText = Pick<FindingStatement, "advice" | "guide" | "warnings">;
+export type AdviceText = Pick<FindingStatement, "advice" | "guide" | "adviceWithoutGuide" | "warnings">;
 
 export type DetailText = Pick<FindingStatement, "detail" | "briefDetail">;
 
@@ -252,9 +255,13 @@ export function composeAdvice(...parts: readonly (string | AdviceText | undefine
   const texts = parts.map((part): AdviceText => (typeof part === "object" ? part : { advice: part }));
   const sentences = texts.flatMap(({ advice }) => advice ?? []);
   const warnings = texts.flatMap((text) => text.warnings ?? []);
+  const guide = texts.find((text) => text.guide !== undefined)?.guide;
+  const listOtherParts = (text: AdviceText) =>
+    (text.guide === guide ? text.adviceWithoutGuide : undefined) ?? text.advice ?? [];
   return {
     advice: sentences.length === 0 ? undefined : sentences.join(". "),
-    guide: texts.find(({ guide }) => guide !== undefined)?.guide,
+    guide,
+    adviceWithoutGuide: guide && texts.flatMap(listOtherParts),
     warnings: warnings.length === 0 ? undefined : warnings,
   };
 }
@@ -337,6 +344,7 @@ export function rewordFinding<F extends Finding>(finding: F, overrides: Partial<
     ...("advice" in overrides && {
       warnings: finding.warnings?.filter((warning) => finding.notes?.includes(warning)),
       guide: undefined,
+      adviceWithoutGuide: undefined,
       command: undefined,
       adviceWithoutForce: undefined,
       applyWarning: undefined,

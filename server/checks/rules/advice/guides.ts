@@ -3,7 +3,7 @@
 import type { AdviceText, GuidePage } from "../../../../shared/ownership/model/finding.ts";
 
 export function pointToGuide(page: GuidePage): AdviceText {
-  return { advice: nameGuide(page), guide: page };
+  return { advice: nameGuide(page), guide: page, adviceWithoutGuide: [] };
 }
 
 /** The sentence alone, for a text that is no finding's advice. */

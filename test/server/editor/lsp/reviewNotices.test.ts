@@ -113,5 +113,7 @@ test("a field that was added by hand and stays is folded, and leaves the tick", 
 
 test("a removal that stays has its guide", async () => {
   const { editor, uri } = await open(settings, "data:\n  mode: plain # @ci\n  old: x # @ci @tuner\n");
-  expect((await requestReview(editor, { uri })).rows).toMatchObject([{ name: "data.old", guide: "rules/keeps-field" }]);
+  const { rows } = await requestReview(editor, { uri });
+  expect(rows).toMatchObject([{ name: "data.old", guide: "rules/keeps-field" }]);
+  expect(rows[0]?.remarks.join()).not.toContain("See the guide");
 });
