@@ -6,6 +6,7 @@ import { maskSecret } from "../../../shared/masking/maskSecret.ts";
 import { maskEchoedSecrets } from "../../../shared/masking/requests.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import type { PlannedDryRun } from "../../../shared/messages.ts";
+import { withoutServerAnswer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { verifyPrediction } from "../../../shared/ownership/prediction/verification.ts";
 import { findDoubtAboutAnswer, isRefusalPredicted } from "../../../shared/ownership/refusals/dryRun/isolation.ts";
@@ -58,8 +59,7 @@ export function prepareDryRun(
           report: createFailedDryRunReport(response.message, response.state !== "denied" && response.state !== "off"),
         };
       const outcome = maskEchoedSecrets(response.outcome, unmasked.object.value, hashWithProcessKey);
-      // The copy has no earlier answer, so the new one is compared with the prediction.
-      return judgeOutcome({ ...snapshot }, maskedRequest, outcome);
+      return judgeOutcome(withoutServerAnswer(snapshot), maskedRequest, outcome);
     },
   };
 }

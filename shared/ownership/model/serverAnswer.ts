@@ -35,6 +35,11 @@ export function isAcceptedByServer(snapshot: Snapshot): boolean {
   return getServerAnswer(snapshot)?.kind === "accepted";
 }
 
+/** The snapshot as it is predicted. */
+export function withoutServerAnswer(snapshot: Snapshot): Snapshot {
+  return answersBySnapshot.has(snapshot) ? { ...snapshot } : snapshot;
+}
+
 /** Returns a copy, since results that were computed without the answer are memoized for the original. */
 export function withServerAnswer(snapshot: Snapshot, answer: ServerAnswer): Snapshot {
   const answered = withOwnMemoizedResults({ ...snapshot });
