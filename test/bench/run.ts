@@ -18,6 +18,7 @@ import { longFile, overlay, previewAndViews, smallFile, starts } from "./offline
 import { type Bench, deploymentRows, withBench } from "./plans.ts";
 import { builtPrograms } from "./programs.ts";
 import { remoteChartRows } from "./remoteCharts.ts";
+import { verifyRows } from "./verifyRows.ts";
 
 type Rows = readonly Row[];
 
@@ -43,6 +44,7 @@ const groups: Readonly<Record<string, Group>> = {
     parts: ["empty", "large", "deployed", "editor", "changed"],
     measure: (parts) => onServer((bench) => fluxRows(bench, parts)),
   },
+  verify: { parts: [""], measure: () => onServer(verifyRows) },
   audit: { parts: [""], measure: () => onServer(auditRows) },
   chart: { parts: [""], measure: () => onServer(chartRows) },
   releases: { parts: [""], measure: () => onServer(remoteChartRows) },
