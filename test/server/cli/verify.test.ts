@@ -71,11 +71,14 @@ test("an accepted dry run ends the server's predicted refusal, but not kubectl's
 });
 
 test("the dry runs of several files are in flight together", async () => {
-  const bothSent = Promise.withResolvers<void>();
+  let release = (): void => undefined;
+  const bothSent = new Promise<void>((resolve) => {
+    release = resolve;
+  });
   let count = 0;
   const dryRun: Cluster["dryRun"] = async (_target, _key, request) => {
-    if (++count === 2) bothSent.resolve();
-    await bothSent.promise;
+    if (++count === 2) release();
+    await bothSent;
     return accept(request);
   };
   expect(await verify(dryRun, "", { "a.yaml": configMap("a"), "b.yaml": configMap("b") })).toMatchObject({ code: 0 });
