@@ -172,7 +172,7 @@ export function selectHoverActions(
       if (live.source.from !== "cluster") return objectActions;
       if (live.state === "live" && live.stale !== undefined) return [...objectActions, "refresh"];
       if (hoverTarget === "field") return objectActions;
-      const isVerifiable = applier.decided && applier.with === "server-side" && !containsPlaceholder(object);
+      const isVerifiable = applier.decided && applier.with !== "replace" && !containsPlaceholder(object);
       return isVerifiable ? [...objectActions, "verify", "refresh"] : [...objectActions, "refresh"];
     }
     case "denied":

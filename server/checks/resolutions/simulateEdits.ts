@@ -6,6 +6,7 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { maskSecret, mentionsSecretKind } from "../../../shared/masking/maskSecret.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import { withoutServerAnswer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { assumeNoManagedFields } from "../../../shared/ownership/prediction/predict.ts";
 import { listCreationProblems } from "../../../shared/ownership/refusals/validation/creation.ts";
@@ -62,7 +63,7 @@ export function causesNewError(before: Snapshot, after: Snapshot): boolean {
     listProblems(snapshot).flatMap((finding) =>
       finding.severity === "error" || finding.dataLoss ? [getFindingKey(finding)] : [],
     );
-  return hasNewProblem(listErrors, before, after);
+  return hasNewProblem(listErrors, withoutServerAnswer(before), after);
 }
 
 /**
@@ -70,7 +71,7 @@ export function causesNewError(before: Snapshot, after: Snapshot): boolean {
  * that.
  */
 export function causesNewFailure(before: Snapshot, after: Snapshot): boolean {
-  return hasNewProblem(listErrorKeys, before, after);
+  return hasNewProblem(listErrorKeys, withoutServerAnswer(before), after);
 }
 
 export function hasError(snapshot: Snapshot): boolean {

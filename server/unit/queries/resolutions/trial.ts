@@ -10,7 +10,6 @@ import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
-import { withoutServerAnswer } from "../../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -276,7 +275,7 @@ function tryObject(
   }
   const applied = setConflictsAside(prepared);
   // A simulation has no answer of the server, so a failure is new only if the prediction lacks it too.
-  if (choices.length === 0 && causesNewFailure(withoutServerAnswer(snapshot), applied))
+  if (choices.length === 0 && causesNewFailure(snapshot, applied))
     return { failure: `the apply of ${formatObjectKey(key)} would fail` };
   const { verdict } = getFinalApplyOutcome(prepared);
   const consequences = verdict === "refused" && choices.length === 0 ? [] : listConsequencesOfApply(snapshot, applied);

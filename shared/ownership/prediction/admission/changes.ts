@@ -19,7 +19,7 @@ import { isPartialManifest } from "../completeness.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import { isSameValue, listManifestsAtLastWrite, readRecordedManifest, wasInFiles } from "../history/fieldBase.ts";
 import { isFilledInLater } from "../history/lastWrite.ts";
-import { getStoredBase } from "../ledger/storedForm.ts";
+import { getStoredManifest } from "../ledger/storedForm.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
 import { hasSecondSign, resemblesAdmission } from "./signs.ts";
 
@@ -63,7 +63,7 @@ function listSuspectedChanges(snapshot: Snapshot, live: LiveObject, path: FieldP
   if (evidence !== "record" && wasInFiles(snapshot, path, stored)) return [];
   const explainsLiveValue = (manifest: Value): boolean =>
     isSameValue(snapshot, path, read(manifest), stored) ||
-    isSameValue(snapshot, path, read(getStoredBase(snapshot, manifest)), stored);
+    isSameValue(snapshot, path, read(getStoredManifest(snapshot, manifest)), stored);
   if (manifests.some(explainsLiveValue)) return [];
   return manifests.map(read).flatMap((sent) => {
     if (sent === null || (stored === null && isGoZeroValue(sent)) || [sent, stored].some(isTooLargeToMerge)) return [];

@@ -18,7 +18,7 @@ import { isAddedByDeployer } from "../sentObject.ts";
 import { isRowInDoubt } from "./doubt.ts";
 import type { LedgerRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
-import { getStoredBase, isSameStoredValue } from "./storedForm.ts";
+import { getStoredManifest, isSameStoredValue } from "./storedForm.ts";
 /**
  * - `arrives`: the apply makes the user's change, and undoes nobody's.
  * - `undone`: it reverts a change that was made in the cluster.
@@ -102,5 +102,5 @@ function hasChangeBy(
 }
 
 function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {
-  return readRowValue(snapshot, getStoredBase(snapshot, manifest), row);
+  return readRowValue(snapshot, getStoredManifest(snapshot, manifest), row);
 }

@@ -30,16 +30,16 @@ export function toStoredManifest(snapshot: Snapshot, manifest: Value, liveObject
   return toStoredObject(snapshot, normalized, liveObject);
 }
 
-/** `toStoredManifest` for an earlier version of the manifest. Null if the live object is not known. */
-export function getStoredBase(snapshot: Snapshot, manifest: Value): Value {
+/** `toStoredManifest` for any version of the manifest. Null if the live object is not known. Memoized. */
+export function getStoredManifest(snapshot: Snapshot, manifest: Value): Value {
   const liveObject = getUpToDateLiveObject(snapshot.live);
   if (!isMap(liveObject) || !isMap(manifest)) return null;
-  const storedBases = getStoredBases(liveObject)(snapshot.kind.type);
-  return getOrCompute(storedBases, manifest, () => toStoredManifest(snapshot, manifest, liveObject));
+  const storedManifests = getStoredManifests(liveObject)(snapshot.kind.type);
+  return getOrCompute(storedManifests, manifest, () => toStoredManifest(snapshot, manifest, liveObject));
 }
 
 /** Caches by live object and schema, since neither they nor the base change while the user types. */
-const getStoredBases = memoize((_live: ValueMap) => memoize((_type: SchemaType) => new WeakMap<ValueMap, Value>()));
+const getStoredManifests = memoize((_live: ValueMap) => memoize((_type: SchemaType) => new WeakMap<ValueMap, Value>()));
 
 /**
  * Whether each value of a manifest is literally the live one, and so is normalized already. That is the usual case.
