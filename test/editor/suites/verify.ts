@@ -263,6 +263,38 @@ export const run: () => Promise<void> = suite({
     assert.equal((await cluster.kubectl(["get", "deployment/new"])).code, 1);
   },
 
+  "a value that was changed on its way in is no change, and its hover says why": async () => {
+    const text = [
+      "apiVersion: v1",
+      "kind: ConfigMap",
+      "metadata: {name: mirrored, namespace: default}",
+      "data:",
+      "  image: web:1\n",
+    ].join("\n");
+    await cluster.kubectl(["apply", "-f", "-"], text);
+    // A write under the applier's name leaves the same object as a webhook would.
+    const patch = ["--field-manager=kubectl-client-side-apply", "-p", '{"data":{"image":"cache.test/web:1"}}'];
+    assert.equal((await cluster.kubectl(["patch", "configmap/mirrored", ...patch])).code, 0);
+    await writeFile("mirrored.yaml", text);
+    const document = await open("mirrored.yaml");
+    await hover(document, "image:", "probably by an admission policy");
+    assert.deepEqual(squiggles(document), []);
+    await pictures("admission");
+  },
+
+  "a refusal that only the dry run finds gets a squiggle": async () => {
+    const text = "apiVersion: v1\nkind: Service\nmetadata: {name: far, namespace: default}\n";
+    await writeFile("far.yaml", `# field-manager: ci\n${text}spec: {externalIPs: [127.0.0.1], ports: [{port: 80}]}\n`);
+    const document = await open("far.yaml");
+    await eventually("a lens", async () => assert.deepEqual(await lenses(), ["Apply would create it"]));
+    await startDryRun();
+    await showsInPreview("loopback");
+    await open("far.yaml");
+    await eventually("the error", () => assert.equal(squiggles(document).length, 1));
+    await hover(document, "kind:", "loopback");
+    await pictures("refused");
+  },
+
   "a dry run is sent on each save when enabled": async () => {
     const configuration = vscode.workspace.getConfiguration("fieldOwnership");
     await writeFile("saved.yaml", settings("data:\n  currency: EUR\n"));

@@ -36,12 +36,13 @@ test.each<[string, LiveLookupResult, readonly HoverAction[], readonly HoverActio
   expect(selectHoverActions({ ...base, live }, "field")).toEqual(field);
 });
 
-test("no verify action for an unknown applier, a client-side apply or a manifest with placeholders", () => {
+test("no verify action for an unknown applier, a replace or a manifest with placeholders", () => {
   const undecided = { decided: false, ask: true, candidates: [], evidence: "" } as const;
   expect(selectHoverActions({ ...base, applier: undecided }, "object")).toEqual(["allFields", "refresh"]);
-  expect(
-    selectHoverActions({ ...base, applier: applier("ci", { with: "client-side", force: null }) }, "object"),
-  ).toEqual(["allFields", "refresh"]);
+  const listActions = (method: "replace" | "client-side") =>
+    selectHoverActions({ ...base, applier: applier("ci", { with: method, force: null }) }, "object");
+  expect(listActions("replace")).toEqual(["allFields", "refresh"]);
+  expect(listActions("client-side")).toContain("verify");
   const [template] = readFixture("\n//- manifest\nkind: ConfigMap\ndata:\n  a: $" + "{VALUE}\n").snapshots;
   expect(template && selectHoverActions({ ...template, live: base.live }, "object")).toEqual(["allFields", "refresh"]);
 });
