@@ -173,6 +173,8 @@ function normalizeMap(
   const liveMap = live instanceof Map ? (live as ValueMap) : undefined;
   const goFields = getGoSerializationRules(ref);
   return mapValues(value, (child, key) => {
+    // The server has stored this very text, so it is normalized.
+    if (typeof child === "string" && child !== "" && child === liveMap?.get(key)) return child;
     const type = findValueTypeForKey(map, key);
     if (type === undefined) return child;
     const field = map.fields.has(key) ? getGoFieldEncoding(goFields, key) : undefined;

@@ -85,8 +85,12 @@ export function listItemsWithKey(
   return getItemsByPathElement(value, list, type).get(getElementId(element))?.items ?? [];
 }
 
-/** Memoized, because one path is looked up in the manifest, the live object and each earlier version. */
-const getElementId = memoize(serializePathElement);
+/** `serializePathElement` with a cache for list items, each of which is looked up in several versions of its object. */
+export function getElementId(element: PathElement): string {
+  return element.kind === "field" ? serializePathElement(element) : getItemId(element);
+}
+
+const getItemId = memoize(serializePathElement);
 
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
 function getItemsByPathElement(

@@ -52,11 +52,11 @@ export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolea
   const { object, kind } = snapshot;
   if (isRequiredField(object, path)) return true;
   if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
-  const withoutField = { ...snapshot, object: { ...object, value: withoutFields(object.value, [path], kind.type) } };
+  const value = withoutFields(object.value, [path], kind.type);
   // Simulating the creation takes as long as all other checks after a keystroke. So first validate only the changed
   // parts of the manifest without the field, and skip the simulation if they are valid.
-  if (isValidEdit(snapshot, withoutField.object.value)) return false;
-  const problems = listCreationProblems(withoutField);
+  if (isValidEdit(snapshot, value)) return false;
+  const problems = listCreationProblems({ ...snapshot, object: { ...object, value } });
   return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));
 }
 

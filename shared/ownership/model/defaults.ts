@@ -120,6 +120,7 @@ function applyDefaults(
   const liveMap: ValueMap | undefined = isMap(live) ? live : undefined;
   const defaultedMap = new Map(value);
   for (const [key, child] of value) {
+    if (typeof child === "string" || child === liveMap?.get(key)) continue;
     const childType = getFieldType(type, key);
     if (childType === undefined) continue;
     const childDefaultsKey = child === null ? "" : (childType.type.named ?? `${defaultsKey}.${key}`);

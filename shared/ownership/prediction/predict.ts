@@ -201,7 +201,7 @@ function computePrediction(
     case "conflict":
       return {
         ...predictConflict(snapshot, outcome.conflicts, outcome.message, []),
-        predictWithForce: () => admitForcedOutcome(snapshot)(outcome.predictWithForce),
+        predictWithForce: admitLazily(snapshot, outcome.predictWithForce),
       };
     case "undecided":
       return {
@@ -211,14 +211,20 @@ function computePrediction(
   }
 }
 
-const admitForcedOutcome = memoize((snapshot: Snapshot) =>
-  memoize((predictWithForce: () => ApplyOutcome): ApplyOutcome => {
-    const outcome = predictWithForce();
-    if (outcome.verdict !== "accepted") return outcome;
-    const object = repeatAdmission(snapshot, outcome.object);
-    return object === outcome.object ? outcome : { ...outcome, object };
-  }),
-);
+/** Passes a lazy outcome through admission, once. */
+function admitLazily(snapshot: Snapshot, predictOutcome: () => ApplyOutcome): () => ApplyOutcome {
+  let admitted: ApplyOutcome | undefined;
+  return () => {
+    admitted ??= admitOutcome(snapshot, predictOutcome());
+    return admitted;
+  };
+}
+
+function admitOutcome(snapshot: Snapshot, outcome: ApplyOutcome): ApplyOutcome {
+  if (outcome.verdict !== "accepted") return outcome;
+  const object = repeatAdmission(snapshot, outcome.object);
+  return object === outcome.object ? outcome : { ...outcome, object };
+}
 
 /**
  * Turns the prediction for a new object into a refusal if its namespace is missing or terminating. The server runs this

@@ -1,26 +1,28 @@
 /** Predicts that admission changes the next apply as it changed the last one, where a second sign says that it did. */
 
-import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { equalValues } from "../../../fieldpath/compare.ts";
+import type { FieldPath, PathElement } from "../../../fieldpath/pathElement.ts";
+import { childAt, emptySet, type FieldSet, isEmpty } from "../../../fieldpath/set.ts";
 import { isCollection, type Value } from "../../../fieldpath/value.ts";
 import { isTooLargeToMerge } from "../../../hunks/hunks.ts";
 import { toKeyPath } from "../../../manifest/keyPaths.ts";
 import { withoutKeyPath, withValueAtKeyPath } from "../../../manifest/setValue.ts";
-import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import { findExistingPathPrefix, getChildType, getChildValue, valueAtPath } from "../../../typed/atPath.ts";
 import type { AdmissionChange } from "../../model/admissionChange.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { splitDifference } from "../fields/valueDifferences.ts";
+import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
 import { mergeThreeWays } from "../history/threeWayMerge.ts";
 import { findAdmissionChange } from "./changes.ts";
 
 /** Returns a merged object or a manifest as admission will leave it. `possible` includes the changes in doubt. */
 export function repeatAdmission(snapshot: Snapshot, object: Value, extent: "likely" | "possible" = "likely"): Value {
   const { live, kind } = snapshot;
-  if (live.state !== "live") return object;
+  const entry = findAppliersManagedFieldsEntry(snapshot);
+  if (live.state !== "live" || entry === undefined) return object;
   const liveObject = live.live.object;
-  const isAdded = (path: FieldPath): boolean => valueAtPath(liveObject, path, kind.type) === undefined;
   let admitted = object;
-  for (const { path, after } of splitDifference({ path: [], before: liveObject, after: object }, kind.type, isAdded)) {
-    if (after === undefined) continue;
+  for (const { path, after } of listOwnedChanges(entry.fields, [], liveObject, object, kind.type)) {
     const change = findAdmissionChange(snapshot, path);
     const isRepeated = change?.recurs || (extent === "possible" && change?.isEdited === false);
     const keys = isRepeated ? toKeyPath(admitted, path, kind.type) : undefined;
@@ -36,6 +38,34 @@ export function repeatAdmission(snapshot: Snapshot, object: Value, extent: "like
     }
   }
   return admitted;
+}
+
+/** The leaves of a field set that get another value. The merge shares what it leaves alone, so that is skipped. */
+function listOwnedChanges(
+  fields: FieldSet,
+  path: FieldPath,
+  before: Value | undefined,
+  after: Value | undefined,
+  type: SchemaType | undefined,
+): readonly { readonly path: FieldPath; readonly after: Value }[] {
+  if (after === undefined || after === before) return [];
+  if (isEmpty(fields)) return equalValues(before ?? null, after) ? [] : [{ path, after }];
+  const visit = (element: PathElement, childFields: FieldSet) => {
+    const childBefore = getChildValue(before ?? null, element, type);
+    const childAfter = getChildValue(after, element, type);
+    if (childAfter === childBefore) return [];
+    return listOwnedChanges(
+      childFields,
+      [...path, element],
+      childBefore,
+      childAfter,
+      type && getChildType(type, element),
+    );
+  };
+  return [
+    ...fields.members.flatMap((element) => (childAt(fields, element) === undefined ? visit(element, emptySet) : [])),
+    ...fields.children.flatMap(({ element, set }) => visit(element, set)),
+  ];
 }
 
 /** What admission does to a new scalar is not known. In a list or map, its changes of the other parts carry over. */

@@ -7,7 +7,7 @@
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import type { FieldPath, PathElement } from "../../../fieldpath/pathElement.ts";
-import { field, serializePathElement } from "../../../fieldpath/pathElement.ts";
+import { field } from "../../../fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, hasAtOrBelow, iteratePaths } from "../../../fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../fieldpath/value.ts";
 import { asMap, hasChildren, isList, isMap, valueAt } from "../../../fieldpath/value.ts";
@@ -15,6 +15,7 @@ import type { SchemaType } from "../../../schema/model.ts";
 import {
   findExistingPathPrefix,
   getChildType,
+  getElementId,
   listItemsWithKey,
   listValueChildren,
   typeAtPath,
@@ -33,7 +34,7 @@ import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import type { FieldConflict } from "../predict.ts";
 import { predict, predictObjectAfterApply } from "../predict.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
-import { getStoredManifest, isRecordField, isSameStoredValue, toStoredObject } from "./storedForm.ts";
+import { isRecordField, isSameStoredValue, toStoredManifest, toStoredObject } from "./storedForm.ts";
 /** A scalar, an atomic list or map, or an item of a set. Its values are in stored form, and undefined where absent. */
 export interface LedgerRow {
   readonly path: FieldPath;
@@ -66,7 +67,7 @@ export const listLedgerRows: (snapshot: Snapshot) => readonly LedgerRow[] = memo
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
   const liveObject = live.live.object;
   const theirs = toStoredObject(snapshot, liveObject, liveObject);
-  const mine = getStoredManifest(snapshot, object.value);
+  const mine = toStoredManifest(snapshot, object.value, liveObject);
   const result = predictStoredResult(snapshot);
   const differences: Difference[] = [];
   collectDifferences(snapshot, { path: [], ordinal: 0, mine, theirs, result }, kind.type, differences);
@@ -156,7 +157,7 @@ function pairChildren({ mine, theirs, result }: Sides, type: SchemaType | undefi
       result: valueAt(result, name) ?? undefined,
     }));
   const items = versions.flatMap((list, side) => listValueChildren(list, type).map((item) => ({ ...item, side })));
-  return [...groupBy(items, ({ element }) => serializePathElement(element)).values()].flatMap((copies) => {
+  return [...groupBy(items, ({ element }) => getElementId(element)).values()].flatMap((copies) => {
     const copiesBySide = groupBy(copies, ({ side }) => side);
     const length = Math.max(...[...copiesBySide.values()].map((sideCopies) => sideCopies.length));
     return Array.from({ length }, (_, ordinal) => {
@@ -228,7 +229,7 @@ function identifyPath(path: FieldPath): string {
 }
 
 function appendToPathId(id: string, element: PathElement): string {
-  return `${id}\0${serializePathElement(element)}`;
+  return `${id}\0${getElementId(element)}`;
 }
 
 const indexRowsByAncestor = memoize((snapshot: Snapshot) =>

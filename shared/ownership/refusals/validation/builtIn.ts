@@ -43,8 +43,8 @@ function* validateEnums(node: FieldUnderValidation, value: ValueMap): Iterable<I
     getRuleTextsByField(recordedValidationRules.allowed, node.type),
   )) {
     const text = value.get(key);
-    if (typeof text !== "string" || text === "" || allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
-    if (isMap(node.live) && node.live.get(key) === text) continue;
+    if (typeof text !== "string" || text === "" || (isMap(node.live) && node.live.get(key) === text)) continue;
+    if (allowedValuesText.split(", ").includes(quoteAsGo(text))) continue;
     const serverError = `Unsupported value: ${quoteAsGo(text)}: supported values: ${allowedValuesText}`;
     yield createNotAllowedError(node, key, {
       value: text,
