@@ -17,6 +17,7 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { hasManagerTrait } from "../../../shared/ownership/owners/managers.ts";
 import { classifyManager, isManualEdit } from "../../../shared/ownership/owners/roles.ts";
+import { mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isCertificateInjection } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
@@ -69,7 +70,9 @@ const getDisputeCache = memoize(
 /** Completes a dispute with who changed its field, and how the field's other managers behave. */
 export function createDispute(subject: Omit<Dispute, "authorship" | "habit" | "respellings">): Dispute {
   const { snapshot, kind, field } = subject;
-  const authorship = findAuthorship(snapshot, field);
+  const authorship: Authorship = mayDifferByAdmission(snapshot, field.path)
+    ? { ...findAuthorship(snapshot, field), changedBy: "unknown", evidence: undefined }
+    : findAuthorship(snapshot, field);
   const habit = findWriterHabit(snapshot, field, authorship);
   // A notation matters only where it fails the apply, and would do so again after force.
   const mayRecur = kind === "conflict" && habit !== "hand" && habit !== "former";

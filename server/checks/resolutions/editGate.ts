@@ -52,7 +52,7 @@ function findAdmissionRefusal(
   if (writes.some(({ path }) => findAdmissionChange(snapshot, path)?.recurs))
     return "admission probably sets the live value at each apply";
   return !isNamedByUser && writes.some(({ path }) => mayDifferByAdmission(snapshot, path))
-    ? "the live value may come from admission. A dry run (--verify) tells whether it does"
+    ? "it may come from admission"
     : undefined;
 }
 

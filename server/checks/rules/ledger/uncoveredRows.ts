@@ -248,7 +248,7 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
   if (row.result === undefined && row.mine !== undefined)
     return { verdict: "changes", detail: `delete ${name}, although the file has it` };
   const describe = (start: string, end?: string): RowStatement => ({
-    verdict: "changes",
+    verdict: isAdmissionInDoubt(snapshot, row) && !isSecretData(snapshot, path) ? "possiblyChanges" : "changes",
     ...composeDetailWithValues(start, describeValueChange(snapshot, field), end),
   });
   if (isScaleToZero(field))

@@ -56,6 +56,7 @@ export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result 
 
 function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, ordinal, written, mine, result } = row;
+  if (row.admission?.isEdited && !row.isChanged && written !== undefined) return true;
   const ignoredParts = listIgnoredParts(snapshot, path);
   if (ignoredParts.length > 0) return ignoredParts.some((part) => weighIgnoredEdit(snapshot, part) === "proven");
   if (written === undefined && ordinal === 0) return result !== undefined && findRemoval(snapshot, path) !== undefined;

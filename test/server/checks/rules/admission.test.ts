@@ -8,6 +8,7 @@ import { findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts"
 import { explainRefusedProposal } from "../../../../server/checks/resolutions/proposals.ts";
 import { fromPlainJson, listAt } from "../../../../shared/fieldpath/value.ts";
 import { pairItems } from "../../../../shared/hunks/pairItems.ts";
+import { withServerAnswer } from "../../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { measureChangeExtent } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
@@ -120,6 +121,7 @@ describe("without a second sign", () => {
     const snapshot = read("Deployment", { cpu: "250m" });
     const dispute = findDisputeAt(snapshot, checkSnapshot(snapshot)[0]?.path ?? []);
     assert(dispute);
+    expect(dispute.authorship.changedBy).toBe("unknown");
     expect(explainRefusedProposal(dispute, "take-theirs")).toContain("admission");
     expect(selectLiveFields(snapshot, ["cpu"]).chosen).toHaveLength(1);
     expect(selectLiveFields(read("Deployment", raised), ["cpu"]).chosen).toEqual([]);
@@ -143,6 +145,15 @@ describe("the user's own edit", () => {
     const snapshot = read("Deployment", raised, { cpu: "500m" });
     expect(judge(snapshot)).toEqual(["changes"]);
     expect(measureChangeExtent(snapshot)?.rollsOut).toBe(true);
+  });
+
+  test("that a dry run shows to be overruled is reported, also once it is committed", () => {
+    const edited = read("Deployment", raised, { cpu: "200m" });
+    const first = { manifest: readWithoutGit("Deployment", {}).object.value };
+    const committed = historyOf([{ manifest: edited.object.value, committedAt: 2 * edited.now }, first]);
+    assert(edited.live.state === "live");
+    const answer = { kind: "accepted", verdict: "unchanged", result: edited.live.live } as const;
+    expect(judge(withServerAnswer({ ...edited, committed }, answer))).toEqual(["unchanged", "warning keeps-field"]);
   });
 
   test("of a list keeps admission's item", () => {
