@@ -84,7 +84,7 @@ function normalizeValue(value: Value, live: Value | undefined, ref: TypeRef, con
   }
   const { list } = atom;
   if (!Array.isArray(value) || list === undefined) return value;
-  if (list.element.inlined?.scalar !== undefined) return value;
+  if (list.element.inlined?.scalar !== undefined || hasOnlyValuesOf(live, value)) return value;
   const type = { schema, type: ref };
   const items = listValueChildren(value, type);
   // Pair each item with the live item that it merged with or replaces.
@@ -260,4 +260,22 @@ function isGoZeroValue(value: Value): boolean {
 function isEmptyCollection(value: Value, type: TypeRef, map: MapType | undefined): boolean {
   if (Array.isArray(value)) return value.length === 0;
   return value instanceof Map && value.size === 0 && map?.fields.size === 0 && type.named === undefined;
+}
+
+/**
+ * Whether each value of a manifest is literally the live one, and so is normalized already. That is the usual case.
+ * Unlike for `isSubsetOf`, an empty map must be empty in the live object too, since the server may drop it.
+ */
+export function hasOnlyValuesOf(live: Value | undefined, value: Value): boolean {
+  if (value === live) return true;
+  if (isMap(value)) {
+    if (!isMap(live)) return false;
+    for (const [key, child] of value) if (!hasOnlyValuesOf(live.get(key), child)) return false;
+    return value.size > 0 || live.size === 0;
+  }
+  if (isList(value))
+    return (
+      isList(live) && live.length === value.length && value.every((item, index) => hasOnlyValuesOf(live[index], item))
+    );
+  return false;
 }

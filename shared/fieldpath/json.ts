@@ -39,6 +39,8 @@ export function printJson(value: Value, options: { readonly html?: boolean } = {
 
 /** A JSON string literal as Go's encoders write it. */
 export function printJsonString(text: string, escapeHtml: boolean): string {
+  // Most keys and names need no escape, and a test costs less than a replacement.
+  if (/^[\w./-]*$/.test(text)) return `"${text}"`;
   return `"${text.replace(escapeHtml ? htmlEscapePattern : escapePattern, getJsonEscapeSequence)}"`;
 }
 

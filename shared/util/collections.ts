@@ -94,14 +94,15 @@ export function withOwnMemoizedResults<Key extends object>(key: Key): Key {
 
 /** Caches a function's result per argument. The argument must be immutable; the result is garbage-collected with it. */
 export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
-  const resultsByKey = new WeakMap<object, { readonly result: Answer }>();
+  const resultsByKey = new WeakMap<object, Answer>();
   return (key) => {
-    const resultsOfKey = (key as { readonly [ownResults]?: Map<object, { readonly result: Answer }> })[ownResults];
+    const resultsOfKey = (key as { readonly [ownResults]?: Map<object, Answer> })[ownResults];
     const cached = resultsOfKey === undefined ? resultsByKey.get(key) : resultsOfKey.get(resultsByKey);
-    if (cached !== undefined) return cached.result;
+    if (cached !== undefined) return cached;
+    if (resultsOfKey === undefined ? resultsByKey.has(key) : resultsOfKey.has(resultsByKey)) return cached as Answer;
     const result = compute(key);
-    if (resultsOfKey === undefined) resultsByKey.set(key, { result });
-    else resultsOfKey.set(resultsByKey, { result });
+    if (resultsOfKey === undefined) resultsByKey.set(key, result);
+    else resultsOfKey.set(resultsByKey, result);
     return result;
   };
 }

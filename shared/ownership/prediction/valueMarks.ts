@@ -12,6 +12,7 @@ import {
   collectTexts,
   containsVariable,
   hasPlaceholderAtOrBelow,
+  mayHavePlaceholder,
   nameContainsPlaceholder,
   readFilledTexts,
   splitAroundPlaceholders,
@@ -84,6 +85,8 @@ function replacesPlaceholder({ object, kind }: Snapshot, { path, value }: FieldV
 function mayHoldFilledText(snapshot: Snapshot, write: FieldValueWrite): boolean {
   const { object, kind, filledTexts = [] } = snapshot;
   if (!someString(write.value, () => true)) return false;
+  if (!snapshot.hasDeployerVariables && filledTexts.length === 0 && !hasOrHadPlaceholder(snapshot, write.path))
+    return false;
   const writtenLines = collectLines(valueAtPath(object.value, write.path, kind.type));
   const newLines = [...collectLines(write.value)].filter((line) => !writtenLines.has(line));
   if (newLines.length === 0) return false;
@@ -94,6 +97,12 @@ function mayHoldFilledText(snapshot: Snapshot, write: FieldValueWrite): boolean 
   const unseenLines = newLines.filter((line) => !earlierLines.has(line));
   const formerTemplates = [...earlierLines].filter((line) => containsVariable(line) && !writtenLines.has(line));
   return fitsAnyTemplate(unseenLines, formerTemplates) || (unseenLines.length > 0 && wasSubstituted(snapshot, write));
+}
+
+function hasOrHadPlaceholder(snapshot: Snapshot, path: FieldPath): boolean {
+  return (
+    mayHavePlaceholder(snapshot.object) || [...collectLines(listEarlierValues(snapshot, path))].some(containsVariable)
+  );
 }
 
 /** Whether only the live object has the field, and only the file has a sibling with a placeholder. */

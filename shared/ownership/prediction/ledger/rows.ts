@@ -7,7 +7,7 @@
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import type { FieldPath, PathElement } from "../../../fieldpath/pathElement.ts";
-import { field } from "../../../fieldpath/pathElement.ts";
+import { field, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, hasAtOrBelow, iteratePaths } from "../../../fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../fieldpath/value.ts";
 import { asMap, hasChildren, isList, isMap, valueAt } from "../../../fieldpath/value.ts";
@@ -135,7 +135,13 @@ function collectDifferences(
     if (child.mine !== child.theirs || child.theirs !== child.result)
       collectDifferences(
         snapshot,
-        { ...child, path: [...path, child.element] },
+        {
+          path: [...path, child.element],
+          ordinal: child.ordinal,
+          mine: child.mine,
+          theirs: child.theirs,
+          result: child.result,
+        },
         type && getChildType(type, child.element),
         differences,
       );
@@ -156,7 +162,9 @@ function pairChildren({ mine, theirs, result }: Sides, type: SchemaType | undefi
       theirs: valueAt(theirs, name) ?? undefined,
       result: valueAt(result, name) ?? undefined,
     }));
-  const items = versions.flatMap((list, side) => listValueChildren(list, type).map((item) => ({ ...item, side })));
+  const items = versions.flatMap((list, side) =>
+    listValueChildren(list, type).map(({ element, value }) => ({ element, value, side })),
+  );
   return [...groupBy(items, ({ element }) => getElementId(element)).values()].flatMap((copies) => {
     const copiesBySide = groupBy(copies, ({ side }) => side);
     const length = Math.max(...[...copiesBySide.values()].map((sideCopies) => sideCopies.length));
@@ -169,9 +177,8 @@ function pairChildren({ mine, theirs, result }: Sides, type: SchemaType | undefi
 
 function listDifferingKeys(mine: ValueMap, theirs: ValueMap, result: ValueMap): ReadonlySet<string> {
   const keys = new Set<string>();
-  for (const map of [mine, theirs, result])
-    for (const key of map.keys())
-      if (mine.get(key) !== theirs.get(key) || theirs.get(key) !== result.get(key)) keys.add(key);
+  for (const [key, value] of theirs) if (mine.get(key) !== value || result.get(key) !== value) keys.add(key);
+  for (const map of [mine, result]) for (const key of map.keys()) if (!theirs.has(key)) keys.add(key);
   return keys;
 }
 
@@ -243,11 +250,16 @@ const indexRowsByAncestor = memoize((snapshot: Snapshot) =>
 /** The rows at or below these fields, or the row of the atomic value that a field is part of. */
 export function findRowsOf(snapshot: Snapshot, fields: readonly { readonly path: FieldPath }[]): readonly LedgerRow[] {
   if (fields.length === 0) return [];
-  const index = indexRowsByAncestor(snapshot);
-  return fields.flatMap(
-    ({ path }) => index.get(identifyPath(findAtomicAncestor(snapshot.kind.type, path) ?? path)) ?? [],
-  );
+  const rows = listLedgerRows(snapshot);
+  return fields.flatMap(({ path }) => {
+    const ownedPath = findAtomicAncestor(snapshot.kind.type, path) ?? path;
+    if (rows.length > maxScannedRows) return indexRowsByAncestor(snapshot).get(identifyPath(ownedPath)) ?? [];
+    return ownedPath.length === 0 ? [] : rows.filter((row) => isAtOrBelow(row.path, ownedPath));
+  });
 }
+
+/** Most objects have a few rows, which cost less to scan than to index. */
+const maxScannedRows = 16;
 
 /** The rows of the live fields that the file lacks. Memoized. */
 export const listOmittedRows: (snapshot: Snapshot) => readonly LedgerRow[] = memoize((snapshot) =>

@@ -1,14 +1,19 @@
 /** Puts the versions of an object into the form that the API server stores, so that only real differences remain. */
 
 import { serverSetMetadata } from "../../../apply/acceptedOutcome.ts";
-import { normalizeAsServerStores, normalizeCustomResourceMetadata, quantityTypeName } from "../../../apply/asStored.ts";
+import {
+  hasOnlyValuesOf,
+  normalizeAsServerStores,
+  normalizeCustomResourceMetadata,
+  quantityTypeName,
+} from "../../../apply/asStored.ts";
 import { lastAppliedPath } from "../../../apply/lastApplied.ts";
 import { templateGenerationAnnotation } from "../../../apply/serverFields.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, union } from "../../../fieldpath/set.ts";
 import type { Value, ValueMap } from "../../../fieldpath/value.ts";
-import { asMap, isList, isMap, withEntry } from "../../../fieldpath/value.ts";
+import { asMap, isMap, withEntry } from "../../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
@@ -40,24 +45,6 @@ export function getStoredManifest(snapshot: Snapshot, manifest: Value): Value {
 
 /** Caches by live object and schema, since neither they nor the base change while the user types. */
 const getStoredManifests = memoize((_live: ValueMap) => memoize((_type: SchemaType) => new WeakMap<ValueMap, Value>()));
-
-/**
- * Whether each value of a manifest is literally the live one, and so is normalized already. That is the usual case.
- * Unlike for `isSubsetOf`, an empty map must be empty in the live object too, since the server may drop it.
- */
-function hasOnlyValuesOf(live: Value | undefined, value: Value): boolean {
-  if (isMap(value))
-    return (
-      isMap(live) &&
-      [...value].every(([key, child]) => hasOnlyValuesOf(live.get(key), child)) &&
-      (value.size > 0 || live.size === 0)
-    );
-  if (isList(value))
-    return (
-      isList(live) && live.length === value.length && value.every((item, index) => hasOnlyValuesOf(live[index], item))
-    );
-  return value === live;
-}
 
 /** Completes an object that the merge has normalized already. */
 export function toStoredObject(snapshot: Snapshot, object: Value, liveObject: Value): Value {
