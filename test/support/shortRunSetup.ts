@@ -11,7 +11,7 @@ const filesByStride: Readonly<Record<number, string>> = {
       cluster/commandLine cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes
       cluster/refusals cluster/remoteCharts cluster/renderErrors`,
   3: `cluster/chartResolutions cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
-      cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
+      cluster/admission cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
       server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase
       server/checks/fixes/sequences.property server/cli/refusals server/editor/lsp/oneAnswer server/unit/plan/samePlan`,
   4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites

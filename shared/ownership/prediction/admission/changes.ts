@@ -8,7 +8,8 @@ import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isCollection, type Value } from "../../../fieldpath/value.ts";
 import { isTooLargeToMerge } from "../../../hunks/hunks.ts";
-import { typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { getElementId, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { getOrCompute } from "../../../util/collections.ts";
 import type { AdmissionChange, SuspectedChange } from "../../model/admissionChange.ts";
 import { isGoZeroValue } from "../../model/compareValues.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
@@ -19,6 +20,7 @@ import { isPartialManifest } from "../completeness.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import { isSameValue, listManifestsAtLastWrite, readRecordedManifest, wasInFiles } from "../history/fieldBase.ts";
 import { isFilledInLater } from "../history/lastWrite.ts";
+import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { getStoredManifest } from "../ledger/storedForm.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
 import { hasSecondSign, resemblesAdmission } from "./signs.ts";
@@ -30,15 +32,25 @@ export function findAdmissionChange(snapshot: Snapshot, fieldPath: FieldPath): A
   if (entry === undefined || live.state !== "live" || isSimulated(live)) return undefined;
   const path = findAtomicAncestor(kind.type, fieldPath) ?? fieldPath;
   if (!isSoleOwner(live.live, entry, path)) return undefined;
-  const changes = listSuspectedChanges(snapshot, live.live, path);
+  const changesByPath = getChangeCache(snapshot, entry);
+  return getOrCompute(changesByPath, path.map(getElementId).join("\0"), () => [
+    weighField(snapshot, live.live, path),
+  ])[0];
+}
+
+/** Each difference inside a large atomic value asks about that whole value. */
+const getChangeCache = memoizeByHistory(
+  (_snapshot, _entry: ManagedFieldsEntry) => new Map<string, readonly (AdmissionChange | undefined)[]>(),
+);
+
+function weighField(snapshot: Snapshot, live: LiveObject, path: FieldPath): AdmissionChange | undefined {
+  const changes = listSuspectedChanges(snapshot, live, path);
   if (changes.length === 0 || !isSentAsWritten(snapshot, path)) return undefined;
-  const recurring = changes.find(
-    (change) => readDryRun(snapshot, change) ?? hasSecondSign(snapshot, live.live, change),
-  );
+  const recurring = changes.find((change) => readDryRun(snapshot, change) ?? hasSecondSign(snapshot, live, change));
   if (recurring !== undefined) return { ...recurring, recurs: true };
   // Without any evidence of the last apply, a difference is most likely the user's own edit.
   const doubtful = changes.findLast(
-    (change) => change.evidence !== "assumed" || resemblesAdmission(snapshot, live.live, change),
+    (change) => change.evidence !== "assumed" || resemblesAdmission(snapshot, live, change),
   );
   return doubtful && { ...doubtful, recurs: false };
 }

@@ -15,14 +15,18 @@ import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
 import { mergeThreeWays } from "../history/threeWayMerge.ts";
 import { findAdmissionChange } from "./changes.ts";
 
+/** Each repetition copies the maps around its field. A change beyond this number is reported as undone. */
+const maxRepeatedChanges = 500;
+
 /** Returns a merged object or a manifest as admission will leave it. `possible` includes the changes in doubt. */
 export function repeatAdmission(snapshot: Snapshot, object: Value, extent: "likely" | "possible" = "likely"): Value {
   const { live, kind } = snapshot;
   const entry = findAppliersManagedFieldsEntry(snapshot);
   if (live.state !== "live" || entry === undefined) return object;
   const liveObject = live.live.object;
+  const ownedChanges = listOwnedChanges(entry.fields, [], liveObject, object, kind.type);
   let admitted = object;
-  for (const { path, after } of listOwnedChanges(entry.fields, [], liveObject, object, kind.type)) {
+  for (const { path, after } of ownedChanges.slice(0, maxRepeatedChanges)) {
     const change = findAdmissionChange(snapshot, path);
     const isRepeated = change?.recurs || (extent === "possible" && change?.isEdited === false);
     const keys = isRepeated ? toKeyPath(admitted, path, kind.type) : undefined;

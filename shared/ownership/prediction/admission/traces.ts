@@ -6,7 +6,7 @@
 import { lastAppliedPath } from "../../../apply/lastApplied.ts";
 import { parseJson } from "../../../fieldpath/json.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../../fieldpath/pathElement.ts";
-import { hasAtOrBelow } from "../../../fieldpath/set.ts";
+import { type FieldSet, has, hasAtOrBelow, subsetAt } from "../../../fieldpath/set.ts";
 import { isCollection, isMap, type Value } from "../../../fieldpath/value.ts";
 import { listLeaves } from "../../../hunks/pairItems.ts";
 import type { SchemaType } from "../../../schema/model.ts";
@@ -81,11 +81,17 @@ function* listUnownedValues(
     const path = [...parent.path, element];
     if (!isSearched(path) || value === null || isGoZeroValue(value)) continue;
     const isOwned = live.managedFields.some(({ fields }) => hasAtOrBelow(fields, path));
+    // Items with the same key are owned as one value, so that even their keys have no owner of their own.
+    if (isOwned && element.kind === "key" && live.managedFields.some(({ fields }) => isLeafOf(fields, path))) continue;
     if (!isOwned && mayBeDefault(snapshot, { path, value }, parent.value)) continue;
     if (isCollection(value) && !isOwnedAsWhole(value, type))
       yield* listUnownedValues(snapshot, live, { path, value }, type);
     else if (!isOwned) yield { path, value };
   }
+}
+
+function isLeafOf(fields: FieldSet, path: FieldPath): boolean {
+  return has(fields, path) && subsetAt(fields, path) === undefined;
 }
 
 function isSearched(path: FieldPath): boolean {

@@ -13,6 +13,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { measureChangeExtent } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
+import { cli } from "../../../support/cli.ts";
 import { historyOf, shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
@@ -193,4 +194,45 @@ test("an edited item is paired with the one that a webhook has filled in", () =>
   const item = (value: string) => ({ image: "web:1", env: [{ name: "LOG", value }] });
   const filled = { ...item("debug"), name: "main", resources: {}, probe: { threshold: 1, port: 0 } };
   expect([...pairItems([fromPlainJson(item("info"))], [fromPlainJson(filled)])]).toEqual([[0, 0]]);
+});
+
+/** `blame` of an object that was applied client-side, and whose field has another value than the record. */
+async function blame(sent: object, stored: object, fields: object, annotations = {}) {
+  const key = "kubectl.kubernetes.io/last-applied-configuration";
+  const fieldsV1 = { ...fields, "f:metadata": { "f:annotations": { [`f:${key}`]: {} } } };
+  const entry = {
+    manager: "kubectl-client-side-apply",
+    operation: "Update",
+    apiVersion: "v1",
+    fieldsType: "FieldsV1",
+    fieldsV1,
+  };
+  const record = { apiVersion: "v1", metadata: { name: "web" }, ...sent };
+  const metadata = {
+    name: "web",
+    annotations: { ...annotations, [key]: JSON.stringify(record) },
+    managedFields: [entry],
+  };
+  return (await cli("blame -f -", { stdin: JSON.stringify({ ...record, ...stored, metadata }) })).stdout;
+}
+
+test("a Secret's change is never taken for admission's, and its values stay hidden", async () => {
+  const [sent, stored] = [btoa("sent-password"), btoa("stored-password")];
+  const blameKind = (kind: string) =>
+    blame({ kind, data: { key: sent } }, { data: { key: stored } }, { "f:data": { "f:key": {} } }, { policy: "seen" });
+  expect(await blameKind("ConfigMap")).toContain("probably by an admission policy");
+  const output = await blameKind("Secret");
+  expect(output).toContain("or by another write");
+  for (const secret of ["password", sent.slice(0, 8), stored.slice(0, 8)]) expect(output).not.toContain(secret);
+});
+
+test("the unowned fields of duplicate items are no trace of a mutator", async () => {
+  const ports = ["a", "b"].map((name) => ({ name, port: 80, protocol: "TCP" }));
+  const fields = { "f:spec": { "f:type": {}, "f:ports": { 'k:{"port":80,"protocol":"TCP"}': {} } } };
+  const output = await blame(
+    { kind: "Service", spec: { type: "ClusterIP", ports } },
+    { spec: { type: "NodePort", ports } },
+    fields,
+  );
+  expect(output).toContain("or by another write");
 });
