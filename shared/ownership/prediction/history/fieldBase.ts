@@ -40,6 +40,7 @@ import {
 import { getManagerRole } from "../../owners/roles.ts";
 import { type AppliedCommits, findAppliedCommits, listCommitsSinceLastWrite, nameCommit } from "./appliedCommits.ts";
 import { listKnownValues, readStoredValue } from "./earlierVersions.ts";
+import { findFormerItemPath } from "./formerKeys.ts";
 import { findLastWrite, isFilledInLater } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
@@ -80,7 +81,18 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
  * version had it, and the last apply did not. `unknown`: it is one of the two. Git alone cannot tell which, since an
  * apply that changes nothing leaves no trace.
  */
-export function findRemoval(snapshot: Snapshot, path: FieldPath): "pending" | "unknown" | "applied" | undefined {
+export function findRemoval(snapshot: Snapshot, path: FieldPath): Removal | undefined {
+  const removal = findRemovalAtPath(snapshot, path);
+  if (removal !== undefined) return removal;
+  const formerPath = findFormerItemPath(snapshot, path, readRecordedManifest(snapshot));
+  if (formerPath === undefined) return undefined;
+  // That the two items are one is a guess, so their removal is never certain to be pending.
+  return findRemovalAtPath(snapshot, formerPath) === "applied" ? "applied" : "unknown";
+}
+
+type Removal = "pending" | "unknown" | "applied";
+
+function findRemovalAtPath(snapshot: Snapshot, path: FieldPath): Removal | undefined {
   if (hasAtOrBelow(getLastAppliedFields(snapshot), path) && !wasSentEmpty(snapshot, path)) return "pending";
   const recorded = findRecordedBase(snapshot, path);
   if (recorded !== undefined && isSet(snapshot, path, recorded.value)) return "pending";

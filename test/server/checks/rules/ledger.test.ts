@@ -188,3 +188,19 @@ test("a client-side apply fails if it edits a list inside an item that was remov
     "kind: Deployment\nspec: { template: { spec: { containers: [{ name: web, image: web, env: [{ name: A }] }] } } }";
   expect(check(read("with=client-side", manifest, live))).toContain("error apply-fails .kind");
 });
+
+test("a removed item stays under the key that it got in the cluster", () => {
+  const service = (ports: string) => `kind: Service\nspec:\n  ports: [${ports}]`;
+  const checkBeside = (name: string) => {
+    const live = `spec:
+  ports:
+    - name: ${name} # @Go-http-client=Update
+      port: 8443 # @Go-http-client=Update
+    - name: http # @ci
+      port: 80 # @ci`;
+    const snapshot = read("", service("{ name: http, port: 80 }"), live);
+    return check(withCommits(snapshot, service("{ name: https, port: 443 }, { name: http, port: 80 }")));
+  };
+  expect(checkBeside("https")).toEqual(['information keeps-field .spec.ports[port=8443,protocol="TCP"]']);
+  expect(checkBeside("metrics")).toEqual([]);
+});
