@@ -134,7 +134,7 @@ export const contestedFieldSteps: Tests = {
     await eventually("both findings", () => assert.deepEqual(squiggles(document), ["6: level", "12: stringData"]));
     await settle(document);
     await picture("ledger-lens");
-    await clickLens("will overwrite");
+    await clickLens("may overwrite");
     await showsInReview("won't delete token");
     await picture("ledger-review");
     await clickReviewLink("Open the guide");
