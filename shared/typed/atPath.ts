@@ -92,6 +92,15 @@ export function getElementId(element: PathElement): string {
 
 const getItemId = memoize(serializePathElement);
 
+/** A key for maps. Unlike a printed path, it tells a name with a dot from two nested names. */
+export function identifyPath(path: FieldPath): string {
+  return path.reduce(appendToPathId, "");
+}
+
+export function appendToPathId(id: string, element: PathElement): string {
+  return `${id}\0${getElementId(element)}`;
+}
+
 /** Indexes a list's items by path element. Cached, because many paths are looked up in the same list. */
 function getItemsByPathElement(
   value: ValueList,

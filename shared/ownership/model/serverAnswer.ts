@@ -35,6 +35,15 @@ export function isAcceptedByServer(snapshot: Snapshot): boolean {
   return getServerAnswer(snapshot)?.kind === "accepted";
 }
 
+/**
+ * Whether a dry run has shown what admission does to the object. A conflict ends the request before admission, and a
+ * policy's denial says nothing of the changes that came before it.
+ */
+export function isAdmissionKnown(snapshot: Snapshot): boolean {
+  const answer = getServerAnswer(snapshot);
+  return answer?.kind === "accepted" || (answer?.verdict === "refused" && !answer.isByPolicy);
+}
+
 /** The snapshot as it is predicted. */
 export function withoutServerAnswer(snapshot: Snapshot): Snapshot {
   return answersBySnapshot.has(snapshot) ? { ...snapshot } : snapshot;

@@ -8,18 +8,17 @@ import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isCollection, type Value } from "../../../fieldpath/value.ts";
 import { isTooLargeToMerge } from "../../../hunks/hunks.ts";
-import { getElementId, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
+import { identifyPath, typeAtPath, valueAtPath } from "../../../typed/atPath.ts";
 import { getOrCompute } from "../../../util/collections.ts";
 import type { AdmissionChange, SuspectedChange } from "../../model/admissionChange.ts";
 import { isGoZeroValue } from "../../model/compareValues.ts";
-import { findIgnoredField } from "../../model/ignoredFields.ts";
-import { getServerAnswer } from "../../model/serverAnswer.ts";
+import { getServerAnswer, isAdmissionKnown } from "../../model/serverAnswer.ts";
 import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { findAppliersManagedFieldsEntry, findAtomicAncestor } from "../../owners/owners.ts";
 import { isPartialManifest } from "../completeness.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import { isSameValue, listManifestsAtLastWrite, readRecordedManifest, wasInFiles } from "../history/fieldBase.ts";
-import { isFilledInLater } from "../history/lastWrite.ts";
+import { isSentAsWritten } from "../history/lastWrite.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { getStoredManifest } from "../ledger/storedForm.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
@@ -33,9 +32,7 @@ export function findAdmissionChange(snapshot: Snapshot, fieldPath: FieldPath): A
   const path = findAtomicAncestor(kind.type, fieldPath) ?? fieldPath;
   if (!isSoleOwner(live.live, entry, path)) return undefined;
   const changesByPath = getChangeCache(snapshot, entry);
-  return getOrCompute(changesByPath, path.map(getElementId).join("\0"), () => [
-    weighField(snapshot, live.live, path),
-  ])[0];
+  return getOrCompute(changesByPath, identifyPath(path), () => [weighField(snapshot, live.live, path)])[0];
 }
 
 /** Each difference inside a large atomic value asks about that whole value. */
@@ -45,7 +42,7 @@ const getChangeCache = memoizeByHistory(
 
 function weighField(snapshot: Snapshot, live: LiveObject, path: FieldPath): AdmissionChange | undefined {
   const changes = listSuspectedChanges(snapshot, live, path);
-  if (changes.length === 0 || !isSentAsWritten(snapshot, path)) return undefined;
+  if (changes.length === 0 || !isKnownToBeSent(snapshot, path)) return undefined;
   const recurring = changes.find((change) => readDryRun(snapshot, change) ?? hasSecondSign(snapshot, live, change));
   if (recurring !== undefined) return { ...recurring, recurs: true };
   // Without any evidence of the last apply, a difference is most likely the user's own edit.
@@ -57,7 +54,7 @@ function weighField(snapshot: Snapshot, live: LiveObject, path: FieldPath): Admi
 
 /** Whether the file still has the value that was sent, so that the field may differ by admission alone. */
 export function mayDifferByAdmission(snapshot: Snapshot, path: FieldPath): boolean {
-  return getServerAnswer(snapshot) === undefined && findAdmissionChange(snapshot, path)?.isEdited === false;
+  return !isAdmissionKnown(snapshot) && findAdmissionChange(snapshot, path)?.isEdited === false;
 }
 
 function isSoleOwner({ managedFields }: LiveObject, entry: ManagedFieldsEntry, path: FieldPath): boolean {
@@ -97,12 +94,11 @@ function findLastSent(snapshot: Snapshot): Pick<AdmissionChange, "evidence"> & {
 }
 
 /** Whether nothing stands between the file and the request: no substitution, ignore rule or unseen patch. */
-function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
+function isKnownToBeSent(snapshot: Snapshot, path: FieldPath): boolean {
   return (
     snapshot.duplicates === undefined &&
-    !isFilledInLater(snapshot, path) &&
+    isSentAsWritten(snapshot, path) &&
     !isAddedByDeployer(snapshot, path) &&
-    findIgnoredField(snapshot, path) === undefined &&
     !isPartialManifest(snapshot)
   );
 }
@@ -110,7 +106,7 @@ function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
 /** Whether a dry run of the same value was changed in the same way. Undefined if there was no such dry run. */
 function readDryRun(snapshot: Snapshot, { path, stored = null, isEdited }: SuspectedChange): boolean | undefined {
   const answer = getServerAnswer(snapshot);
-  if (answer === undefined || isEdited) return undefined;
-  if (answer.kind === "refused") return answer.verdict === "conflict" || answer.isByPolicy ? undefined : false;
+  if (answer === undefined || !isAdmissionKnown(snapshot) || isEdited) return undefined;
+  if (answer.kind === "refused") return false;
   return isSameValue(snapshot, path, valueAtPath(answer.result.object, path, snapshot.kind.type) ?? null, stored);
 }

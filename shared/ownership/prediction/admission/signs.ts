@@ -4,33 +4,27 @@
  */
 
 import { toJsonPointer } from "../../../fieldpath/jsonPointer.ts";
-import { type FieldPath, getFieldName } from "../../../fieldpath/pathElement.ts";
+import { type FieldPath, getFieldName, type PathElement } from "../../../fieldpath/pathElement.ts";
 import { isMap, type Value } from "../../../fieldpath/value.ts";
-import { type Hunk, listHunks } from "../../../hunks/hunks.ts";
+import type { Hunk } from "../../../hunks/hunks.ts";
 import { printContent } from "../../../hunks/pairItems.ts";
 import { parseImageReference } from "../../../manifest/imageReference.ts";
 import { toKeyPath } from "../../../manifest/keyPaths.ts";
+import { identifyPath } from "../../../typed/atPath.ts";
 import type { SuspectedChange } from "../../model/admissionChange.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
-import { getSchemaHunkOptions } from "../history/fieldHunks.ts";
-import { isStoredAs } from "../history/threeWayMerge.ts";
+import { listStoredHunks } from "../history/fieldHunks.ts";
 import { findMutatorTraces } from "./traces.ts";
 
 /** Whether the change is admission's, surely enough to predict that it happens again. */
 export function hasSecondSign(snapshot: Snapshot, live: LiveObject, change: SuspectedChange): boolean {
+  const { evidence } = change;
   // A Secret's live value may have no other copy, so no guess may hide its loss.
   if (snapshot.object.kind === "Secret") return false;
-  const { path, sent, stored, evidence } = change;
-  if (evidence === "assumed")
-    return (
-      isSameImage(path, sent, stored) &&
-      String(stored).startsWith(`${sent}@`) &&
-      findMutatorTraces(snapshot, live).annotationText.includes(String(stored))
-    );
-  // A colleague's apply would have rewritten the record.
-  if (evidence === "record" && findMutatorTraces(snapshot, live).addedPaths.length > 0) return true;
-  return resemblesAdmission(snapshot, live, change) || isCommonChange(snapshot, change);
+  // If it is not known what was sent, the difference may be the user's own edit.
+  if (evidence === "assumed") return false;
+  return resemblesAdmission(snapshot, live, change) || countSameChanges(snapshot, change) >= minObjects[evidence];
 }
 
 /** Whether each part of the change has the shape of a mutation, or a mutator has noted it. */
@@ -38,20 +32,14 @@ export function resemblesAdmission(snapshot: Snapshot, live: LiveObject, change:
   const { path, sent, stored } = change;
   // A write that removes a field removes its ownership too, unless the server drops the field as a side effect.
   if (stored === undefined) return isLastWriter(snapshot, live);
-  const hunks = listHunks(
-    { file: sent, live: stored },
-    {
-      ...getSchemaHunkOptions(snapshot, path),
-      isStoredAs: (innerPath, a, b) => isStoredAs(snapshot, [...path, ...innerPath], a, b),
-    },
-  );
+  const hunks = listStoredHunks(snapshot, path, { file: sent, live: stored });
   return hunks.length > 0 && hunks.every((hunk) => isMutation(snapshot, live, [...path, ...hunk.path], hunk));
 }
 
 function isMutation(snapshot: Snapshot, live: LiveObject, path: FieldPath, hunk: Hunk): boolean {
   const { kind, file: sent, live: stored } = hunk;
   if (isImagePath(path)) return isSameImage(path, sent, stored);
-  const { isSpecMutated, annotationText, annotationLeaves } = findMutatorTraces(snapshot, live);
+  const { isSpecMutated, annotationText, annotationLeaves } = findMutatorTraces(snapshot);
   // What a mutator adds beside an atomic value has no owner, and what it adds inside one counts as the deployer's.
   if (sent === undefined && (kind === "value" || isMap(stored)) && isSpecMutated) return true;
   const keys = toKeyPath(live.object, path, snapshot.kind.type);
@@ -93,11 +81,11 @@ function splitRegistry(name: string): readonly [registry: string, repository: st
 }
 
 /** Git does not show a colleague's apply, which may well make one change in two objects. */
-const minObjectsByEvidence = { record: 2, git: 3, assumed: Number.POSITIVE_INFINITY } as const;
+const minObjects = { record: 2, git: 3 } as const;
 
-function isCommonChange(snapshot: Snapshot, change: SuspectedChange): boolean {
+function countSameChanges(snapshot: Snapshot, change: SuspectedChange): number {
   const id = identifyChange(change);
-  return id !== undefined && (snapshot.countObjectsWithChange?.(id) ?? 0) >= minObjectsByEvidence[change.evidence];
+  return id === undefined ? 0 : (snapshot.countObjectsWithChange?.(id) ?? 0);
 }
 
 /**
@@ -108,5 +96,12 @@ export function identifyChange({ path, sent, stored = null, evidence }: Suspecte
   const names = path.flatMap((element) => getFieldName(element) ?? []);
   if (evidence === "assumed" || (evidence === "git" && (isImagePath(path) || names.includes("metadata"))))
     return undefined;
-  return printContent([names.slice(-2), sent, stored]);
+  // A container is named after its workload. Any other key, such as a variable's name, says what was changed.
+  const keys = path.filter((element, index) => element.kind !== "field" && !isContainerList(path[index - 1]));
+  return printContent([names.slice(-2), identifyPath(keys), sent, stored]);
+}
+
+function isContainerList(element: PathElement | undefined): boolean {
+  const name = getFieldName(element);
+  return name === "containers" || name === "initContainers";
 }

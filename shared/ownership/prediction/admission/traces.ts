@@ -11,7 +11,7 @@ import { isCollection, isMap, type Value } from "../../../fieldpath/value.ts";
 import { listLeaves } from "../../../hunks/pairItems.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { listValueChildren, valueAtPath } from "../../../typed/atPath.ts";
-import { getOrCompute, memoize } from "../../../util/collections.ts";
+import { memoize } from "../../../util/collections.ts";
 import { isGoZeroValue } from "../../model/compareValues.ts";
 import { findServerDefault } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
@@ -39,33 +39,33 @@ const searchedPaths = [annotationsPath, fieldPath("metadata", "labels"), specPat
 /** Each change of an object searches these texts, so their length is bounded. */
 const maxAnnotationLength = 16_384;
 
-export function findMutatorTraces(snapshot: Snapshot, live: LiveObject): MutatorTraces {
-  return getOrCompute(getTracesByLive(snapshot), live, () => {
-    const { object, kind } = snapshot;
-    const unowned = [...listUnownedValues(snapshot, live, { path: [], value: live.object }, kind.type)];
-    // An unowned value that the file has too shows that managedFields were reset. Then no value is evidence.
-    const wasReset = unowned.some(({ path, value }) => valueAtPath(object.value, path, kind.type) === value);
-    // An entry of another API version may own a value under another path.
-    const hasOtherVersion = live.managedFields.some(
-      ({ apiVersion, subresource }) => apiVersion !== object.apiVersion && subresource === "",
-    );
-    const traces = wasReset || live.managedFields.length === 0 || hasOtherVersion ? [] : unowned;
-    const annotations = traces.flatMap(({ path, value }) =>
-      isAtOrBelow(path, annotationsPath) && typeof value === "string" && value.length <= maxAnnotationLength
-        ? value
-        : [],
-    );
-    const leaves = annotations.flatMap((text) => listLeaves(parseJson(text).value ?? null));
-    return {
-      addedPaths: traces.map(({ path }) => path),
-      isSpecMutated: traces.some(({ path }) => isAtOrBelow(path, specPath)),
-      annotationText: toBoundedLines(annotations),
-      annotationLeaves: toBoundedLines(leaves),
-    };
-  });
-}
+/** Memoized. */
+export const findMutatorTraces: (snapshot: Snapshot) => MutatorTraces = memoize((snapshot) => {
+  const traces = snapshot.live.state === "live" ? listTraces(snapshot, snapshot.live.live) : [];
+  const annotations = traces.flatMap(({ path, value }) =>
+    isAtOrBelow(path, annotationsPath) && typeof value === "string" && value.length <= maxAnnotationLength ? value : [],
+  );
+  const leaves = annotations.flatMap((text) => listLeaves(parseJson(text).value ?? null));
+  return {
+    addedPaths: traces.map(({ path }) => path),
+    isSpecMutated: traces.some(({ path }) => isAtOrBelow(path, specPath)),
+    annotationText: toBoundedLines(annotations),
+    annotationLeaves: toBoundedLines(leaves),
+  };
+});
 
-const getTracesByLive = memoize((_: Snapshot) => new Map<LiveObject, MutatorTraces>());
+function listTraces(snapshot: Snapshot, live: LiveObject): readonly UnownedValue[] {
+  const { object, kind } = snapshot;
+  // An entry of another API version may own a value under another path.
+  const hasOtherVersion = live.managedFields.some(
+    ({ apiVersion, subresource }) => apiVersion !== object.apiVersion && subresource === "",
+  );
+  if (live.managedFields.length === 0 || hasOtherVersion) return [];
+  const unowned = [...listUnownedValues(snapshot, live, { path: [], value: live.object }, kind.type)];
+  // An unowned value that the file has too shows that managedFields were reset. Then no value is evidence.
+  const wasReset = unowned.some(({ path, value }) => valueAtPath(object.value, path, kind.type) === value);
+  return wasReset ? [] : unowned;
+}
 
 function toBoundedLines(texts: readonly string[]): string {
   return `${texts.join("\n")}\n`.slice(0, maxAnnotationLength);

@@ -4,16 +4,16 @@ import { fieldSetFromPaths, has } from "../../../fieldpath/set.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import { toKeyPath } from "../../../manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../manifest/setValue.ts";
-import { getServerAnswer } from "../../model/serverAnswer.ts";
-import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
+import { isAdmissionKnown } from "../../model/serverAnswer.ts";
+import { isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { findMutatorTraces } from "../admission/traces.ts";
 import { type LedgerRow, listLedgerRows, predictStoredResult } from "../ledger/rows.ts";
 import { withoutFields } from "../predict.ts";
 
-/** Empty after a dry run, whose answer leaves no doubt about admission. */
-export function listAdmittedRows(snapshot: Snapshot, live: LiveObject): readonly LedgerRow[] {
-  if (getServerAnswer(snapshot) !== undefined || isSimulated(snapshot.live)) return [];
-  const addedFields = fieldSetFromPaths(findMutatorTraces(snapshot, live).addedPaths);
+/** Empty if a dry run has left no doubt about admission. */
+export function listAdmittedRows(snapshot: Snapshot): readonly LedgerRow[] {
+  if (isAdmissionKnown(snapshot) || isSimulated(snapshot.live)) return [];
+  const addedFields = fieldSetFromPaths(findMutatorTraces(snapshot).addedPaths);
   return listLedgerRows(snapshot).filter(
     ({ path, isUnmet, admission }) => isUnmet && (admission?.recurs || has(addedFields, path)),
   );

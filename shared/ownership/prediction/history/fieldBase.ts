@@ -41,7 +41,7 @@ import { getManagerRole } from "../../owners/roles.ts";
 import { type AppliedCommits, findAppliedCommits, listCommitsSinceLastWrite, nameCommit } from "./appliedCommits.ts";
 import { listKnownValues, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
-import { findLastWrite, isFilledInLater } from "./lastWrite.ts";
+import { findLastWrite, isSentAsWritten } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
 
@@ -168,7 +168,7 @@ function findBaseBehindRecord(snapshot: Snapshot, path: FieldPath, recorded: Pro
   const value = readStoredValue(snapshot, manifest, path);
   const isRecorded = (other: Value): boolean => isSameValue(snapshot, path, recorded.value, other);
   if (isRecorded(value) || !isRecorded(readLiveValue(snapshot, path))) return undefined;
-  if (isFilledInLater(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
+  if (!isSentAsWritten(snapshot, path)) return undefined;
   if (listKnownValues(snapshot, path).some(isRecorded)) return undefined;
   const history = snapshot.committed?.();
   const commitIds = listCommitsSinceLastWrite(snapshot, history);
@@ -224,7 +224,7 @@ function findSharedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undef
   if (live.state !== "live" || entry?.operation !== "Apply") return undefined;
   const owners = listValueOwners(snapshot, path);
   if (owners.length < 2 || !owners.includes(entry)) return undefined;
-  if (isFilledInLater(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
+  if (!isSentAsWritten(snapshot, path)) return undefined;
   return {
     kind: "proven",
     value: readStoredValue(snapshot, live.live.object, path),

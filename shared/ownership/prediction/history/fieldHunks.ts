@@ -3,7 +3,7 @@
 import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { valueAt } from "../../../fieldpath/value.ts";
-import { type Hunk, type HunkOptions, listHunks } from "../../../hunks/hunks.ts";
+import { type Hunk, type HunkOptions, listHunks, type Versions } from "../../../hunks/hunks.ts";
 import { findServerDefault } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import type { FieldValueChange } from "../../wording/changeText.ts";
@@ -21,15 +21,17 @@ function computeHunks(snapshot: Snapshot, change: FieldValueChange): readonly Hu
   const { changedBy } = findAuthorship(snapshot, change);
   const fieldBase = findFieldBase(snapshot, path);
   const base = changedBy !== "unknown" && fieldBase.kind === "proven" ? fieldBase.value : undefined;
-  const hunks = listHunks(
-    { base, file: sent, live },
-    {
-      ...getSchemaHunkOptions(snapshot, path),
-      isStoredAs: (innerPath, written, stored) => isStoredAs(snapshot, [...path, ...innerPath], written, stored),
-    },
-  );
+  const hunks = listStoredHunks(snapshot, path, { base, file: sent, live });
   // The field's authorship has more evidence than its base, such as who owns a default.
   return changedBy === "me" || changedBy === "them" ? hunks.map((hunk) => ({ ...hunk, changedBy })) : hunks;
+}
+
+/** The hunks of a field's versions, without those that differ only until the server has stored them. */
+export function listStoredHunks(snapshot: Snapshot, path: FieldPath, versions: Versions): readonly Hunk[] {
+  return listHunks(versions, {
+    ...getSchemaHunkOptions(snapshot, path),
+    isStoredAs: (innerPath, written, stored) => isStoredAs(snapshot, [...path, ...innerPath], written, stored),
+  });
 }
 
 /** The merge keys and the server's defaults below a field. */

@@ -135,7 +135,8 @@ function mayBeAddedByDeployer(snapshot: Snapshot, path: FieldPath): boolean {
   return isDeployerMetadata(path) || compareLiveValueWithDefault(snapshot, path) !== "other";
 }
 
-function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
+/** Whether no substitution or ignore rule changes the field on its way from the file to the request. */
+export function isSentAsWritten(snapshot: Snapshot, path: FieldPath): boolean {
   return !isFilledInLater(snapshot, path) && findIgnoredField(snapshot, path) === undefined;
 }
 

@@ -55,8 +55,9 @@ export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result 
 }
 
 function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
-  const { path, ordinal, written, mine, result } = row;
-  if (row.admission?.isEdited && !row.isChanged && written !== undefined) return true;
+  const { path, ordinal, written, mine, result, admission } = row;
+  if (admission?.isEdited && !row.isChanged && written !== undefined)
+    return hasChangeBy("me", snapshot, path, { base: admission.sent, file: mine, live: result });
   const ignoredParts = listIgnoredParts(snapshot, path);
   if (ignoredParts.length > 0) return ignoredParts.some((part) => weighIgnoredEdit(snapshot, part) === "proven");
   if (written === undefined && ordinal === 0) return result !== undefined && findRemoval(snapshot, path) !== undefined;

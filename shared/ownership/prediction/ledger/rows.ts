@@ -13,9 +13,11 @@ import type { Value, ValueMap } from "../../../fieldpath/value.ts";
 import { asMap, hasChildren, isList, isMap, valueAt } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import {
+  appendToPathId,
   findExistingPathPrefix,
   getChildType,
   getElementId,
+  identifyPath,
   listItemsWithKey,
   listValueChildren,
   typeAtPath,
@@ -228,15 +230,6 @@ function sortByPath(rows: readonly LedgerRow[]): readonly LedgerRow[] {
   const rowsByPath = groupBy(rows, ({ path }) => identifyPath(path));
   const paths = iteratePaths(fieldSetFromPaths(rows.map(({ path }) => path)));
   return [...paths].flatMap((path) => rowsByPath.get(identifyPath(path)) ?? []);
-}
-
-/** Unlike a printed path, this tells a key with a dot from two nested keys. */
-function identifyPath(path: FieldPath): string {
-  return path.reduce(appendToPathId, "");
-}
-
-function appendToPathId(id: string, element: PathElement): string {
-  return `${id}\0${getElementId(element)}`;
 }
 
 const indexRowsByAncestor = memoize((snapshot: Snapshot) =>

@@ -56,7 +56,7 @@ export const findClashesWithAdmission: (snapshot: Snapshot) => readonly ClashWit
   const invalidFields = validateResult(snapshot).filter(({ path }) => read(object.value, path) !== undefined);
   if (invalidFields.length === 0 || live.state !== "live") return [];
   const liveObject = live.live.object;
-  const admittedRows = listAdmittedRows(snapshot, live.live);
+  const admittedRows = listAdmittedRows(snapshot);
   const listCuredBy = (rows: readonly LedgerRow[]): readonly InvalidField[] => {
     if (rows.length === 0) return [];
     const remaining = findInvalidFieldsInUpdate(snapshot, liveObject, predictWithFileValues(snapshot, rows));

@@ -6,10 +6,12 @@ import { buildHover } from "../../../../server/checks/hovers/hover.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
 import { explainRefusedProposal } from "../../../../server/checks/resolutions/proposals.ts";
+import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson, listAt } from "../../../../shared/fieldpath/value.ts";
 import { pairItems } from "../../../../shared/hunks/pairItems.ts";
 import { withServerAnswer } from "../../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { identifyChange } from "../../../../shared/ownership/prediction/admission/signs.ts";
 import { measureChangeExtent } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
@@ -118,6 +120,25 @@ describe("without a second sign", () => {
     expect(checkSnapshot(snapshot)[0]?.command).toBeUndefined();
   });
 
+  test("a policy's denial of the dry run leaves the immutable field in doubt", () => {
+    const answer = { kind: "refused", verdict: "refused", message: "denied", isByPolicy: true } as const;
+    const findings = checkSnapshot(withServerAnswer(read("Job", { cpu: "250m" }), answer));
+    const immutable = findings.filter(({ code }) => code === "immutable-field");
+    expect(immutable.map(({ severity, command }) => [severity, command])).toEqual([["warning", undefined]]);
+  });
+
+  test("a policy's denial of the dry run leaves the clash with admission's limit in doubt", () => {
+    const answer = { kind: "refused", verdict: "refused", message: "denied", isByPolicy: true } as const;
+    const snapshot = withServerAnswer(read("Deployment", { limit: "300m" }, { cpu: "500m" }), answer);
+    expect(judge(snapshot)).toContain("warning invalid-field");
+    expect(judge(snapshot)).not.toContain("error invalid-field");
+  });
+
+  test("without a history, a digest that an annotation quotes may have been removed from the file", () => {
+    const image = original.image + digest;
+    expect(judge(readWithoutGit("Deployment", { image, annotation: image }))[0]).toBe("changes");
+  });
+
   test("the live value is copied only if the user names the field", () => {
     const snapshot = read("Deployment", { cpu: "250m" });
     const dispute = findDisputeAt(snapshot, checkSnapshot(snapshot)[0]?.path ?? []);
@@ -164,6 +185,11 @@ describe("the user's own edit", () => {
     expect(listAt(predictObjectAfterApply(snapshot), "spec", "template", "spec", "tolerations")).toHaveLength(2);
   });
 
+  test("that copies one of admission's items into a list is not lost", () => {
+    const live = { tolerations: tolerations.replace("]", ", { key: gpu, operator: Exists }]"), priority: "tenant" };
+    expect(judge(read("Deployment", live, { tolerations }))).toEqual(["unchanged"]);
+  });
+
   test.each([
     ["100m", "changes"],
     ["300m", "undecided"],
@@ -181,6 +207,16 @@ describe("the user's own edit", () => {
     const snapshot = read("Deployment", pinned, { image: `a.example.com/web:1.1${digest}` }, pinned);
     expect(judge(snapshot)).toEqual(["changes", "warning image-rollback"]);
   });
+});
+
+test("a change is the same in any container, but not in another variable", () => {
+  const identify = (container: string, variable: string) => {
+    const name = (value: string) => ({ kind: "key", keys: [{ name: "name", value }] }) as const;
+    const path = [field("containers"), name(container), field("env"), name(variable), field("value")];
+    return identifyChange({ path, sent: "false", stored: "true", evidence: "git", isEdited: false });
+  };
+  expect(identify("web", "DEBUG")).toBe(identify("api", "DEBUG"));
+  expect(identify("web", "DEBUG")).not.toBe(identify("web", "TRACE"));
 });
 
 test("the hover says what was sent and what was stored", () => {
@@ -218,12 +254,19 @@ async function blame(sent: object, stored: object, fields: object, annotations =
 
 test("a Secret's change is never taken for admission's, and its values stay hidden", async () => {
   const [sent, stored] = [btoa("sent-password"), btoa("stored-password")];
+  const note = { policy: "replaced /data/key" };
   const blameKind = (kind: string) =>
-    blame({ kind, data: { key: sent } }, { data: { key: stored } }, { "f:data": { "f:key": {} } }, { policy: "seen" });
+    blame({ kind, data: { key: sent } }, { data: { key: stored } }, { "f:data": { "f:key": {} } }, note);
   expect(await blameKind("ConfigMap")).toContain("probably by an admission policy");
   const output = await blameKind("Secret");
   expect(output).toContain("or by another write");
   for (const secret of ["password", sent.slice(0, 8), stored.slice(0, 8)]) expect(output).not.toContain(secret);
+});
+
+test("a policy's annotation does not make a patch under the deployer's name admission's", async () => {
+  const sent = { kind: "ConfigMap", data: { key: "a" } };
+  const output = await blame(sent, { data: { key: "b" } }, { "f:data": { "f:key": {} } }, { policy: "seen" });
+  expect(output).toContain("or by another write");
 });
 
 test("the unowned fields of duplicate items are no trace of a mutator", async () => {
