@@ -54,8 +54,11 @@ export function printValueInPath(value: Value, printsAsFloat: boolean): string {
 
 /** Quotes a string like Go's `%q`, escaping every non-printable character. */
 export function quoteAsGo(text: string): string {
-  return `"${text.replace(needsEscapePattern, escapeCharacter)}"`;
+  return `"${plainTextPattern.test(text) ? text : text.replace(needsEscapePattern, escapeCharacter)}"`;
 }
+
+/** Matches nearly all names in a path, much faster than a pattern with Unicode's classes. */
+const plainTextPattern = /^[\w./-]*$/;
 
 /** Code points added after Unicode 15, the version that Go 1.26 uses. The ranges include unassigned code points. */
 const postUnicode15Ranges =

@@ -48,15 +48,23 @@ export function size(set: FieldSet): number {
 
 /** Whether exactly this path belongs to the set. */
 export function has(set: FieldSet, path: FieldPath): boolean {
-  let node: FieldSet | undefined = set;
-  for (let i = 0; i < path.length - 1 && node !== undefined; i++) node = childAt(node, path[i] as PathElement);
-  const lastElement = path.at(-1);
-  return node !== undefined && lastElement !== undefined && hasMember(node, lastElement);
+  const parent = findParentSet(set, path);
+  return parent !== undefined && hasMember(parent, path[path.length - 1] as PathElement);
 }
 
 /** Whether the set holds the path or anything below it. */
 export function hasAtOrBelow(set: FieldSet, path: FieldPath): boolean {
-  return has(set, path) || subsetAt(set, path) !== undefined;
+  if (path.length === 0) return true;
+  const parent = findParentSet(set, path);
+  const element = path[path.length - 1] as PathElement;
+  return parent !== undefined && (hasMember(parent, element) || childAt(parent, element) !== undefined);
+}
+
+/** The subset that would hold the path's last element. Undefined if there is none, or if the path is empty. */
+function findParentSet(set: FieldSet, path: FieldPath): FieldSet | undefined {
+  let node = path.length === 0 ? undefined : set;
+  for (let i = 0; i < path.length - 1 && node !== undefined; i++) node = childAt(node, path[i] as PathElement);
+  return node;
 }
 
 /** Whether the one-element path `[element]` is in the set. */

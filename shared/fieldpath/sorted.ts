@@ -8,12 +8,22 @@ import { comparePathElements, type PathElement } from "./pathElement.ts";
 /** Extracts an item's path element. */
 type PathElementGetter<T> = (item: T) => PathElement;
 
-/** Finds the item with this path element by binary search. */
+/** Most lists are this short, and a scan of them costs less than a binary search or an index. */
+export const maxScannedLength = 8;
+
+/** Finds the item with this path element. */
 export function findByPathElement<T>(
   list: readonly T[],
   getElement: PathElementGetter<T>,
   element: PathElement,
 ): T | undefined {
+  if (element.kind === "field" && list.length <= maxScannedLength) {
+    for (let i = 0; i < list.length; i++) {
+      const candidate = getElement(list[i] as T);
+      if (candidate.kind === "field" && candidate.name === element.name) return list[i];
+    }
+    return undefined;
+  }
   const item = list[binarySearch(list, getElement, element, 0, list.length)];
   return item !== undefined && comparePathElements(getElement(item), element) === 0 ? item : undefined;
 }

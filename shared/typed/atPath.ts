@@ -4,12 +4,19 @@
  * No counterpart in Go: the server never asks for one path.
  */
 import { splitJsonPointer } from "../fieldpath/jsonPointer.ts";
-import { type FieldPath, field, type PathElement, serializePathElement } from "../fieldpath/pathElement.ts";
+import {
+  comparePathElements,
+  type FieldPath,
+  field,
+  type PathElement,
+  serializePathElement,
+} from "../fieldpath/pathElement.ts";
+import { maxScannedLength } from "../fieldpath/sorted.ts";
 import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
 import type { ListType, SchemaType } from "../schema/model.ts";
 import { getFieldType, getListItemType, resolveSchemaType } from "../schema/resolve.ts";
 import { memoize } from "../util/collections.ts";
-import { groupItemsByPathElement, listItemPathElements } from "./listItem.ts";
+import { groupItemsByPathElement, identifyListItems, listItemPathElements } from "./listItem.ts";
 
 /** The type at a field path; undefined if the schema does not cover the path. */
 export function typeAtPath(root: SchemaType, path: FieldPath): SchemaType | undefined {
@@ -27,19 +34,27 @@ export function getChildType(type: SchemaType, element: PathElement): SchemaType
 export function valueAtPath(root: Value | undefined, path: FieldPath, rootType: SchemaType): Value | undefined {
   let value = root;
   let type: SchemaType | undefined = rootType;
-  for (const element of path) {
-    if (value === undefined) return undefined;
+  let typedLength = 0;
+  for (let i = 0; i < path.length && value !== undefined; i++) {
+    const element = path[i] as PathElement;
+    // Only a list needs its type, to identify its items. Most paths have none.
+    if (element.kind !== "field")
+      for (; typedLength < i; typedLength++) type = type && getChildType(type, path[typedLength] as PathElement);
     value = getChildValue(value, element, type);
-    type = type && getChildType(type, element);
   }
   return value;
 }
 
 /** The longest prefix of a path that exists in the value. */
 export function findExistingPathPrefix(root: Value, path: FieldPath, type: SchemaType): FieldPath {
-  let prefix = path;
-  while (prefix.length > 0 && valueAtPath(root, prefix, type) === undefined) prefix = prefix.slice(0, -1);
-  return prefix;
+  let value: Value | undefined = root;
+  let valueType: SchemaType | undefined = type;
+  for (const [length, element] of path.entries()) {
+    value = getChildValue(value, element, valueType);
+    if (value === undefined) return path.slice(0, length);
+    valueType = valueType && getChildType(valueType, element);
+  }
+  return path;
 }
 
 /** A field of a map, or an item of a list. */
@@ -82,7 +97,13 @@ export function listItemsWithKey(
 ): readonly Value[] {
   const list = type && resolveSchemaType(type)?.list;
   if (!isList(value) || type === undefined || list === undefined) return [];
-  return getItemsByPathElement(value, list, type).get(getElementId(element))?.items ?? [];
+  if (value.length > maxScannedLength)
+    return getItemsByPathElement(value, list, type).get(getElementId(element))?.items ?? [];
+  const identities = identifyListItems(value, list, type.schema);
+  return value.filter((_, index) => {
+    const itemElement = identities[index]?.element;
+    return itemElement !== undefined && comparePathElements(itemElement, element) === 0;
+  });
 }
 
 /** `serializePathElement` with a cache for list items, each of which is looked up in several versions of its object. */

@@ -94,15 +94,19 @@ export function withOwnMemoizedResults<Key extends object>(key: Key): Key {
 
 /** Caches a function's result per argument. The argument must be immutable; the result is garbage-collected with it. */
 export function memoize<Key extends object, Answer>(compute: (key: Key) => Answer): (key: Key) => Answer {
-  const resultsByKey = new WeakMap<object, Answer>();
+  type Stored = NonNullable<Answer> | null | typeof undefinedResult;
+  const resultsByKey = new WeakMap<object, Stored>();
   return (key) => {
-    const resultsOfKey = (key as { readonly [ownResults]?: Map<object, Answer> })[ownResults];
+    const resultsOfKey = (key as { readonly [ownResults]?: Map<object, Stored> })[ownResults];
     const cached = resultsOfKey === undefined ? resultsByKey.get(key) : resultsOfKey.get(resultsByKey);
-    if (cached !== undefined) return cached;
-    if (resultsOfKey === undefined ? resultsByKey.has(key) : resultsOfKey.has(resultsByKey)) return cached as Answer;
+    if (cached !== undefined) return (cached === undefinedResult ? undefined : cached) as Answer;
     const result = compute(key);
-    if (resultsOfKey === undefined) resultsByKey.set(key, result);
-    else resultsOfKey.set(resultsByKey, result);
+    const stored = result === undefined ? undefinedResult : result;
+    if (resultsOfKey === undefined) resultsByKey.set(key, stored);
+    else resultsOfKey.set(resultsByKey, stored);
     return result;
   };
 }
+
+/** Stands for a cached `undefined`, so that one lookup tells it from a miss. */
+const undefinedResult = Symbol("undefined result");

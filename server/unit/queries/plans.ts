@@ -45,7 +45,8 @@ export async function planUnit(
   const linked: LinkedObject[][] = [];
   const plannedScopes: PlannedScope[] = [];
   let builtFile: OpenFile | undefined;
-  if (uris.length > 1) await countCommonChanges(context, uris);
+  // The same change in several of a unit's files is a sign of admission, so all are analyzed before any is planned.
+  if (uris.length > 1) context.sources.commonChanges.join(await listUpToDateFiles(context, uris));
   const dryRuns = await runDryRuns(context, uris, options);
   for (const uri of uris) {
     const file = await context.getUpToDateFile(uri, true);
@@ -92,14 +93,13 @@ export async function planUnit(
   return placeAndDecide(context, plan, builtFile, { hasAllObjects, assumesHelmEnabled, editedHooks });
 }
 
-/** The same change in several of a unit's files is a sign of admission, so all are analyzed before any is planned. */
-async function countCommonChanges(context: QueryContext, uris: readonly string[]): Promise<void> {
+async function listUpToDateFiles(context: QueryContext, uris: readonly string[]): Promise<readonly OpenFile[]> {
   const files: OpenFile[] = [];
   for (const uri of uris) {
     const file = await context.getUpToDateFile(uri, true);
     if (file !== undefined) files.push(file);
   }
-  context.sources.commonChanges.join(files);
+  return files;
 }
 
 /** One of an open file's units, with its plan. */
@@ -221,9 +221,8 @@ async function runDryRuns(
 ): Promise<ReadonlyMap<string, DryRunReport>> {
   if (onDryRun === undefined) return new Map();
   const { analysis, verifications } = context;
-  const files = await Promise.all(uris.map((uri) => context.getUpToDateFile(uri, true)));
-  const entries = files
-    .flatMap((file) => (file === undefined ? [] : listObjectsOfFile(analysis, file)))
+  const entries = (await listUpToDateFiles(context, uris))
+    .flatMap((file) => listObjectsOfFile(analysis, file))
     .filter((object) => analysis.getSnapshot(object) !== undefined)
     .map(async (object) => [identifyByPosition(object), await verifications.verify(object, onDryRun)] as const);
   return new Map(await Promise.all(entries));

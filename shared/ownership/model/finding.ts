@@ -253,8 +253,12 @@ export function warn(sentence: string): AdviceText {
 /** Joins sentences, warnings and other advice in the given order, and collects their warnings. */
 export function composeAdvice(...parts: readonly (string | AdviceText | undefined)[]): AdviceText {
   const texts = parts.map((part): AdviceText => (typeof part === "object" ? part : { advice: part }));
-  const sentences = texts.flatMap(({ advice }) => advice ?? []);
-  const warnings = texts.flatMap((text) => text.warnings ?? []);
+  const sentences: string[] = [];
+  const warnings: string[] = [];
+  for (const text of texts) {
+    if (text.advice !== undefined) sentences.push(text.advice);
+    if (text.warnings !== undefined) warnings.push(...text.warnings);
+  }
   const guide = texts.find((text) => text.guide !== undefined)?.guide;
   const listOtherParts = (text: AdviceText) =>
     (text.guide === guide ? text.adviceWithoutGuide : undefined) ?? text.advice ?? [];

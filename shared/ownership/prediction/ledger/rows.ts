@@ -193,6 +193,7 @@ function toRow(
   const { path, ordinal, theirs, result } = difference;
   const written = readRowValue(snapshot, getWrittenObject(snapshot.object), difference);
   const mine = isAddedByDeployer(snapshot, path) ? result : difference.mine;
+  const holders = live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, path));
   return {
     path,
     ordinal,
@@ -203,8 +204,8 @@ function toRow(
     isChanged: !isSameStoredValue(snapshot, path, result, theirs),
     isUnmet: !isSameStoredValue(snapshot, path, result, mine),
     conflict,
-    holders: live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, path)),
-    admission: ordinal === 0 ? findAdmissionChange(snapshot, path) : undefined,
+    holders,
+    admission: ordinal === 0 && holders.length === 1 ? findAdmissionChange(snapshot, path) : undefined,
   };
 }
 

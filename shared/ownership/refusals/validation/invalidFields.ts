@@ -82,7 +82,7 @@ const validateResult = memoize((snapshot: Snapshot): readonly InvalidField[] => 
   const root = { path: [], name: "", type };
   const allInvalidFields = [
     ...(live.state === "absent" ? validateObjectName(object) : []),
-    ...walkInvalidFields({ ...root, value: storedObject, live: liveObject }, isCustomKind),
+    ...listInvalidFieldsBelow({ ...root, value: storedObject, live: liveObject }, isCustomKind),
   ];
   const invalidInManifest = allInvalidFields.filter((invalidField) => isCausedByManifest(snapshot, invalidField));
   if (invalidInManifest.length === 0) return [];
@@ -90,12 +90,10 @@ const validateResult = memoize((snapshot: Snapshot): readonly InvalidField[] => 
   const namesInvalidInLive =
     liveObject === undefined
       ? []
-      : [
-          ...walkInvalidFields(
-            { ...root, value: selectTypedPart(snapshot, liveObject).value, live: undefined },
-            isCustomKind,
-          ),
-        ].map(getPathWithoutIndexes);
+      : listInvalidFieldsBelow(
+          { ...root, value: selectTypedPart(snapshot, liveObject).value, live: undefined },
+          isCustomKind,
+        ).map(getPathWithoutIndexes);
   const isAllowed = (invalidField: InvalidField): boolean =>
     namesInvalidInLive.some((name) => getPathWithoutIndexes(invalidField).startsWith(name));
   // Fields of the wrong type were stripped from the object validated here, so do not report them as missing.
@@ -118,7 +116,7 @@ const validateResult = memoize((snapshot: Snapshot): readonly InvalidField[] => 
 export function isValidEdit(snapshot: Snapshot, editedManifest: Value): boolean {
   const { value, type } = selectTypedPart(snapshot, editedManifest);
   const root = { path: [], name: "", type, value, live: selectTypedPart(snapshot, snapshot.object.value).value };
-  return [...walkInvalidFields(root, !isBuiltInKind(snapshot.object))].length === 0;
+  return listInvalidFieldsBelow(root, !isBuiltInKind(snapshot.object)).length === 0;
 }
 
 /**
@@ -132,7 +130,7 @@ export function findInvalidFieldsInUpdate(
 ): readonly InvalidField[] {
   const validate = (object: Value, live: Value | undefined): readonly InvalidField[] => {
     const { value, type } = selectTypedPart(snapshot, object);
-    return [...walkInvalidFields({ path: [], name: "", type, value, live }, !isBuiltInKind(snapshot.object))];
+    return listInvalidFieldsBelow({ path: [], name: "", type, value, live }, !isBuiltInKind(snapshot.object));
   };
   const invalidFields = validate(objectAfter, liveObject);
   if (invalidFields.length === 0) return [];
@@ -221,41 +219,52 @@ function moveErrorToItemInManifest({ object, kind }: Snapshot, invalidField: Inv
   return { ...invalidField, path: problem.other, problem: { ...problem, other: path } };
 }
 
-function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): Generator<InvalidField> {
+function listInvalidFieldsBelow(node: FieldUnderValidation, isCustomKind: boolean): readonly InvalidField[] {
+  const invalidFields: InvalidField[] = [];
+  collectInvalidFields(node, isCustomKind, invalidFields);
+  return invalidFields;
+}
+
+/** This runs several times per keystroke, and a generator for each field would cost as much as the checks. */
+function collectInvalidFields(node: FieldUnderValidation, isCustomKind: boolean, found: InvalidField[]): void {
   const { path, name, type, value, live } = node;
   if (value === live) return;
   const violatedBound = type.type.bounds && findViolatedConstraint(value, type.type.bounds, name);
   // For built-in kinds, the order in which the server lists the allowed values is unknown.
   if (violatedBound !== undefined)
-    yield {
+    found.push({
       path,
       name,
       problem: { kind: "notAllowed", ...violatedBound },
       serverError: isCustomKind ? violatedBound.serverError : "",
-    };
-  if (isList(value)) for (const item of listItemsToValidate(node, value)) yield* walkInvalidFields(item, isCustomKind);
+    });
+  if (isList(value))
+    for (const item of listItemsToValidate(node, value)) collectInvalidFields(item, isCustomKind, found);
   if (!isMap(value)) return;
-  if (!isCustomKind) yield* validateBuiltInStruct(node, value);
+  if (!isCustomKind) appendAll(found, validateBuiltInStruct(node, value));
   for (const [field, serverError] of isCustomKind ? listFieldsRequiredByCrd(type) : listRequiredFields(type)) {
     // If the live object lacks the field too, the field is evidently not required in this case, so it is not reported.
     // In a built-in kind, a value of 0 counts as missing.
     const lacksField = (map: ValueMap): boolean =>
       isCustomKind ? !map.has(field) : isUnset(map.get(field)) || map.get(field) === 0;
     if (lacksField(value) && !(isMap(live) && lacksField(live)))
-      yield createMissingFieldError(node, field, serverError);
+      found.push(createMissingFieldError(node, field, serverError));
   }
   for (const [key, child] of value) {
-    // Skip unchanged fields here rather than in the recursive call, which would allocate a generator for each.
     if (path.length > 0 && isMap(live) && live.get(key) === child) continue;
     const childType = getFieldType(type, key);
     if (childType === undefined || (path.length === 0 && key === "status")) continue;
     if (typeof child !== "object" && childType.type.bounds === undefined) continue;
+    const childNode = createChildField(node, key, child, childType);
     if (key === "openAPIV3Schema" && !isCustomKind && live === undefined && isMap(child))
-      yield* walkNewSchema(createChildField(node, key, child, childType), child);
-    else if (path.length > 0 || key !== "metadata")
-      yield* walkInvalidFields(createChildField(node, key, child, childType), isCustomKind);
-    else if (isMap(child)) yield* validateMetadata(createChildField(node, key, child, childType), child);
+      appendAll(found, validateNewSchema(childNode, child));
+    else if (path.length > 0 || key !== "metadata") collectInvalidFields(childNode, isCustomKind, found);
+    else if (isMap(child)) appendAll(found, validateMetadata(childNode, child));
   }
+}
+
+function appendAll(found: InvalidField[], invalidFields: Iterable<InvalidField>): void {
+  for (const invalidField of invalidFields) found.push(invalidField);
 }
 
 /**
@@ -264,8 +273,8 @@ function* walkInvalidFields(node: FieldUnderValidation, isCustomKind: boolean): 
  */
 const validSchemas = new WeakSet<ValueMap>();
 
-function walkNewSchema(node: FieldUnderValidation, schema: ValueMap): readonly InvalidField[] {
-  const invalidFields = validSchemas.has(schema) ? [] : [...walkInvalidFields(node, false)];
+function validateNewSchema(node: FieldUnderValidation, schema: ValueMap): readonly InvalidField[] {
+  const invalidFields = validSchemas.has(schema) ? [] : listInvalidFieldsBelow(node, false);
   if (invalidFields.length === 0) validSchemas.add(schema);
   return invalidFields;
 }
