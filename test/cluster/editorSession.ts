@@ -4,9 +4,11 @@ import path from "node:path";
 import { onTestFinished } from "vitest";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import { openSession } from "../../server/editor/session/openSession.ts";
+import { buildUnitTree } from "../../server/editor/views/unitTree.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import type { FileFinding, FileFix } from "../../server/unit/types/public.ts";
 import type { StatusBarState } from "../../shared/messages.ts";
+import type { OwnershipTreeNode } from "../../shared/protocol/units.ts";
 
 export interface OpenedFile {
   readonly findings: readonly FileFinding[];
@@ -14,6 +16,7 @@ export interface OpenedFile {
   readonly fixes: readonly FileFix[];
   readonly status: StatusBarState | undefined;
   readonly lensTitles: readonly string[];
+  readonly units: readonly OwnershipTreeNode[];
 }
 
 export async function openInSession(
@@ -38,5 +41,7 @@ export async function openInSession(
   const findings = await session.getDiagnostics(file);
   const fixes = await Promise.all(findings.map(({ range }) => session.fixesAt(file, range)));
   const lensTitles = (await session.getLenses(file)).map(({ title }) => title);
-  return { findings, fixes: fixes.flat(), status: await session.getStatus(file), lensTitles };
+  const plans = await session.getPlans(file);
+  const units = buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] })));
+  return { findings, fixes: fixes.flat(), status: await session.getStatus(file), lensTitles, units };
 }

@@ -129,6 +129,7 @@ describe("a change that the patch hides", () => {
         tooltip: expect.stringContaining("does not arrive"),
       },
       lensTitles: ["Upgrade of queue: no change, 1 patch warning"],
+      units: [{ icon: "warning", description: expect.stringContaining("1 patch warning") }],
     });
     await release.fix("Keep the patch");
     expect(await release.check()).toMatchObject(clean);

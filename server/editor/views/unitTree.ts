@@ -7,6 +7,7 @@ import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import {
   actionLabels,
+  describeReservations,
   formatActionCounts,
   getViewObjectId,
   isUnitFailure,
@@ -42,12 +43,15 @@ function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode
     ...buildUnitFailureNodes(plan),
     ...buildNotCheckedNodes(plan),
   ]);
+  const scope = plans.every(({ isPartial }) => isPartial) ? " (open files only)" : "";
+  const reservations = outcome === "unchanged" ? describeReservations(plans) : "";
   return {
     id: unit.id,
     kind: "unit",
     label: toSanitizedLine(unit.name),
-    description: formatActionCounts(counts) + (plans.every(({ isPartial }) => isPartial) ? " (open files only)" : ""),
-    outcome,
+    description: formatActionCounts(counts) + (reservations && `, ${reservations}`) + scope,
+    // As in the status bar, a reservation takes the tick away.
+    ...(reservations === "" ? { outcome } : { icon: "warning" }),
     target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
     children: sortNodesByUrgency(children),
   };
