@@ -57,6 +57,7 @@ const mayImport: Record<string, readonly string[]> = {
       [...belowOwnership, "shared/intents.ts", "shared/fieldDiff.ts", ...ownershipLayers.slice(0, index)],
     ]),
   ),
+  "shared/deployCommand/": ["shared/util/", "shared/ownership/wording/kubectlCommands.ts"],
   "shared/changeBase.ts": [],
   "shared/inputLimits.ts": [],
   "shared/gitSafety.ts": [],
