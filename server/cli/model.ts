@@ -28,6 +28,8 @@ export interface CliEnvironment {
    * input.
    */
   readonly ask?: ((question: string) => Promise<string | undefined>) | undefined;
+  /** Called for each host from which a download is needed and not allowed. */
+  readonly onHostNeeded?: (host: string) => void;
   readonly now: () => number;
   readonly cluster: (requestTimeoutMs?: number, impersonation?: Impersonation) => Promise<Cluster>;
   readonly version: () => string;

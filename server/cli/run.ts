@@ -16,7 +16,7 @@ export async function runCommandLine(args: readonly string[], environment: CliEn
     );
     return exitCodes.clean;
   }
-  const invocation = parseCommandLine(args, commands);
+  const invocation = parseCommandLine(args, commands, environment);
   // A pipe can be read only once, but the base and a second plan need it too.
   let stdin: Promise<Uint8Array> | undefined;
   switch (invocation.kind) {

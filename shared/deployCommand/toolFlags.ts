@@ -134,3 +134,8 @@ export const flagsByAction: Readonly<Record<DeployCommand["action"], readonly To
   install: helmInstallFlags,
   apply: kubectlApplyFlags,
 };
+
+/** Whether the flag takes a login or chart values. */
+export function mayHoldSecret({ name, isCredential }: ToolFlag): boolean {
+  return isCredential === true || /^set(?:-|$)/.test(name);
+}

@@ -8,7 +8,7 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { verifyFlags } from "../flags/verifyFlags.ts";
-import { planInputs } from "../inputs/planInputs.ts";
+import { findReportPrompt, planWithConsent } from "../inputs/consent.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
 import { locateGuides } from "../reports/guideNote.ts";
 import { printMarkdown } from "../reports/markdown.ts";
@@ -25,12 +25,13 @@ interface CheckCommandOptions extends CheckOptions {
 export const checkCommand: CliCommand<CheckCommandOptions> = {
   name: "check",
   summary: "Report conflicts, removals and other problems before you apply",
-  usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
+  usage: "[flags] (-f PATH | -k FOLDER | --helm CHART | -- DEPLOY_COMMAND)",
+  takesDeployCommand: true,
   examples: {
     "Check a repository against the current context": "-R -f .",
     "Check an overlay that CI applies server-side": "-k overlays/prod --server-side --field-manager ci",
     "Check a pull request without a cluster": "-R -f . --base origin/main",
-    "Check a Helm upgrade": "--helm charts/web --release web --values prod.yaml -n shop",
+    "Check your own Helm or kubectl command, which is never run": "-- helm upgrade web charts/web -f prod.yaml -n shop",
   },
   notes:
     "Exit codes: 0 no errors, 1 an apply will fail or a finding is an error, 2 bad usage or input, 3 no answer or no permission.",
@@ -59,13 +60,19 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
 async function runCheck(options: CheckCommandOptions, environment: CliEnvironment): Promise<number> {
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
-  const diffs: ReportedObjectDiff[] = [];
+  let diffs: ReportedObjectDiff[] = [];
   const notes: string[] = [];
-  const planRun = await planInputs(options, environment, {
-    onNote: (line) => notes.push(line),
-    ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
-    isForReport: true,
-    resolutions: createCheckRequest(output === "json" ? "all" : "needed"),
+  const { run: planRun } = await planWithConsent(options, environment, {
+    ask: findReportPrompt(options, environment),
+    createPlanRequest() {
+      diffs = [];
+      return {
+        onNote: (line) => notes.push(line),
+        ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
+        isForReport: true,
+        resolutions: createCheckRequest(output === "json" ? "all" : "needed"),
+      };
+    },
   });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment);

@@ -5,7 +5,7 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { verifyFlags } from "../flags/verifyFlags.ts";
-import { planInputs } from "../inputs/planInputs.ts";
+import { findReportPrompt, planWithConsent } from "../inputs/consent.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
 import { logFindings, printReport } from "../reports/report.ts";
@@ -14,10 +14,11 @@ import { shouldUseColor } from "../terminal/printable.ts";
 export const diffCommand: CliCommand<CheckOptions> = {
   name: "diff",
   summary: "Show what an apply would change, with read access only",
-  usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
+  usage: "[flags] (-f PATH | -k FOLDER | --helm CHART | -- DEPLOY_COMMAND)",
+  takesDeployCommand: true,
   examples: {
     "Diff an overlay against the current context": "-k overlays/prod",
-    "Diff a Helm upgrade, deletions included": "--helm charts/web --release web --values prod.yaml -n shop",
+    "Diff a Helm upgrade, deletions included": "-- helm upgrade web charts/web -f prod.yaml -n shop",
     "Write a pull request comment": "-R -f . --changed-since origin/main -o markdown",
   },
   notes:
@@ -29,11 +30,17 @@ export const diffCommand: CliCommand<CheckOptions> = {
 
 async function runDiff(options: CheckOptions, environment: CliEnvironment): Promise<number> {
   const isTextOutput = options.output === "text";
-  const diffs: ReportedObjectDiff[] = [];
+  let diffs: ReportedObjectDiff[] = [];
   const textFormat = shouldUseColor(options, environment) ? "color" : "plain";
-  const planRun = await planInputs(options, environment, {
-    ...createDiffPlanRequest(isTextOutput ? textFormat : "blocks", (objectDiff) => diffs.push(objectDiff)),
-    isForReport: true,
+  const { run: planRun } = await planWithConsent(options, environment, {
+    ask: findReportPrompt(options, environment),
+    createPlanRequest() {
+      diffs = [];
+      return {
+        ...createDiffPlanRequest(isTextOutput ? textFormat : "blocks", (objectDiff) => diffs.push(objectDiff)),
+        isForReport: true,
+      };
+    },
   });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment);

@@ -17,6 +17,8 @@ import { colorFlags, createOutputFlags } from "../flags/flagGroups.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { combineFlags, UsageError } from "../flags/flags.ts";
 import { verifyFlags } from "../flags/verifyFlags.ts";
+import { planWithConsent } from "../inputs/consent.ts";
+import { isAddress } from "../inputs/pathArguments.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
@@ -25,7 +27,8 @@ import type { DisputedField, FieldChoice } from "../resolve/choices.ts";
 import { findChosenIntent, identifyField, namesField, namesManager, parseChoice } from "../resolve/choices.ts";
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
 import { describeUnacceptedObjects } from "../resolve/dryRuns.ts";
-import { askForChoices, askForConfirmation, askToReadReleases } from "../resolve/questions.ts";
+import { composeFinalCommand } from "../resolve/finalCommand.ts";
+import { askForChoices } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
 import { listDecisiveReleaseNames } from "../resolve/unreadReleases.ts";
 import {
@@ -36,6 +39,7 @@ import {
   writeIfUnchanged,
 } from "../resolve/writeResult.ts";
 import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.ts";
+import { askForConfirmation } from "../terminal/prompt.ts";
 
 interface ResolveOptions extends CheckOptions {
   readonly choices: readonly FieldChoice[];
@@ -49,9 +53,11 @@ const sharedFlags = combineFlags(resolveInputFlags, createOutputFlags("text", "j
 export const resolveCommand: CliCommand<ResolveOptions> = {
   name: "resolve",
   summary: "Choose what becomes of each contested field, and get the apply through",
-  usage: "(-f PATH | -k FOLDER | --helm CHART) [--yes] [--choose PATH=INTENT] [--write] [flags]",
+  usage: "[--yes] [--choose PATH=INTENT] [--write] [flags] (-f PATH | -k FOLDER | --helm CHART | -- DEPLOY_COMMAND)",
+  takesDeployCommand: true,
   examples: {
     "Answer one question per field": "-k overlays/prod",
+    "End with your own deploy command, changed where needed": "-- kubectl apply --server-side -k overlays/prod",
     "Show the recommended edits as a diff": "-f deploy/ --yes",
     "Also decide two fields, and write": "-f deploy/ --yes --choose image=keep-mine --choose replicas=leave --write",
   },
@@ -81,6 +87,8 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
     const writesFiles = parsedFlags.getBoolean("write");
     if (writesFiles && options.inputs.includes("-"))
       throw new UsageError("--write cannot change stdin: save it to a file first");
+    if (writesFiles && options.inputs.some(isAddress))
+      throw new UsageError("--write cannot change a file at an address: download it first");
     return {
       ...defaultCheckOptions,
       ...options,
@@ -94,34 +102,44 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
   run: runResolve,
 };
 
-async function runResolve(options: ResolveOptions, environment: CliEnvironment): Promise<number> {
-  const { choices, managerChoices, takesRecommendations, output } = options;
-  const ask = output === "text" && !takesRecommendations && !options.inputs.includes("-") ? environment.ask : undefined;
+async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironment): Promise<number> {
+  const { choices, managerChoices, takesRecommendations, output, inputs, deployCommand } = typedOptions;
+  const ask = output === "text" && !takesRecommendations && !inputs.includes("-") ? environment.ask : undefined;
   let answers: ReadonlyMap<string, Intent> = new Map();
   const choose: ResolutionRequest["choose"] = (finding) =>
     findChosenIntent(choices, finding) ??
     answers.get(identifyField(finding)) ??
     managerChoices.findLast((choice) => namesManager(choice, finding))?.intent ??
     (takesRecommendations ? "recommended" : undefined);
-  const renderCaches = createRenderCaches();
+  let renderCaches = createRenderCaches();
   const toRequest = (tries: ResolutionRequest["tries"]): PlanRequest => ({
     isForReport: true,
     renderCaches,
+    // The objects show which of the command's values are public.
+    ...(deployCommand !== undefined && { states: true }),
     resolutions: { tries, choose, verifiesResult: true },
   });
-  // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.
-  const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
-    planInputs(options, { ...environment, stderr: () => undefined }, toRequest(tries));
   const quit = (): number => failWith(environment, "nothing was written: you quit", exitCodes.findings);
 
   const notes: string[] = [];
-  let run = await planInputs(options, environment, { ...toRequest("all"), onNote: (line) => notes.push(line) });
-  if (ask !== undefined && run !== undefined && mayReadReleases(options)) {
-    const releaseNames = listDecisiveReleaseNames(run.plans.filter((plan) => !isAdoptedPlan(plan)));
-    const readRelease = releaseNames.length > 0 && (await askToReadReleases(releaseNames, ask));
-    if (readRelease === undefined) return quit();
-    if (readRelease) return runResolve({ ...options, readRelease }, environment);
-  }
+  const {
+    options,
+    hasQuit,
+    run: firstRun,
+  } = await planWithConsent(typedOptions, environment, {
+    ask,
+    createPlanRequest() {
+      // A rendering that lacked a download or a release must not be used again.
+      renderCaches = createRenderCaches();
+      return { ...toRequest("all"), onNote: (line) => notes.push(line) };
+    },
+    listReleases: (plans) => listDecisiveReleaseNames(plans.filter((plan) => !isAdoptedPlan(plan))),
+  });
+  if (hasQuit) return quit();
+  // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.
+  const planAgain = (tries: ResolutionRequest["tries"]): Promise<PlanRun | undefined> =>
+    planInputs(options, { ...environment, stderr: () => undefined }, toRequest(tries));
+  let run = firstRun;
   for (const note of notes) printLine(environment.stderr, note);
   if (run === undefined) return exitCodes.usage;
   const readExitCode = chooseExitCode(run, options, false);
@@ -165,7 +183,8 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
   }
 
   const resultText = output === "text" ? printCombinedResult(run, result, textOptions) : "";
-  const asksToWrite = ask !== undefined && !options.writesFiles && hasFilesToWrite(result.preview);
+  const asksToWrite =
+    ask !== undefined && !options.writesFiles && !inputs.some(isAddress) && hasFilesToWrite(result.preview);
   if (asksToWrite) environment.stdout(resultText);
   const writes = asksToWrite
     ? await askForConfirmation(composeWriteQuestion(result.preview), ask)
@@ -177,18 +196,16 @@ async function runResolve(options: ResolveOptions, environment: CliEnvironment):
     for (const problem of written.problems) printLine(environment.stderr, `error: ${problem}`);
     return exitCodes.unwritten;
   }
-  if (output === "json") environment.stdout(`${printSafeJson(buildResultJson(run, result, written?.files ?? []))}\n`);
-  else environment.stdout((asksToWrite ? "" : resultText) + printNextSteps(run, result, written));
+  const finalCommand = deployCommand && composeFinalCommand(deployCommand, run.plans, result);
+  if (output === "json") {
+    const json = { ...buildResultJson(run, result, written?.files ?? []), deployCommand: finalCommand };
+    environment.stdout(`${printSafeJson(json)}\n`);
+  } else environment.stdout((asksToWrite ? "" : resultText) + printNextSteps(run, result, written, finalCommand));
   return result.verdict.isResolved ? exitCodes.clean : exitCodes.findings;
 }
 
 function isContestedByAdopter({ plan, finding }: DisputedField): boolean {
   return isCausedByAdoption(plan, finding);
-}
-
-/** Saved live objects have no cluster to ask, and `--released` has given the manifest already. */
-function mayReadReleases({ readRelease, live, released }: CheckOptions): boolean {
-  return !readRelease && live === undefined && released === undefined;
 }
 
 function findChoiceProblem(

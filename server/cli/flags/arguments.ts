@@ -1,5 +1,6 @@
 /** The option types that the flags shared by the CLI commands are parsed into. */
 
+import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import type { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import type { Severity } from "../../../shared/ownership/model/finding.ts";
 import type { Impersonation } from "../../io/cluster/config/impersonation.ts";
@@ -7,7 +8,6 @@ import type { HelmCapabilities } from "../../io/cluster/ports.ts";
 import type { FetchPolicy } from "../../io/remoteSources/public.ts";
 import type { Release, UpgradeFlags } from "../../repository/render/public.ts";
 import type { UnitFilter } from "../../unit/types/public.ts";
-import type { ReleaseOptions } from "./helmFlags.ts";
 
 /** Where live objects and schemas come from. */
 export interface ClusterFlags {
@@ -39,6 +39,10 @@ export interface CheckOptions extends ClusterFlags {
   readonly helmfile?: string;
   /** Which remote charts and bases may be downloaded. If absent, nothing is. */
   readonly fetch?: FetchPolicy;
+  /** Set by `--fetch` with any value. No other host is then asked about. */
+  readonly isFetchDecided?: true;
+  /** The command after `--`, which the other options already reflect. It may hold secret values. */
+  readonly deployCommand?: DeployCommand;
   readonly fieldManager: string | undefined;
   /** The apply method; undefined to infer it per object. */
   readonly applyWith: (typeof applyMethods)[number] | undefined;
@@ -46,6 +50,8 @@ export interface CheckOptions extends ClusterFlags {
   readonly released: string | undefined;
   /** Reads the last release's manifest from Helm's release Secrets. */
   readonly readRelease: boolean;
+  /** Set by `--read-release=false`, which also declines the question. */
+  readonly isReadReleaseOff?: true;
   readonly upgradeFlags?: UpgradeFlags;
   readonly forceConflicts: boolean;
   /** Set by `--force-conflicts=false`, which overrides a default in the kuberc. */
@@ -118,6 +124,11 @@ export interface ChartFlags {
   /** `--set` and similar flags with their values, passed through to Helm. */
   readonly passed: readonly string[];
 }
+
+export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipSchemaValidation"> & {
+  /** The values that `--set-file` sets. Those files are not read. */
+  readonly fileValuePaths: readonly (readonly string[])[];
+};
 
 /** The options of `migrate`. */
 export interface MigrateOptions extends CheckOptions {

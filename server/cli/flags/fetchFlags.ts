@@ -4,7 +4,7 @@ import { createSourceResolver, type FetchPolicy, type RemoteSourceResolver } fro
 import type { CheckOptions } from "./arguments.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
 
-export const fetchFlags: FlagGroup<Pick<CheckOptions, "fetch">> = {
+export const fetchFlags: FlagGroup<Pick<CheckOptions, "fetch" | "isFetchDecided">> = {
   flags: [
     {
       name: "fetch",
@@ -22,7 +22,10 @@ export const fetchFlags: FlagGroup<Pick<CheckOptions, "fetch">> = {
     const hosts = parsedFlags.list("fetch");
     const mirrors = parsedFlags.list("mirror");
     if (hosts.length + mirrors.length === 0) return {};
-    return { fetch: { allowedHosts: parseAllowedHosts(hosts), mirrors: Object.fromEntries(mirrors.map(parseMirror)) } };
+    return {
+      fetch: { allowedHosts: parseAllowedHosts(hosts), mirrors: Object.fromEntries(mirrors.map(parseMirror)) },
+      ...(hosts.length > 0 && { isFetchDecided: true }),
+    };
   },
 };
 
@@ -52,11 +55,13 @@ export function createCliSourceResolver(
   fetchPolicy: FetchPolicy | undefined,
   roots: readonly string[],
   env: NodeJS.ProcessEnv,
+  onHostNeeded?: (host: string) => void,
 ): RemoteSourceResolver {
   const policy = fetchPolicy ?? { allowedHosts: [], mirrors: {} };
   // The advice repeats the hosts that are allowed already, since a redirect needs them too.
   const allowedHosts = policy.allowedHosts === "all" ? [] : policy.allowedHosts;
   const onConsentNeeded = (host: string): NextStep => {
+    onHostNeeded?.(host);
     const hosts = [...allowedHosts, host];
     return { text: `Add --fetch, or --fetch=${hosts.join(",")}`, flag: "fetch", hosts };
   };

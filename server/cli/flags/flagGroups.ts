@@ -1,48 +1,32 @@
 /** The flags that several commands share. */
 
+import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import { applyMethods } from "../../../shared/manifest/pathRules.ts";
-import type { ChartFlags, CheckOptions, ClusterFlags } from "./arguments.ts";
+import type { UpgradeFlags } from "../../repository/render/public.ts";
+import type { CheckOptions, ClusterFlags } from "./arguments.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
-import {
-  hiddenHelmFlags,
-  listPassedDownloadFlags,
-  listRefusableFlags,
-  readPostRendererFolder,
-  readReleaseOptions,
-} from "./helmFlags.ts";
-
-/** The `--set` flags, which are passed to `helm template` unchanged. */
-const helmSetFlags: readonly CliFlag[] = [
-  { name: "set", value: "KEY=VALUE", description: "set a chart value, as in Helm" },
-  { name: "set-string", value: "KEY=VALUE", description: "set a string value" },
-  { name: "set-json", value: "KEY=JSON", description: "set a JSON value" },
-  { name: "set-literal", value: "KEY=VALUE", description: "set a literal string value" },
-];
+import { chartFlags, listRefusableFlags, readChartFlags } from "./helmFlags.ts";
 
 const capabilityFlags: readonly CliFlag[] = [
   { name: "api-versions", short: "a", value: "VERSION", description: "an API version for the chart's .Capabilities" },
   { name: "kube-version", value: "VERSION", description: "the Kubernetes version for the chart's .Capabilities" },
 ];
 
-const chartFlags: readonly CliFlag[] = [
-  {
-    name: "chart-version",
-    value: "VERSION",
-    description: "the version or range of a remote chart (default: the latest)",
-  },
-  { name: "values", value: "FILE", description: "a values file of the chart (repeatable)" },
-  { name: "release", value: "NAME", description: "the release name (default: detected)" },
-  { name: "reset-values", description: "the upgrade uses --reset-values" },
-  { name: "reuse-values", description: "the upgrade uses --reuse-values" },
-  { name: "reset-then-reuse-values", description: "the upgrade uses --reset-then-reuse-values" },
-  ...helmSetFlags,
-  ...hiddenHelmFlags,
-];
-
 /** The flags that select what is applied: files, a kustomization, a chart or a helmfile. */
 export const inputFlags: FlagGroup<
-  Pick<CheckOptions, "inputs" | "recursive" | "kustomize" | "helmfile" | "chart" | "capabilities" | "fetch">
+  Pick<
+    CheckOptions,
+    | "inputs"
+    | "recursive"
+    | "kustomize"
+    | "helmfile"
+    | "chart"
+    | "capabilities"
+    | "fetch"
+    | "isFetchDecided"
+    | "deployCommand"
+  >
 > = {
   flags: [
     {
@@ -98,29 +82,10 @@ export const inputFlags: FlagGroup<
       chart: folder === undefined ? undefined : readChartFlags(folder, parsedFlags),
       ...(helmfile !== undefined && { helmfile }),
       ...fetchFlags.read(parsedFlags),
+      ...(parsedFlags.deploy && { deployCommand: parsedFlags.deploy.command }),
     };
   },
 };
-
-function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
-  const repository = parsedFlags.getString("repo")?.replace(/\/$/, "");
-  const downloadFlags = listPassedDownloadFlags(parsedFlags);
-  return {
-    folder: repository === undefined ? chart : `${repository}/${chart}`,
-    options: readReleaseOptions(parsedFlags),
-    values: parsedFlags.list("values"),
-    postRenderer: readPostRendererFolder(parsedFlags),
-    ...(downloadFlags.length > 0 && { downloadFlags }),
-    release: parsedFlags.getString("release"),
-    passed: helmSetFlags.flatMap(({ name }) => parsedFlags.list(name).map((value) => `--${name}=${value}`)),
-    version: parsedFlags.getString("chart-version"),
-    allowsPrerelease: parsedFlags.getBoolean("devel") || undefined,
-    // As in Helm, `--reset-values` overrides `--reuse-values`, which overrides `--reset-then-reuse-values`.
-    valuesPolicy: (["reset", "reuse", "reset-then-reuse"] as const).find((policy) =>
-      parsedFlags.getBoolean(`${policy}-values`),
-    ),
-  };
-}
 
 /** The flags that select where live objects and schemas come from. */
 export const clusterFlags: FlagGroup<ClusterFlags> = {
@@ -211,7 +176,7 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
 
 /** The flags for the apply method (server-side, client-side or Helm 3) and for Helm upgrades. */
 export const applyMethodFlags: FlagGroup<
-  Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">
+  Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "isReadReleaseOff" | "upgradeFlags">
 > = {
   flags: [
     { name: "server-side", section: "apply", description: "the apply uses --server-side" },
@@ -247,7 +212,9 @@ export const applyMethodFlags: FlagGroup<
     const clientSideMethod = hasRelease || parsedFlags.getString("helm") !== undefined ? "helm3" : "client-side";
     const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
     const passed = parsedFlags.getString("helm") === undefined ? [] : listRefusableFlags(parsedFlags);
+    const requiredRelease = findRequiredRelease(parsedFlags.deploy?.command);
     const upgradeFlags = {
+      ...(requiredRelease !== undefined && { requiredRelease }),
       ...(passed.length > 0 && { passed }),
       ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),
       ...(parsedFlags.getBoolean("create-namespace") && { createNamespace: true }),
@@ -256,10 +223,16 @@ export const applyMethodFlags: FlagGroup<
       applyWith: explicitMethod ?? impliedMethod,
       released: releaseManifestFile,
       readRelease,
+      ...(parsedFlags.getString("read-release") === "false" && { isReadReleaseOff: true }),
       ...(Object.keys(upgradeFlags).length > 0 && { upgradeFlags }),
     };
   },
 };
+
+function findRequiredRelease(command: DeployCommand | undefined): UpgradeFlags["requiredRelease"] {
+  if (command?.action === "install") return "absent";
+  return command?.action === "upgrade" && !command.installsIfAbsent ? "present" : undefined;
+}
 
 const colorModes = ["auto", "always", "never"] as const;
 

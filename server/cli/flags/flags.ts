@@ -1,5 +1,7 @@
 /** How a command declares its flags and reads their values. */
 
+import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
+import type { FlagSyntax } from "../../../shared/deployCommand/flagSyntax.ts";
 import type { CliEnvironment } from "../model.ts";
 
 export type HelpSection = "apply" | "report" | "ci" | "cluster" | "helm" | "download";
@@ -17,16 +19,7 @@ export type CompletionSource =
   | "types"
   | "objects";
 
-export interface CliFlag {
-  /** The long name without dashes. */
-  readonly name: string;
-  readonly short?: string;
-  /** The value's placeholder in the help text. A flag without one is a boolean. */
-  readonly value?: string;
-  /** The value may be omitted, so it is only accepted as `--name=VALUE`. An omitted value reads as "". */
-  readonly isValueOptional?: boolean;
-  /** An optional value may also be the next argument, unless that is a flag. */
-  readonly takesNextArgument?: boolean;
+export interface CliFlag extends FlagSyntax {
   /** Empty for a flag that the help leaves out. */
   readonly description: string;
   /** The heading in the help. A flag without one is listed first, among the common flags. */
@@ -60,11 +53,26 @@ export class UsageError extends Error {}
  */
 export class ParsedFlags {
   readonly positionals: readonly string[];
+  /** Set if a command follows `--`. `ownFlags` are those before it, while these flags also have the command's. */
+  readonly deploy: { readonly command: DeployCommand; readonly ownFlags: ParsedFlags } | undefined;
   readonly #values: ReadonlyMap<string, readonly string[]>;
 
-  constructor(positionals: readonly string[], values: ReadonlyMap<string, readonly string[]>) {
+  constructor(
+    positionals: readonly string[],
+    values: ReadonlyMap<string, readonly string[]>,
+    deploy?: ParsedFlags["deploy"],
+  ) {
     this.positionals = positionals;
+    this.deploy = deploy;
     this.#values = values;
+  }
+
+  /** Adds the values that a deploy command gives to this program's flags. A flag before `--` keeps its own. */
+  withDeployCommand(command: DeployCommand, added: readonly (readonly [name: string, value: string])[]): ParsedFlags {
+    const values = new Map(this.#values);
+    for (const [name, value] of added)
+      if (this.list(name).length === 0) values.set(name, [...(values.get(name) ?? []), value]);
+    return new ParsedFlags(this.positionals, values, { command, ownFlags: this });
   }
 
   list(name: string): readonly string[] {
@@ -117,6 +125,8 @@ export interface CliCommand<Options = unknown> extends FlagGroup<Options> {
    * nothing.
    */
   readonly completion?: CompletionSource;
+  /** Whether a `helm` or `kubectl apply` command may follow `--`, in place of the input flags. */
+  readonly takesDeployCommand?: boolean;
   /** Usage examples: each key describes a task, and its value is the arguments after the command's name. */
   readonly examples: Readonly<Record<string, string>>;
   /** Printed below the flags, for example the exit codes. */

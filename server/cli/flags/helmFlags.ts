@@ -1,133 +1,119 @@
 /**
- * Declares the remaining flags of `helm upgrade`, so that a pipeline can pass the same arguments to this program as to
- * Helm. The help does not list these flags.
+ * Accepts the flags of `helm upgrade` beside `--helm`, so that a pipeline can pass the same arguments to this program as
+ * to Helm. They are declared and read in `shared/deployCommand`.
  */
 
+import type { GivenFlag, HelmFields } from "../../../shared/deployCommand/command.ts";
+import { listFlagsWithEffect, readHelmFields } from "../../../shared/deployCommand/fields.ts";
+import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { findPostRendererFolder } from "../../io/files/public.ts";
-import type { Release } from "../../repository/render/public.ts";
+import type { ChartFlags, ReleaseOptions } from "./arguments.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
-const switches = [
-  "wait-for-jobs",
-  "atomic",
-  "rollback-on-failure",
-  "cleanup-on-fail",
-  "dependency-update",
-  "hide-notes",
-  "hide-secret",
-  "debug",
-  "render-subchart-notes",
-  "disable-openapi-validation",
-  "enable-dns",
-  "recreate-pods",
-  "force",
-  "force-replace",
-  "no-hooks",
-  "skip-crds",
-  "skip-schema-validation",
-  "devel",
-];
-const flagsWithValue = [
-  "timeout",
-  "history-max",
-  "description",
-  "burst-limit",
-  "qps",
-  "repo",
-  "set-file",
-  "post-renderer",
-  "post-renderer-args",
-  "keyring",
-  "repository-cache",
-  "content-cache",
-];
-/** These flags say how Helm reaches a registry or a repository. A download by `--fetch` does not use them. */
-const downloadFlags: readonly Omit<CliFlag, "description">[] = [
-  ...["plain-http", "insecure-skip-tls-verify", "pass-credentials"].map((name) => ({ name })),
-  ...["username", "password", "ca-file", "cert-file", "key-file", "registry-config", "repository-config"].map(
-    toFlagWithValue,
-  ),
-];
-/** These flags override the kubeconfig. Ignoring them could compare the release with another cluster. */
-const connectionFlags: readonly Omit<CliFlag, "description">[] = [
-  { name: "kube-insecure-skip-tls-verify" },
-  ...["kube-apiserver", "kube-token", "kube-ca-file", "kube-tls-server-name"].map(toFlagWithValue),
-];
+/** The flags that this program has under another name than Helm. */
+const ownNamesByHelmName: ReadonlyMap<string, string> = new Map([
+  ["version", "chart-version"],
+  ["colour", "color"],
+  ["kube-context", "context"],
+  ["kube-as-user", "as"],
+  ["kube-as-group", "as-group"],
+]);
 
-function toFlagWithValue(name: string): Omit<CliFlag, "description"> {
-  return { name, value: "VALUE" };
+export function toOwnFlagName(helmName: string): string {
+  return ownNamesByHelmName.get(helmName) ?? helmName;
 }
 
-export const hiddenHelmFlags: readonly CliFlag[] = [
-  ...switches.map((name) => ({ name })),
-  ...flagsWithValue.map(toFlagWithValue),
-  ...downloadFlags,
-  ...connectionFlags,
-  ...["wait", "dry-run"].map((name) => ({ name, value: "MODE", isValueOptional: true })),
-  { name: "install", short: "i" },
-  { name: "labels", short: "l", value: "LABELS" },
-].map((flag) => ({ ...flag, description: "" }));
+/** The flags of a chart that the help lists, by Helm's name. */
+const helpByHelmName: Readonly<Record<string, Pick<CliFlag, "value" | "description">>> = {
+  version: { value: "VERSION", description: "the version or range of a remote chart (default: the latest)" },
+  values: { value: "FILE", description: "a values file of the chart (repeatable)" },
+  "reset-values": { description: "the upgrade uses --reset-values" },
+  "reuse-values": { description: "the upgrade uses --reuse-values" },
+  "reset-then-reuse-values": { description: "the upgrade uses --reset-then-reuse-values" },
+  set: { value: "KEY=VALUE", description: "set a chart value, as in Helm" },
+  "set-string": { value: "KEY=VALUE", description: "set a string value" },
+  "set-json": { value: "KEY=JSON", description: "set a JSON value" },
+  "set-literal": { value: "KEY=VALUE", description: "set a literal string value" },
+};
 
-const ownSpellings: ReadonlyMap<string, string> = new Map([
-  ["-f", "--values"],
-  ["--version", "--chart-version"],
-  ["--colour", "--color"],
-  ["--kube-context", "--context"],
-  ["--kube-as-user", "--as"],
-  ["--kube-as-group", "--as-group"],
-]);
+/** These have a meaning without a chart too, and so belong to other groups of flags. */
+const generalFlagNames: readonly string[] = [
+  ...["namespace", "kubeconfig", "context", "as", "as-group"],
+  ...["server-side", "force-conflicts", "take-ownership", "create-namespace"],
+  ...["output", "color", "verify"],
+];
+
+/** The flags that need a chart. The help leaves out those without a description. */
+export const chartFlags: readonly CliFlag[] = [
+  ...Object.entries(helpByHelmName).map(([name, help]) => ({ name: toOwnFlagName(name), ...help })),
+  { name: "release", value: "NAME", description: "the release name (default: detected)" },
+  ...flagsByAction.upgrade
+    .filter(({ name }) => !(name in helpByHelmName) && !generalFlagNames.includes(toOwnFlagName(name)))
+    .map((flag) => ({ ...flag, description: "" })),
+];
 
 /** If `--helm` is given, rewrites Helm's spellings of flags to this program's, such as `-f` to `--values`. */
 export function translateHelmSpellings(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => /^--helm(?:=|$)/.test(arg))) return args;
+  const respell = (spelling: string): string =>
+    spelling === "-f" ? "--values" : spelling.startsWith("--") ? `--${toOwnFlagName(spelling.slice(2))}` : spelling;
   // Helm's --server-side takes a value, which may be the next argument.
   const isMode = (index: number): boolean =>
     args[index - 1] === "--server-side" && /^(?:auto|true|false)$/.test(args[index] ?? "");
   return args
     .flatMap((arg, index) => (isMode(index) ? [] : isMode(index + 1) ? `${arg}=${args[index + 1]}` : arg))
-    .flatMap((arg) =>
-      arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, (name) => ownSpellings.get(name) ?? name),
-    );
+    .flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, respell)));
 }
 
-export type ReleaseOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipSchemaValidation"> & {
-  /** The values that `--set-file` sets. Those files are not read. */
-  readonly fileValuePaths: readonly (readonly string[])[];
-};
-
-/** Returns the folder of the post-renderer, which must be one that `resolve` writes. */
-export function readPostRendererFolder(parsedFlags: ParsedFlags): string | undefined {
-  const program = parsedFlags.getString("post-renderer");
-  if (program === undefined) return undefined;
-  const folder = findPostRendererFolder(program, parsedFlags.list("post-renderer-args"));
-  if (folder === undefined)
-    throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
-  return folder;
-}
-
-export function readReleaseOptions(parsedFlags: ParsedFlags): ReleaseOptions {
-  const [connectionFlag] = listPassedFlags(parsedFlags, connectionFlags);
-  if (connectionFlag !== undefined && ["base", "live"].every((name) => parsedFlags.getString(name) === undefined))
-    throw new UsageError(
-      `${connectionFlag} is not used here: put it into a kubeconfig, and pass --kubeconfig or --context`,
-    );
+export function readChartFlags(chart: string, parsedFlags: ParsedFlags): ChartFlags {
+  const flags = flagsByAction.upgrade.flatMap((flag): readonly GivenFlag[] =>
+    parsedFlags.list(toOwnFlagName(flag.name)).map((text) => ({ flag, value: { text } })),
+  );
+  requireKubeconfigCluster(listFlagsWithEffect(flags, "connection"), parsedFlags);
+  const fields = readHelmFields(flags);
+  const downloadFlags = listFlagsWithEffect(flags, "download");
   return {
-    ...(parsedFlags.getBoolean("skip-crds") && { skipsCrds: true }),
-    ...(parsedFlags.getBoolean("no-hooks") && { skipsHooksOn: ["install", "upgrade"] }),
-    ...(parsedFlags.getBoolean("skip-schema-validation") && { skipSchemaValidation: true }),
-    fileValuePaths: parsedFlags
-      .list("set-file")
-      .flatMap((list) => list.split(","))
+    folder: fields.repo === undefined ? chart : `${fields.repo.text.replace(/\/$/, "")}/${chart}`,
+    options: toReleaseOptions(fields),
+    // A comma may be part of a file's name, which only the disk can tell.
+    values: parsedFlags.list("values"),
+    postRenderer: findOwnPostRenderer(fields),
+    ...(downloadFlags.length > 0 && { downloadFlags }),
+    release: parsedFlags.getString("release"),
+    passed: fields.setValues.flatMap(({ flag, assignments }) =>
+      flag === "set-file" ? [] : `--${flag}=${assignments.text}`,
+    ),
+    version: fields.version?.text,
+    allowsPrerelease: fields.allowsPrerelease || undefined,
+    valuesPolicy: fields.valuesPolicy,
+  };
+}
+
+/** Refuses the flags that override the kubeconfig, since ignoring them could compare with another cluster. */
+export function requireKubeconfigCluster([flag]: readonly string[], parsedFlags: ParsedFlags): void {
+  if (flag !== undefined && ["base", "live"].every((name) => parsedFlags.getString(name) === undefined))
+    throw new UsageError(`${flag} is not used here: put it into a kubeconfig, and pass --kubeconfig or --context`);
+}
+
+function toReleaseOptions({ skipsCrds, skipsHooks, skipsSchemaValidation, setValues }: HelmFields): ReleaseOptions {
+  return {
+    ...(skipsCrds && { skipsCrds }),
+    ...(skipsHooks && { skipsHooksOn: ["install", "upgrade"] }),
+    ...(skipsSchemaValidation && { skipSchemaValidation: true }),
+    fileValuePaths: setValues
+      .flatMap(({ flag, assignments }) => (flag === "set-file" ? assignments.text.split(",") : []))
       .map((entry) => (entry.split(/[=[]/, 1)[0] ?? "").split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))),
   };
 }
 
-function listPassedFlags(parsedFlags: ParsedFlags, flags: readonly Pick<CliFlag, "name">[]): readonly string[] {
-  return flags.filter(({ name }) => parsedFlags.list(name).length > 0).map(({ name }) => `--${name}`);
-}
-
-export function listPassedDownloadFlags(parsedFlags: ParsedFlags): readonly string[] {
-  return listPassedFlags(parsedFlags, downloadFlags);
+/** Returns the folder of the post-renderer, which must be one that `resolve` writes. */
+function findOwnPostRenderer({ postRenderer }: HelmFields): string | undefined {
+  if (postRenderer === undefined) return undefined;
+  const args = postRenderer.args.map(({ text }) => text);
+  const folder = findPostRendererFolder(postRenderer.program.text, args);
+  if (folder === undefined)
+    throw new UsageError("a post-renderer is not run here: pipe the output of helm template into check -f -");
+  return folder;
 }
 
 /** Lists the passed flags that Helm may refuse, depending on its version or on the other flags. */

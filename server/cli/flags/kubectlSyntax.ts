@@ -1,12 +1,15 @@
 /** Reads the spellings that kubectl accepts: `-o=json`, `--flag=false`, and flags before the command. */
-import { parseArgs } from "node:util";
+import {
+  type ArgumentToken,
+  type FlagToken,
+  splitArguments,
+  toWords,
+} from "../../../shared/deployCommand/flagSyntax.ts";
 import { type CliFlag, ParsedFlags, requireChoice, UsageError } from "./flags.ts";
-
-type Token = NonNullable<ReturnType<typeof parseArgs>["tokens"]>[number];
 
 /** The arguments that are neither flags nor their values. The first one names the command. */
 export function findPositionals(args: readonly string[], flags: readonly CliFlag[]): readonly string[] {
-  return tokenize(args, flags).flatMap((token) => (token.kind === "positional" ? [token.value] : []));
+  return tokenize(args, flags).flatMap((token) => (token.kind === "positional" ? [token.word.text] : []));
 }
 
 /** Whether `spelling`, with its dashes, is the flag's long or short name. */
@@ -21,10 +24,9 @@ export function parseFlags(
   describeUnknown: (flag: string) => string,
 ): ParsedFlags {
   const valuesByFlag = new Map<string, string[]>(flags.map(({ name }) => [name, []]));
-  for (const token of tokenize(args, flags).filter((one) => one.kind === "option")) {
-    const flag = flags.find(({ name }) => name === token.name);
-    if (flag === undefined) throw new UsageError(describeUnknown(token.rawName));
-    valuesByFlag.get(flag.name)?.push(readFlagValue(token, flag));
+  for (const token of tokenize(args, flags).filter((one) => one.kind === "flag")) {
+    if (token.flag === undefined) throw new UsageError(describeUnknown(token.spelling));
+    valuesByFlag.get(token.flag.name)?.push(readFlagValue(token, token.flag));
   }
   return new ParsedFlags(findPositionals(args, flags).slice(1), valuesByFlag);
 }
@@ -47,50 +49,23 @@ export function classifyLastArgument(args: readonly string[], flags: readonly Cl
   const word = args.at(-1) ?? "";
   const tokens = tokenize(args, flags);
   const token = tokens.at(-1);
-  const isAfterTerminator = tokens.slice(0, -1).some(({ kind }) => kind === "option-terminator");
+  const isAfterTerminator = tokens.slice(0, -1).some(({ kind }) => kind === "terminator");
   if (isAfterTerminator || (token?.kind === "positional" && word !== "-")) return { is: "positional" };
-  if (token?.kind !== "option") return { is: "flagName" };
-  const flag = flags.find(({ name }) => name === token.name);
-  if (!word.startsWith("-") || token.inlineValue === false)
-    return { is: "flagValue", flag, prefix: word, isInline: false };
+  if (token?.kind !== "flag") return { is: "flagName" };
+  const { flag, start, end } = token;
+  if (end - start > 1) return { is: "flagValue", flag, prefix: word, isInline: false };
   return word.includes("=")
     ? { is: "flagValue", flag, prefix: word.slice(word.indexOf("=") + 1), isInline: true }
     : { is: "flagName" };
 }
 
-function readFlagValue({ rawName, value, inlineValue }: Extract<Token, { kind: "option" }>, flag: CliFlag): string {
-  if (flag.value === undefined) return requireChoice(rawName, value ?? "true", ["true", "false"]);
+function readFlagValue({ spelling, value }: FlagToken<CliFlag>, flag: CliFlag): string {
+  if (flag.value === undefined) return requireChoice(spelling, value?.text ?? "true", ["true", "false"]);
   if (flag.isValueOptional && value === undefined) return "";
-  const text = inlineValue && !rawName.startsWith("--") ? value.replace(/^=/, "") : value;
-  if (text === undefined || text === "") throw new UsageError(`flag needs an argument: ${rawName}`);
-  return text;
+  if (value === undefined || value.text === "") throw new UsageError(`flag needs an argument: ${spelling}`);
+  return value.text;
 }
 
-function tokenize(args: readonly string[], flags: readonly CliFlag[]): readonly Token[] {
-  const options = Object.fromEntries(
-    flags.map(({ name, short, value, isValueOptional }) => [
-      name,
-      {
-        type: value === undefined || isValueOptional ? "boolean" : "string",
-        ...(short !== undefined && { short }),
-      } as const,
-    ]),
-  );
-  return parseArgs({
-    args: attachOptionalValues(args, flags),
-    options,
-    allowPositionals: true,
-    strict: false,
-    tokens: true,
-  }).tokens;
-}
-
-/** Rewrites `--name VALUE` to `--name=VALUE` for the flags with `takesNextArgument`. */
-function attachOptionalValues(args: readonly string[], flags: readonly CliFlag[]): string[] {
-  const names = flags.filter(({ takesNextArgument }) => takesNextArgument).map(({ name }) => `--${name}`);
-  const isValueAt = (index: number): boolean =>
-    names.includes(args[index - 1] ?? "") && args[index]?.startsWith("-") === false;
-  return args.flatMap((argument, index) =>
-    isValueAt(index) ? [] : isValueAt(index + 1) ? `${argument}=${args[index + 1]}` : argument,
-  );
+function tokenize(args: readonly string[], flags: readonly CliFlag[]): readonly ArgumentToken<CliFlag>[] {
+  return splitArguments(toWords(args), flags);
 }

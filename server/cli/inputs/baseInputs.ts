@@ -20,7 +20,7 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
 import { describeUnreadable } from "./inputs.ts";
 import { findMergeTarget } from "./mergeCommit.ts";
-import { expandArguments, splitAtCommas } from "./pathArguments.ts";
+import { expandArguments, isAddress, splitAtCommas } from "./pathArguments.ts";
 import { readCheckInputs } from "./subject.ts";
 
 interface OpenBase extends BaseOfChange {
@@ -72,7 +72,8 @@ export async function openBase(
   }
 
   const { cwd } = environment;
-  const toBasePath = (name: string): string => (name === "-" ? name : toMountPath(revision, path.resolve(cwd, name)));
+  const toBasePath = (name: string): string =>
+    name === "-" || isAddress(name) ? name : toMountPath(revision, path.resolve(cwd, name));
   const toBasePaths = (names: readonly string[]): readonly string[] =>
     names.flatMap((name) => splitAtCommas(name, cwd)).map(toBasePath);
   const { inputs, kustomize, helmfile, chart } = options;
@@ -130,7 +131,7 @@ export async function openBase(
  * the base's Helm release.
  */
 function listExistingValues(files: readonly string[]): readonly string[] {
-  return files.filter((file) => file === "-" || pathExistsSync(file));
+  return files.filter((file) => file === "-" || isAddress(file) || pathExistsSync(file));
 }
 
 export function describeSimulation(ref: string): string {

@@ -20,6 +20,7 @@ import type { InputFileText, OwnershipService, Plan } from "../../unit/types/pub
 import type { ChartFlags, CheckOptions } from "../flags/arguments.ts";
 import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { readInputs } from "./inputs.ts";
+import { createAddressReader } from "./remoteFiles.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export async function resolveReleaseFromFlags(
@@ -28,10 +29,17 @@ export async function resolveReleaseFromFlags(
   environment: CliEnvironment,
 ): Promise<CheckInputs> {
   const { cwd } = environment;
-  const { inputs, ...failures } = await readInputs(flags.values, environment);
+  const isCommand = options.deployCommand !== undefined;
+  // A file is read once, and in Helm its last mention decides which values it overrides.
+  const valuesNames = flags.values.filter((name, index) => flags.values.lastIndexOf(name) === index);
+  const { inputs, ...failures } = await readInputs(valuesNames, {
+    ...environment,
+    readAddress: createAddressReader(options, environment),
+  });
   if (failures.problems.length > 0) return { inputs: [], ...failures };
   const chart = resolveChart(flags, inputs, cwd);
-  if (chart.remote === undefined && flags.version !== undefined)
+  // Helm itself ignores the version of a local chart.
+  if (chart.remote === undefined && flags.version !== undefined && !isCommand)
     return {
       inputs: [],
       problems: [`--chart-version is for a chart in a repository, and ${flags.folder} is a local one`],
@@ -52,7 +60,8 @@ export async function resolveReleaseFromFlags(
   const configuredRelease = chooseConfiguredRelease(matchingReleases, valuesFiles, options);
   // Use a configured release's own namespace, so that its unit ID stays the same. The namespace for rendering is
   // resolved later, where the flag takes precedence.
-  const namespace = configuredRelease === undefined ? options.namespace : configuredRelease.rules.namespace;
+  const namespace =
+    configuredRelease === undefined || isCommand ? options.namespace : configuredRelease.rules.namespace;
   const name = flags.release ?? configuredRelease?.name;
   const { fileValuePaths: paths, ...releaseOptions } = flags.options;
   const fileValues =
@@ -62,7 +71,7 @@ export async function resolveReleaseFromFlags(
     ...releaseOptions,
     name: name ?? chart.name,
     namespace,
-    values: [...(valuesFiles.length > 0 ? valuesFiles : (configuredRelease?.values ?? [])), ...fileValues],
+    values: [...(valuesFiles.length > 0 || isCommand ? valuesFiles : (configuredRelease?.values ?? [])), ...fileValues],
     flags: flags.passed,
     postRenderer: flags.postRenderer === undefined ? null : path.resolve(cwd, flags.postRenderer),
     workingFolder: cwd,

@@ -25,7 +25,7 @@ import {
   statPath,
 } from "../../io/files/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
-import { expandArguments } from "./pathArguments.ts";
+import { expandArguments, isAddress } from "./pathArguments.ts";
 
 export interface InputReadResult {
   readonly inputs: readonly InputFileText[];
@@ -63,6 +63,8 @@ export interface InputReadOptions {
    * makes a folder's listing include Jsonnet files.
    */
   readonly onVendorFolder?: (name: string) => void;
+  /** Set for the flags that also take an `https://` address. */
+  readonly readAddress?: (url: string) => Promise<InputFileText | UnreadableInput>;
   readonly stdin: () => Promise<Uint8Array>;
 }
 
@@ -83,6 +85,10 @@ export async function readInputs(
   const seenPaths = new Set<string | undefined>();
   const skippedFolders: string[] = [];
   for (const name of await expandArguments(pathArguments, readOptions.cwd)) {
+    if (readOptions.readAddress !== undefined && isAddress(name)) {
+      listedFiles.push(await readOptions.readAddress(name));
+      continue;
+    }
     for (const listedFile of await listInputFiles(name, readOptions, (folder) => skippedFolders.push(folder))) {
       if (!("reason" in listedFile)) {
         if (seenPaths.has(listedFile.path)) continue;

@@ -1,6 +1,7 @@
 /** Turns the input flags into plans. Every command that takes `-f`, `-k` or `--helm` starts here. */
 
 import path from "node:path";
+import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
@@ -23,6 +24,7 @@ import { createProgressLine } from "../terminal/progress.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
+import { createKubercGapAdder } from "./kubercGaps.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { describeSkippedDocuments, describeSyntaxErrors, parseLiveFiles } from "./savedContents.ts";
 import {
@@ -33,7 +35,7 @@ import {
 } from "./savedInputs.ts";
 import { readCheckInputs } from "./subject.ts";
 import { respellTypedPaths } from "./typedPaths.ts";
-import { findRepositoryRoots, toWorkspaceOptions } from "./workspaceOptions.ts";
+import { findRepositoryRoots, listReleaseRoots, toWorkspaceOptions } from "./workspaceOptions.ts";
 
 export interface PlanRequest extends PlanOptions {
   /** If true, all objects of an apply unit are planned even if the inputs name only one of its manifests. */
@@ -49,6 +51,8 @@ export interface PlanRequest extends PlanOptions {
    * Receives each note that is produced when planning finishes. If absent, the notes are printed to stderr immediately.
    */
   readonly onNote?: (line: string) => void;
+  /** Receives each error about an input. If absent, the errors are printed to stderr immediately. */
+  readonly onError?: (line: string) => void;
   /**
    * Called with each plan as it arrives. The returned plan is stored instead, so that large parts can be dropped early.
    */
@@ -130,24 +134,24 @@ async function planWithSavedLiveFiles(
   const releaseManifests = await readInputs(options.released === undefined ? [] : [options.released], readOptions);
   const fatalProblems = [...savedLiveFiles.problems, ...crds.problems, ...releaseManifests.problems];
   const printErrors = (problems: readonly string[]): undefined => {
-    for (const problem of problems) printNote(`error: ${problem}`);
+    for (const problem of problems) (request.onError ?? printNote)(`error: ${problem}`);
   };
-  const { downloadFlags } = options.chart ?? {};
-  if (downloadFlags !== undefined && options.fetch !== undefined)
-    printNote(
-      `warning: --fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`,
-    );
+  for (const warning of listFlagWarnings(options)) (request.onNote ?? printNote)(`warning: ${warning}`);
   const { unit } = subject;
   const candidateInputs = subject.inputs.filter(({ text }) => subject.inputs.length === 1 || !isSavedCluster(text));
   if (fatalProblems.length > 0 || (candidateInputs.length === 0 && unit === undefined))
     return printErrors([...subject.problems, ...fatalProblems]);
 
   const inputRoots = findRepositoryRoots(
-    unit ? [path.resolve(cwd, unit.declaredAt.file)] : candidateInputs.map((input) => input.path ?? subject.anchor),
+    unit && unit.source.kind !== "files"
+      ? [path.resolve(cwd, unit.declaredAt.file)]
+      : candidateInputs.map((input) => input.path ?? subject.anchor),
     cwd,
   );
   const repositoryRoots =
-    (options.base ?? options.changedSince) === undefined ? inputRoots : await mergeSubmoduleRoots(inputRoots, cwd);
+    (options.base ?? options.changedSince) === undefined
+      ? [...new Set([...inputRoots, ...listReleaseRoots(options, candidateInputs, inputRoots, cwd)])]
+      : await mergeSubmoduleRoots(inputRoots, cwd);
   const base = await openBase(options, repositoryRoots, environment);
   if (base !== undefined && "problem" in base) return printErrors([...subject.problems, base.problem]);
   const { inputs, refused, ...screened } = await screenInputs(candidateInputs);
@@ -188,7 +192,9 @@ async function planWithSavedLiveFiles(
   const isLargeRun =
     inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
   if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
-  const applyScope = (plan: Plan): Plan => (request.isForReport ? service.applyScope(plan, options.outOfScope) : plan);
+  const addKubercGap = createKubercGapAdder(options, { ...process.env, ...environment.variables });
+  const applyScope = (plan: Plan): Plan =>
+    request.isForReport ? service.applyScope(addKubercGap(plan), options.outOfScope) : plan;
   const plans: Plan[] = [];
   const unaffectedPlans: Plan[] = [];
   const plansOfOldFindings: Plan[] = [];
@@ -224,7 +230,9 @@ async function planWithSavedLiveFiles(
         plan.unit.id === unit?.id && (options.chart !== undefined || subject.needsRenderToValidate === true);
       const unreadableReason = isRequestedUnit ? explainUnrenderable(applyScope(plan)) : undefined;
       if (unreadableReason !== undefined) {
-        printNote(`error: ${describeUnreadable(options.chart?.folder ?? options.kustomize ?? "", unreadableReason)}`);
+        printErrors([
+          describeUnreadable(hideLogin(options.chart?.folder ?? options.kustomize ?? ""), unreadableReason),
+        ]);
         if (!request.isForReport) return undefined;
         return {
           plans: [plan],
@@ -311,6 +319,19 @@ async function planWithSavedLiveFiles(
   ])
     (request.onNote ?? printNote)(line);
   return planRun;
+}
+
+/** Words the flags that are accepted, and not followed. */
+function listFlagWarnings({ chart, fetch, deployCommand }: CheckOptions): readonly string[] {
+  const { downloadFlags } = chart ?? {};
+  const lenientWarnings = (deployCommand?.lenientFlags ?? []).map(
+    (flag) => `${flag} is not followed, so an unknown field may be reported that your command lets through`,
+  );
+  if (downloadFlags === undefined || fetch === undefined) return lenientWarnings;
+  return [
+    ...lenientWarnings,
+    `--fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`,
+  ];
 }
 
 /**

@@ -1,14 +1,17 @@
 /** What a command line names for checking: the files of `-f`, the kustomization of `-k`, or the release of `--helm`. */
 
 import path from "node:path";
+import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { createKustomizationUnit, listKustomizationFiles } from "../../repository/catalog/public.ts";
-import { hasKustomization, helmfileDiscovery } from "../../repository/deployers/public.ts";
+import { createPlainFilesUnit, hasKustomization, helmfileDiscovery } from "../../repository/deployers/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
 import { type InputReadOptions, readInputs, reportUnreadable } from "./inputs.ts";
+import { isAddress } from "./pathArguments.ts";
+import { createAddressReader } from "./remoteFiles.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export async function readCheckInputs(options: CheckOptions, environment: CliEnvironment): Promise<CheckInputs> {
@@ -17,9 +20,12 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
   const readOptions = { ...environment, recursive };
   if (options.helmfile !== undefined) return readHelmfile(options.helmfile, readOptions);
   if (kustomize !== undefined) return readKustomization(kustomize, readOptions);
+  const readAddress = createAddressReader(options, environment);
+  if (options.deployCommand !== undefined) return readAppliedFiles(inputs, { ...readOptions, readAddress });
   const vendorFolders: string[] = [];
   const result = await readInputs(inputs, {
     ...readOptions,
+    readAddress,
     onVendorFolder: (name) => vendorFolders.push(`${name}${path.sep}`),
   });
   if (vendorFolders.length > 0)
@@ -27,7 +33,29 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
   return result;
 }
 
+/** `kubectl apply -f` sends each file as it is, whichever overlay or deployer also uses it, and skips none. */
+async function readAppliedFiles(names: readonly string[], readOptions: InputReadOptions): Promise<CheckInputs> {
+  const { inputs, ...failures } = await readInputs(names, readOptions);
+  if (inputs.length === 0) return { inputs, ...failures };
+  const files = inputs.map(({ name, path: file = name }) => file);
+  return {
+    ...failures,
+    inputs: inputs.map((input) => ({ ...input, isNamed: true })),
+    unit: createPlainFilesUnit(
+      files,
+      findRepositoryRoots(
+        inputs.map((input) => input.path),
+        readOptions.cwd,
+      ),
+    ),
+  };
+}
+
 async function readKustomization(name: string, readOptions: InputReadOptions): Promise<CheckInputs> {
+  if (isAddress(name)) {
+    const reason = "-k takes a folder here. List the address under resources in a kustomization.yaml, and check that";
+    return { inputs: [], ...reportUnreadable([{ name: hideLogin(name), reason }]) };
+  }
   const folder = path.resolve(readOptions.cwd, name);
   const [root = folder] = findRepositoryRoots([path.join(folder, "kustomization.yaml")], readOptions.cwd);
   const fileListing = await listKustomizationFiles(folder, root);

@@ -12,6 +12,7 @@ import {
   toolPathEnvVariables,
   type WorkspaceFilesOptions,
 } from "../../io/files/public.ts";
+import type { InputFileText } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { createCliSourceResolver } from "../flags/fetchFlags.ts";
 import type { CliEnvironment } from "../model.ts";
@@ -23,7 +24,7 @@ import type { CliEnvironment } from "../model.ts";
 export function toWorkspaceOptions(
   options: Omit<CheckOptions, "inputs">,
   filesOptions: WorkspaceFilesOptions,
-  environment: Pick<CliEnvironment, "cluster" | "now" | "variables">,
+  environment: Pick<CliEnvironment, "cluster" | "now" | "variables" | "onHostNeeded">,
 ): WorkspaceOptions {
   const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
@@ -48,6 +49,7 @@ export function toWorkspaceOptions(
       "owners.inline": "off",
     },
     flags: true,
+    isApplyGiven: options.deployCommand !== undefined,
     readKubectlDefaults: () => readKubectlDefaults(env),
     upgradeFlags: options.upgradeFlags,
     capabilities: options.capabilities,
@@ -56,7 +58,12 @@ export function toWorkspaceOptions(
     disk: filesOptions,
     catalog: {
       env,
-      sources: createCliSourceResolver(options.fetch, filesOptions.repositoryRoots ?? filesOptions.roots, env),
+      sources: createCliSourceResolver(
+        options.fetch,
+        filesOptions.repositoryRoots ?? filesOptions.roots,
+        env,
+        environment.onHostNeeded,
+      ),
     },
     ...(options.live === undefined ? { cluster: loadCluster } : {}),
     now: environment.now,
@@ -85,4 +92,25 @@ export function findRepositoryRoots(files: readonly (string | undefined)[], cwd:
   const folders = new Set(files.flatMap((file) => (file === undefined ? [] : [path.dirname(file)])));
   const findRoot = createRepositoryRootFinder();
   return [...new Set([...folders].map((folder) => findRoot(folder) ?? (isWithin(folder, cwd) ? cwd : folder)))];
+}
+
+/**
+ * Lists the repositories of a release's values files and post-renderer. They may differ from the chart's, as when that
+ * was pulled into a temporary folder.
+ */
+export function listReleaseRoots(
+  { chart }: CheckOptions,
+  valuesFiles: readonly InputFileText[],
+  chartRoots: readonly string[],
+  cwd: string,
+): readonly string[] {
+  if (chart === undefined) return [];
+  const findRoot = createRepositoryRootFinder();
+  const isElsewhere = (target: string): boolean => !chartRoots.some((root) => isWithin(target, root));
+  const valuesFolders = valuesFiles.flatMap(({ path: file }) => (file === undefined ? [] : path.dirname(file)));
+  const postRendererFolders = chart.postRenderer === undefined ? [] : [path.resolve(cwd, chart.postRenderer)];
+  return [
+    ...valuesFolders.filter(isElsewhere).flatMap((folder) => findRoot(folder) ?? []),
+    ...postRendererFolders.filter(isElsewhere).map((folder) => findRoot(folder) ?? folder),
+  ];
 }

@@ -1,7 +1,7 @@
 /** Asks on a terminal: one question per field, or per group of fields that are valid only together. */
 
 import type { Intent } from "../../../shared/intents.ts";
-import { formatList, pluralize } from "../../../shared/util/text.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import type { CliEnvironment } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, type FieldGroup, groupCoupledFields, identifyField } from "./choices.ts";
@@ -98,23 +98,4 @@ async function askUntilValid(
     if (resolution !== undefined) return { intent: resolution.intent, coversManager };
     correction = answer === "" ? "No choice is recommended, so type one.\n" : "That is not one of the choices.\n";
   }
-}
-
-/** Enter means no. A typo is asked again, since a no discards all answers. Undefined at the end of the input. */
-export async function askForConfirmation(question: string, ask: Ask): Promise<boolean | undefined> {
-  for (let correction = ""; ; correction = "Type y or n.\n") {
-    const answer = (await ask(`${correction}${question} [y/N]: `))?.trim().toLowerCase();
-    if (answer === undefined) return undefined;
-    if (["y", "yes"].includes(answer)) return true;
-    if (["", "n", "no"].includes(answer)) return false;
-  }
-}
-
-/** Reading a release means reading a Secret, so it needs consent. Undefined if the user quits. */
-export function askToReadReleases(names: readonly string[], ask: Ask): Promise<boolean | undefined> {
-  const releases = `${pluralize(names.length, "release", "releases")} ${sanitizeLine(formatList(names))}`;
-  return askForConfirmation(
-    `The choices depend on what Helm last applied. Read the Secret of ${releases}, as --read-release does?`,
-    ask,
-  );
 }

@@ -1,5 +1,6 @@
 /** The numbered steps with which a failing `check` ends. */
 
+import { mayHoldSecret } from "../../../shared/deployCommand/toolFlags.ts";
 import { listStepsBeforeCommands } from "../../../shared/ownership/model/finding.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList, pluralize } from "../../../shared/util/text.ts";
@@ -158,17 +159,20 @@ const repeatableFlags: readonly string[] = [
 ];
 
 /** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */
-export function composeResolveCommand(parsedFlags: ParsedFlags): string | undefined {
+export function composeResolveCommand(allFlags: ParsedFlags): string | undefined {
+  const { command, ownFlags: parsedFlags = allFlags } = allFlags.deploy ?? {};
   const givenFlags = resolveInputFlags.flags.filter(({ name }) => parsedFlags.list(name).length > 0);
   const words = givenFlags.flatMap(({ name, short, value }) => {
     const flag = short === undefined ? `--${name}` : `-${short}`;
     if (value !== undefined) return parsedFlags.list(name).flatMap((text) => [flag, text]);
     return parsedFlags.getBoolean(name) ? flag : `--${name}=false`;
   });
-  const allWords = [...words, ...parsedFlags.positionals];
+  const commandWords = command === undefined ? [] : ["--", ...command.words.map(({ text }) => text)];
+  const allWords = [...words, ...parsedFlags.positionals, ...commandWords];
   // The address of a chart may hold a login.
   const isRepeatable =
     givenFlags.every(({ name }) => repeatableFlags.includes(name)) &&
+    !command?.flags.some(({ flag, value }) => mayHoldSecret(flag) || value.text === "-") &&
     !allWords.some((word) => word === "-" || word.includes("://"));
   return isRepeatable ? composeCommandLine(["kubectl", "ownership", "resolve", ...allWords]) : undefined;
 }

@@ -16,6 +16,7 @@ import { listGitOpsSteps } from "./applyStep.ts";
 import { describeSuppressedStep } from "./choices.ts";
 import type { CombinedResult } from "./combinedResult.ts";
 import { combineResult } from "./combinedResult.ts";
+import type { FinalCommand } from "./finalCommand.ts";
 import { describeApplyAfterSteps, describeRunWithoutChoices } from "./verdict.ts";
 
 export const changedMessage =
@@ -65,7 +66,12 @@ export async function writeIfUnchanged(
   };
 }
 
-export function printNextSteps(run: PlanRun, result: CombinedResult, written: WrittenResult | undefined): string {
+export function printNextSteps(
+  run: PlanRun,
+  result: CombinedResult,
+  written: WrittenResult | undefined,
+  finalCommand: FinalCommand | undefined,
+): string {
   const { fields, openFields, preview, problem, verdict } = result;
   const lines: string[] = [];
   if (written !== undefined && written.files.length > 0)
@@ -85,6 +91,14 @@ export function printNextSteps(run: PlanRun, result: CombinedResult, written: Wr
     );
   if (written === undefined && printsPatchesInline(result) && preview.commands.some(({ patch }) => patch?.undoBody))
     lines.push("To be able to undo a patch, add --write before you run it");
+  const hasSteps = fields.length + verdict.leftOutFields.length > 0;
+  if (finalCommand !== undefined && (hasSteps || verdict.isResolved)) {
+    const heading = hasSteps ? "After the other steps, apply with this" : "Apply with this";
+    lines.push(
+      `${heading}${finalCommand.hasHiddenValues ? ", and fill in the hidden values" : ""}:`,
+      `  ${finalCommand.line}`,
+    );
+  }
   return `${lines.map(sanitizeLine).join("\n")}\n`;
 }
 

@@ -41,3 +41,16 @@ export function createPrompt(
     return answer;
   };
 }
+
+/** Enter means no. A typo is asked again, since a no may discard earlier answers. Undefined at the end of the input. */
+export async function askForConfirmation(
+  question: string,
+  ask: (question: string) => Promise<string | undefined>,
+): Promise<boolean | undefined> {
+  for (let correction = ""; ; correction = "Type y or n.\n") {
+    const answer = (await ask(`${correction}${question} [y/N]: `))?.trim().toLowerCase();
+    if (answer === undefined) return undefined;
+    if (["y", "yes"].includes(answer)) return true;
+    if (["", "n", "no"].includes(answer)) return false;
+  }
+}

@@ -6,7 +6,7 @@ import path from "node:path";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { findInnerUnits, type InnerUnit, type Workspace } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, createFilesUnit, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { type ApplyUnit, createPlainFilesUnit } from "../../repository/deployers/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 import {
   findUnrenderedSource,
@@ -140,15 +140,7 @@ function selectUnitsForInputFiles(
   return [...selections, ...innerSelections];
 }
 
-/** Selects plain manifests as one unit, named after its only file, or else after the folder of its first file. */
 function selectPlainManifests(files: WorkspaceFiles, inputs: readonly InputFileText[]): UnitSelection {
   const paths = inputs.map((input) => input.path ?? input.name);
-  const [firstPath = ""] = paths;
-  const name = path.isAbsolute(firstPath)
-    ? getRepositoryRelativeName(
-        paths.length === 1 ? firstPath : path.dirname(firstPath),
-        files.getWorkspaceScope().repositoryRoots,
-      )
-    : firstPath;
-  return { unit: createFilesUnit(paths, name), inputs, isWhole: true };
+  return { unit: createPlainFilesUnit(paths, files.getWorkspaceScope().repositoryRoots), inputs, isWhole: true };
 }

@@ -4,7 +4,7 @@ import type { DryRunOutcome, DryRunRequest } from "../../../shared/apply/dryRunO
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helmMetadata.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
-import type { LiveLookupResult, LiveSource } from "../../../shared/ownership/model/snapshot.ts";
+import type { KubectlDefaults, LiveLookupResult, LiveSource } from "../../../shared/ownership/model/snapshot.ts";
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { StoredRelease } from "../files/releaseSecret.ts";
@@ -339,4 +339,9 @@ export interface Cluster {
   /** Invalidates cached discovery and schemas. */
   refresh(): void;
   dispose(): void;
+}
+
+/** The defaults of `kubectl apply` in the user's kuberc, with the namespace of objects that name none. */
+export interface KubercDefaults extends KubectlDefaults {
+  readonly namespace?: string | undefined;
 }

@@ -3,6 +3,7 @@
  * It is plain data: discovering a unit does not render it.
  */
 
+import path from "node:path";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
@@ -83,6 +84,16 @@ export interface SourceLocation {
 export function createFilesUnit(files: readonly string[], name: string): ApplyUnit {
   const declaredAt = locateFileStart(files[0] ?? name);
   return { id: `files:${name}`, name, tool: "kubectl", source: { kind: "files", files }, declaredAt };
+}
+
+/** Creates one unit of plain manifests, named after its only file, or else after the folder of its first file. */
+export function createPlainFilesUnit(files: readonly string[], repositoryRoots: readonly string[]): ApplyUnit {
+  const [first = ""] = files;
+  if (!path.isAbsolute(first)) return createFilesUnit(files, first);
+  return createFilesUnit(
+    files,
+    getRepositoryRelativeName(files.length === 1 ? first : path.dirname(first), repositoryRoots),
+  );
 }
 
 export function getRepositoryRelativeName(file: string, repositoryRoots: readonly string[]): string {

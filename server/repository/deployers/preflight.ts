@@ -13,7 +13,7 @@ import type {
   ManagerNameSettings,
 } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
-import type { Release } from "../render/helm/release.ts";
+import type { Release, UpgradeFlags } from "../render/helm/release.ts";
 import type { Rendering } from "../render/model.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
 
@@ -26,6 +26,7 @@ export interface PreflightRequest {
   readonly dataKinds?: DataKindSettings | undefined;
   /** See `UpgradeFlags.passed`. */
   readonly passedFlags: readonly string[];
+  readonly requiredRelease?: UpgradeFlags["requiredRelease"];
   /** How Helm last applied the release; undefined if it is new, or if that is not known. */
   readonly lastMethod: ApplyMethod | undefined;
   /** Undefined if the release's Secrets could not be listed. */

@@ -5,6 +5,7 @@ export { type ApplySequence, createHelmSequence, type SequenceStep } from "./app
 export {
   type ApplyUnit,
   createFilesUnit,
+  createPlainFilesUnit,
   getRepositoryRelativeName,
   locateFileStart,
   type NotCheckedReason,

@@ -44,6 +44,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     managerNames: file.names,
     dataKinds: file.dataKinds,
     passedFlags: upgradeFlags?.passed ?? [],
+    requiredRelease: upgradeFlags?.requiredRelease,
     lastMethod: releaseMethod === "unknown" ? undefined : (releaseMethod ?? methodOfOtherClient),
     release,
     rendering,

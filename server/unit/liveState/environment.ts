@@ -48,7 +48,14 @@ export function createSessionEnvironment(options: SessionOptions): SessionEnviro
   const config = graph.input<SessionConfig>({ settings, folders, trusted, contexts });
   const getSessionConfig = () => config.get();
   const clock = () => time.get();
-  const targets = createTargetResolver(graph, getSessionConfig, clock, flags, options.readKubectlDefaults);
+  const targets = createTargetResolver(
+    graph,
+    getSessionConfig,
+    clock,
+    flags,
+    options.readKubectlDefaults,
+    options.isApplyGiven,
+  );
   return {
     files,
     now,

@@ -55,8 +55,9 @@ export function createOpenFiles(
   function readConfig(path: string | undefined, ruleOverrides?: ResolvedProjectConfig): FileConfig {
     diskState.trackRead();
     const rules = ruleOverrides ?? (path === undefined ? undefined : disk.getRules(path));
+    const isStandalone = path === undefined || targets.isApplyGiven;
     return {
-      role: path === undefined ? { kind: "manifest" } : disk.getRole(path),
+      role: isStandalone ? { kind: "manifest" } : disk.getRole(path),
       target: targets.resolve(path, rules),
       applier: targets.resolveApplier(path, rules),
       configWarnings: [...(rules?.warnings ?? []), ...disk.listGlobProblems()],
@@ -65,8 +66,15 @@ export function createOpenFiles(
       outOfScope: rules?.outOfScope ?? [],
       dataKinds: path === undefined ? rules?.dataKinds : confirmDataKinds(path, rules?.dataKinds),
       names: toManagerNameSettings(rules),
-      deployers: path === undefined ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
+      deployers: isStandalone ? [] : disk.listAppliedFolders(path).flatMap(({ deployer }) => deployer ?? []),
     };
+  }
+
+  /** A release and a deployer's unit have their own namespace, and read no kuberc. */
+  function withKubercNamespace(config: FileConfig): FileConfig {
+    const target =
+      config.deployers.length > 0 ? config.target : targets.addKubercNamespace(config.target, config.applier);
+    return target === config.target ? config : { ...config, target };
   }
 
   /** Thousands of files can have equal configuration, so share one instance. */
@@ -84,11 +92,14 @@ export function createOpenFiles(
     add(source, role, getAppliedAs) {
       const config = graph.derived(() => {
         const baseConfig = readConfig(source.path, getAppliedAs?.()?.rules);
-        if (role === undefined) return internConfig(baseConfig);
+        if (role === undefined)
+          return internConfig(baseConfig.role.kind === "manifest" ? withKubercNamespace(baseConfig) : baseConfig);
         const { deployer, namespace, rendered, renderFacts, helmMajor, unit } = { ...getAppliedAs?.() };
         const target = namespace === undefined ? baseConfig.target : { ...baseConfig.target, namespace };
         const deployers = deployer === undefined ? [] : [deployer];
-        return internConfig({ ...baseConfig, role, target, rendered, renderFacts, helmMajor, unit, deployers });
+        return internConfig(
+          withKubercNamespace({ ...baseConfig, role, target, rendered, renderFacts, helmMajor, unit, deployers }),
+        );
       }, isSameFileConfig);
       const file = new OpenFile(graph, source, config);
       filesByUri.set(source.uri, file);

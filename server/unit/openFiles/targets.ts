@@ -4,18 +4,13 @@
  * The kubectl equivalents are `--kubeconfig`, `--context`, `--namespace` and `--field-manager`.
  */
 
-import type {
-  KubectlDefaults,
-  RuleSuppression,
-  SeverityByRuleCode,
-  SeverityOrOff,
-} from "../../../shared/ownership/model/snapshot.ts";
-import type { ConfiguredApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
+import type { RuleSuppression, SeverityByRuleCode, SeverityOrOff } from "../../../shared/ownership/model/snapshot.ts";
+import { type ConfiguredApplier, isKubectlApplyManager } from "../../../shared/ownership/owners/appliers/applier.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
+import type { ClusterTarget, KubercDefaults, ObjectKey } from "../../io/cluster/ports.ts";
 import { isWithin, type ResolvedProjectConfig } from "../../io/files/public.ts";
 import { getVersionedId } from "../../repository/deployers/public.ts";
 import type { FolderSettings } from "../types/session.ts";
@@ -29,6 +24,10 @@ export interface ClusterObjectKey {
 export interface TargetResolver {
   /** Returns a file's target. `rules`: its `.field-ownership.yaml` entries. A file without a path uses the settings. */
   resolve(path: string | undefined, rules: ResolvedProjectConfig | undefined): ClusterTarget;
+  /** See `SessionOptions.isApplyGiven`. */
+  readonly isApplyGiven: boolean;
+  /** Gives a file that no deployer applies the namespace of the user's kuberc, if nothing else names one. */
+  addKubercNamespace(target: ClusterTarget, applier: ConfiguredApplier): ClusterTarget;
   /** Returns the applier that the project config and settings specify for a file. */
   resolveApplier(path: string | undefined, rules: ResolvedProjectConfig | undefined): ConfiguredApplier;
   /** Returns the finding severities configured in the settings and `.field-ownership.yaml`. */
@@ -52,7 +51,8 @@ export function createTargetResolver(
   getSessionConfig: () => SessionConfig,
   clock: () => number,
   isFromCliFlags: boolean,
-  readKubectlDefaults?: () => KubectlDefaults | undefined,
+  readKubectlDefaults?: () => KubercDefaults | undefined,
+  isApplyGiven = false,
 ): TargetResolver {
   const kubectlDefaults = graph.derived(() => {
     // Nothing watches the kuberc, so it is read again as the clock advances.
@@ -92,11 +92,22 @@ export function createTargetResolver(
   const pickByPrecedence = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
     isFromCliFlags ? (flagOrSetting ?? rule) : (rule ?? flagOrSetting);
 
+  const pickForApply = <T>(flagOrSetting: T | undefined, rule: T | undefined): T | undefined =>
+    isApplyGiven ? flagOrSetting : pickByPrecedence(flagOrSetting, rule);
+
   return {
+    isApplyGiven,
+    addKubercNamespace(target, { manager, with: method, isManagerFromFlag }) {
+      const { namespace, manager: ownManager } = kubectlDefaults.get() ?? {};
+      if (namespace === undefined || target.namespace !== undefined || method === "helm3") return target;
+      const mayBeUser =
+        manager === undefined || manager === ownManager || isManagerFromFlag || isKubectlApplyManager(manager);
+      return mayBeUser ? { ...target, namespace } : target;
+    },
     resolve(path, rules) {
       const settings = getSettings(path);
       const settingsNamespace = settings["cluster.namespace"] || undefined;
-      const namespace = pickByPrecedence(settingsNamespace, rules?.namespace);
+      const namespace = pickForApply(settingsNamespace, rules?.namespace);
       const namespaceOrigin =
         namespace !== undefined && namespace !== settingsNamespace ? { namespaceFrom: "path" as const } : {};
       if (!getSessionConfig().trusted)
@@ -115,9 +126,9 @@ export function createTargetResolver(
       const { "apply.manager": manager, "apply.with": method, "apply.force": force } = getSettings(path);
       const isManagerFromRules = isFromCliFlags ? manager === "auto" : rules?.manager !== undefined;
       return {
-        manager: pickByPrecedence(manager === "auto" ? undefined : manager, rules?.manager),
-        with: pickByPrecedence(method === "auto" ? undefined : method, rules?.applyWith),
-        force: pickByPrecedence(force === "auto" ? undefined : force === "on", rules?.force),
+        manager: pickForApply(manager === "auto" ? undefined : manager, rules?.manager),
+        with: pickForApply(method === "auto" ? undefined : method, rules?.applyWith),
+        force: pickForApply(force === "auto" ? undefined : force === "on", rules?.force),
         partial: rules?.partial,
         configSourceText: isManagerFromRules
           ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`

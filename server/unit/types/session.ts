@@ -9,11 +9,18 @@ import type { WriteRequest } from "../../../shared/ownership/consequences/predic
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
-import type { KubectlDefaults, LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import type { WriteExplanation } from "../../checks/printers/public.ts";
-import type { Cluster, HelmCapabilities, Log, ObjectKey, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type {
+  Cluster,
+  HelmCapabilities,
+  KubercDefaults,
+  Log,
+  ObjectKey,
+  StoredReleaseResult,
+} from "../../io/cluster/ports.ts";
 import type { ResolvedProjectConfig, WorkspaceFiles } from "../../io/files/public.ts";
 import type {
   DeployerObjectInFile,
@@ -47,6 +54,8 @@ export interface SessionOptions {
   readonly folders?: readonly FolderSettings[];
   /** True if the settings come from CLI flags, which override `.field-ownership.yaml`. */
   readonly flags?: boolean;
+  /** True if the flags come from the user's deploy command, which leaves nothing about the apply to the repository. */
+  readonly isApplyGiven?: boolean;
   /**
    * Treats the open files as a set, so that one may create a namespace or CRD that another needs.
    * `applied`: one command applies them in opening order, like `kubectl apply -f A -f B`.
@@ -70,7 +79,7 @@ export interface SessionOptions {
   /** Flags that apply to every release, in addition to its own. */
   readonly upgradeFlags?: UpgradeFlags | undefined;
   /** Reads the defaults of `kubectl apply` in the user's kuberc. It is called only in a trusted workspace. */
-  readonly readKubectlDefaults?: () => KubectlDefaults | undefined;
+  readonly readKubectlDefaults?: () => KubercDefaults | undefined;
   /** Overrides the capabilities that charts would get from the cluster. */
   readonly capabilities?: HelmCapabilities | undefined;
   /** Whether the workspace is trusted. Until it is, the `cluster` loader is not called. */

@@ -5,6 +5,9 @@ import type { UnitRule } from "../rule.ts";
  * operation (install/upgrade/rollback) is in progress", or "has no deployed releases". Usually a pipeline was cancelled
  * while Helm waited. The state is read from the labels of the release's Secrets, never from their data.
  *
+ * A [deploy command](../command-line.md#your-deploy-command) is also blocked if it is `helm install` and the release
+ * exists, or `helm upgrade` without `--install` and it does not.
+ *
  * A chart can block an upgrade too, by calling `fail` on what it finds with `lookup`. The finding then has the chart's
  * message. Helm also fails on a `lookup` in an API version that the cluster does not serve.
  *

@@ -1,9 +1,10 @@
 /** Reads the user's preferences for kubectl. Counterpart in Go: kubectl pkg/kuberc. */
 
 import path from "node:path";
+import { parseFlagBoolean } from "../../../../shared/deployCommand/flagSyntax.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { readDocumentsAsKubectl } from "../../../../shared/manifest/kubectlValues.ts";
-import type { KubectlDefaults } from "../../../../shared/ownership/model/snapshot.ts";
+import type { KubercDefaults } from "../ports.ts";
 import { readTextSync } from "./fileContents.ts";
 import { findHomeFolder } from "./homeFolder.ts";
 
@@ -34,16 +35,27 @@ export function readKuberc(env: NodeJS.ProcessEnv): Kuberc | undefined {
   return { file, preferences: preferences.length === 0 && error !== undefined ? "broken" : preferences };
 }
 
-/** Reads the defaults of `kubectl apply` that decide who owns a field; undefined if the kuberc sets none. */
-export function readKubectlDefaults(env: NodeJS.ProcessEnv): KubectlDefaults | undefined {
+/** Reads all defaults of `kubectl apply`, by the flag's name. */
+export function readKubercApplyFlags(
+  env: NodeJS.ProcessEnv,
+): { readonly file: string; readonly flags: ReadonlyMap<string, string> } | undefined {
   const kuberc = readKuberc(env);
   if (kuberc === undefined || kuberc.preferences === "broken") return undefined;
   const flags = kuberc.preferences.map(readApplyFlags).find((candidate) => candidate !== undefined);
-  const manager = flags?.get("field-manager") || undefined;
-  const isServerSide = isTrue(flags?.get("server-side"));
-  const forcesConflicts = isTrue(flags?.get("force-conflicts"));
-  return manager !== undefined || isServerSide || forcesConflicts
-    ? { file: kuberc.file, manager, isServerSide, forcesConflicts }
+  return flags && { file: kuberc.file, flags };
+}
+
+/** Reads the defaults that decide where an object goes and who owns its fields; undefined if the kuberc sets none. */
+export function readKubectlDefaults(env: NodeJS.ProcessEnv): KubercDefaults | undefined {
+  const kuberc = readKubercApplyFlags(env);
+  if (kuberc === undefined) return undefined;
+  const { file, flags } = kuberc;
+  const namespace = flags.get("namespace") || undefined;
+  const manager = flags.get("field-manager") || undefined;
+  const isServerSide = parseFlagBoolean(flags.get("server-side") ?? "") === true;
+  const forcesConflicts = parseFlagBoolean(flags.get("force-conflicts") ?? "") === true;
+  return (namespace ?? manager) !== undefined || isServerSide || forcesConflicts
+    ? { file, namespace, manager, isServerSide, forcesConflicts }
     : undefined;
 }
 
@@ -63,9 +75,4 @@ function readApplyFlags(preference: Value): ReadonlyMap<string, string> | undefi
     }
   }
   return applyFlags;
-}
-
-/** The spellings of true in a boolean flag. Counterpart in Go: `strconv.ParseBool`. */
-function isTrue(text: string | undefined): boolean {
-  return ["1", "t", "T", "true", "True", "TRUE"].includes(text ?? "");
 }

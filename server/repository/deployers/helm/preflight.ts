@@ -3,11 +3,13 @@
  * `performUpgrade`.
  */
 
+import { readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata.ts";
 import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import { type AdvisedCommand, composeAdvice } from "../../../../shared/ownership/model/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
+import { isSameTrackingOwner } from "../deployer.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 import { findCrdConflicts, findSkippedCrds } from "./chartCrds.ts";
@@ -17,6 +19,7 @@ import { describeUnknownRollbackEffects, listRolledBackObjects } from "./rollbac
 export function runHelmPreflight(request: PreflightRequest): readonly UnitRuleFinding[] {
   return [
     findRefusedFlags,
+    findWrongAction,
     findBlockedRelease,
     findRemovedApis,
     findOversizedRecord,
@@ -24,6 +27,36 @@ export function runHelmPreflight(request: PreflightRequest): readonly UnitRuleFi
     findSkippedCrds,
     findCrdConflicts,
   ].flatMap((check) => check(request));
+}
+
+/** Counterparts in Go: `Install.availableName`, and the first lookup of `prepareUpgrade`. */
+function findWrongAction(request: PreflightRequest): readonly UnitRuleFinding[] {
+  const { requiredRelease, revisions, release, source } = request;
+  // A simulated or saved cluster does not show whether the release exists where the command will run.
+  if (requiredRelease === undefined || revisions === undefined || source?.from !== "cluster" || source.isSimulated)
+    return [];
+  const isUninstalled = revisions.at(-1)?.status === "uninstalled";
+  // With another storage driver than Secrets, only its objects show that a release exists.
+  const hasObjects = request.listLiveObjects().some(({ live }) => {
+    const owner = readReleaseAnnotations(live);
+    return owner !== undefined && isSameTrackingOwner(owner, release);
+  });
+  const isMissing = isUninstalled || (revisions.length === 0 && !hasObjects);
+  if (requiredRelease === "absent" ? revisions.length === 0 : !isMissing) return [];
+  const state = isUninstalled
+    ? "is uninstalled, and its history is kept"
+    : isMissing
+      ? "is not installed"
+      : "exists already";
+  return [
+    {
+      rule: releaseBlocked,
+      verdict: "fails",
+      operation: requiredRelease === "absent" ? "Install" : "Upgrade",
+      detail: `the release ${state}, in namespace ${release.namespace}`,
+      advice: "Use helm upgrade --install, or correct the name or the namespace",
+    },
+  ];
 }
 
 function findBlockedRelease(request: PreflightRequest): readonly UnitRuleFinding[] {

@@ -102,6 +102,8 @@ export interface UpgradeFlags {
   readonly serverSide?: boolean | undefined;
   /** Set if helmfile runs Helm. It has settings for some of these flags, and passes the others on. */
   readonly isSetByHelmfile?: true;
+  /** `helm install` fails if the release exists, and `helm upgrade` without `--install` if it does not. */
+  readonly requiredRelease?: "absent" | "present";
   /** The flags on the command line that some Helm versions refuse, such as "--force". */
   readonly passed?: readonly string[];
 }

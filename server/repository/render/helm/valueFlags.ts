@@ -14,6 +14,8 @@ export interface FlagAssignment {
   readonly flag: string;
   /** The key path up to its first list index. Empty if the flag may set anything. */
   readonly keys: readonly string[];
+  /** The whole `KEY=VALUE`, with its escapes. */
+  readonly source: string;
   /** The value as it is written. */
   readonly text: string;
   /** Undefined unless the flag sets `keys` to a scalar. */
@@ -26,7 +28,8 @@ export function listFlagAssignments(flags: readonly string[]): readonly FlagAssi
     const flag = word.slice(0, word.indexOf("="));
     const argument = word.slice(flag.length + 1);
     // Helm 4 also takes a whole JSON object.
-    if (argument.trimStart().startsWith("{")) return [{ flag, keys: [], text: argument, value: undefined }];
+    if (argument.trimStart().startsWith("{"))
+      return [{ flag, keys: [], source: argument, text: argument, value: undefined }];
     const isLiteral = flag === "--set-literal";
     return (isLiteral ? [argument] : argument.split(/(?<!\\),(?=[^,={}"]{1,999}=)/)).flatMap((assignment) => {
       const [dottedKeys = ""] = assignment.split(/[=[]/, 1);
@@ -34,7 +37,13 @@ export function listFlagAssignments(flags: readonly string[]): readonly FlagAssi
       const keys = dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
       const written = assignment.slice(assignment.indexOf("=") + 1);
       const text = isLiteral || flag === "--set-json" ? written : written.replace(/\\(.)/g, "$1");
-      return { flag, keys, text, value: assignment[dottedKeys.length] === "=" ? readScalar(flag, text) : undefined };
+      return {
+        flag,
+        keys,
+        source: assignment,
+        text,
+        value: assignment[dottedKeys.length] === "=" ? readScalar(flag, text) : undefined,
+      };
     });
   });
 }

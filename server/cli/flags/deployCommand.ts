@@ -1,0 +1,149 @@
+/**
+ * Reads the user's own `helm` or `kubectl apply` command after `--`. It is never run. Its flags become values of this
+ * program's flags, so both forms share all that follows.
+ */
+
+import path from "node:path";
+import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
+import type {
+  DeployCommand,
+  GivenFlag,
+  HelmDeployCommand,
+  KubectlDeployCommand,
+} from "../../../shared/deployCommand/command.ts";
+import { type FlagSyntax, splitArguments, toWords } from "../../../shared/deployCommand/flagSyntax.ts";
+import { identifyTool, parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
+import { changeDeployCommand } from "../../../shared/deployCommand/printCommand.ts";
+import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
+import { pathExistsSync } from "../../io/files/public.ts";
+import type { CliEnvironment } from "../model.ts";
+import { findCommandError } from "./deployCommandErrors.ts";
+import { applyMethodFlags, inputFlags, managerFlags } from "./flagGroups.ts";
+import { type ParsedFlags, UsageError } from "./flags.ts";
+import { chartFlags, requireKubeconfigCluster, toOwnFlagName } from "./helmFlags.ts";
+import { listToolDefaults } from "./toolDefaults.ts";
+
+export type CommandLineContext = Pick<CliEnvironment, "cwd" | "variables">;
+
+/** Whether the words start with Helm or kubectl, and are not just paths such as a folder named `helm`. */
+export function startsWithTool(args: readonly string[], cwd: string): boolean {
+  const isPath = (name: string): boolean => name === "-" || pathExistsSync(path.resolve(cwd, name));
+  return identifyTool(args[0] ?? "") !== undefined && args.length > 1 && !args.every(isPath);
+}
+
+/** Separates this program's arguments from a command that follows `--`. */
+export function splitOffCommand(
+  args: readonly string[],
+  flags: readonly FlagSyntax[],
+  cwd: string,
+): { readonly ownArgs: readonly string[]; readonly commandArgs?: readonly string[] } {
+  const terminator = splitArguments(toWords(args), flags).find(({ kind }) => kind === "terminator");
+  const commandArgs = args.slice(terminator?.end ?? args.length);
+  return startsWithTool(commandArgs, cwd)
+    ? { ownArgs: args.slice(0, terminator?.start), commandArgs }
+    : { ownArgs: args };
+}
+
+/** Returns the flags with those that the command stands for. Throws a `UsageError` if it cannot be predicted. */
+export function addDeployCommand(
+  ownFlags: ParsedFlags,
+  commandArgs: readonly string[],
+  { variables }: CommandLineContext,
+): ParsedFlags {
+  const typedCommand = parseDeployCommand(toWords(commandArgs));
+  if (typedCommand === undefined)
+    throw new UsageError(
+      "the command after -- must be helm upgrade, helm install or kubectl apply. To check another command's output, pipe it into -f -",
+    );
+  requireNoError(typedCommand, "");
+  refuseOwnApplyFlags(ownFlags);
+  const command = addFlags(typedCommand, listOwnTargetFlags(typedCommand, ownFlags));
+  const defaults = listToolDefaults(command, { ...process.env, ...variables });
+  const effective = addFlags(command, defaults.flags);
+  requireNoError(effective, ` (with the defaults of ${defaults.source})`);
+  requireKubeconfigCluster(effective.connection.overridingFlags, ownFlags);
+  const values = effective.action === "apply" ? listKubectlValues(effective) : listHelmValues(effective);
+  return ownFlags.withDeployCommand(command, values);
+}
+
+function requireNoError(command: DeployCommand, suffix: string): void {
+  const error = findCommandError(command);
+  if (error !== undefined) throw new UsageError(error + suffix);
+}
+
+function addFlags(command: DeployCommand, add: readonly string[]): DeployCommand {
+  return parseDeployCommand(changeDeployCommand(command, { add })) ?? command;
+}
+
+/** These say how to look at the apply. All other flags of their groups say what the apply is. */
+const observingFlagNames: readonly string[] = [
+  "fetch",
+  "mirror",
+  "kube-version",
+  "api-versions",
+  "released",
+  "read-release",
+];
+
+/** A flag outside the command would make the check differ from what the user then runs. */
+function refuseOwnApplyFlags(ownFlags: ParsedFlags): void {
+  if (ownFlags.positionals.length > 0)
+    throw new UsageError("the command after -- names its own inputs: remove the paths before it");
+  if (ownFlags.getBoolean("use-file-context"))
+    throw new UsageError("the command after -- does not read .field-ownership.yaml: name the context in it");
+  const applyFlag = [...inputFlags.flags, ...managerFlags.flags, ...applyMethodFlags.flags].find(
+    ({ name }) => !observingFlagNames.includes(name) && ownFlags.list(name).length > 0,
+  );
+  if (applyFlag !== undefined)
+    throw new UsageError(`--${applyFlag.name} describes the apply: say that in the command after --`);
+}
+
+/** A cluster that is named before `--` joins the command, so that a printed command reaches the one that was checked. */
+function listOwnTargetFlags(
+  { action, namespace, connection }: DeployCommand,
+  ownFlags: ParsedFlags,
+): readonly string[] {
+  const targets = [
+    { name: "namespace", given: namespace },
+    { name: "kubeconfig", given: connection.kubeconfig },
+    { name: action === "apply" ? "context" : "kube-context", given: connection.context },
+  ];
+  return targets.flatMap(({ name, given }) => {
+    const value = ownFlags.getString(toOwnFlagName(name));
+    if (value === undefined || value === given?.text) return [];
+    if (given === undefined) return `--${name}=${value}`;
+    throw new UsageError(`--${toOwnFlagName(name)} differs from that of the command after --: remove one of them`);
+  });
+}
+
+type FlagValue = readonly [name: string, value: string];
+
+/** Keeps the values that count: every one of a list, and else the last. An empty value is the same as none. */
+function listEffectiveValues(flags: readonly GivenFlag[]): readonly FlagValue[] {
+  const lastByName = new Map(flags.map((given) => [given.flag.name, given]));
+  return flags
+    .filter((given) => given.value.text !== "" && (given.flag.isList || given === lastByName.get(given.flag.name)))
+    .map(({ flag, value }) => [toOwnFlagName(flag.name), value.text]);
+}
+
+function listHelmValues({ release, chart, flags, isServerSide }: HelmDeployCommand): readonly FlagValue[] {
+  // Helm's `--verify` and `--output` are not the flags that this program has by those names.
+  const isRead = ({ flag }: GivenFlag): boolean =>
+    flag.name === "server-side"
+      ? isServerSide !== undefined
+      : flag.effect === "modelled" || chartFlags.some(({ name }) => name === flag.name);
+  return [["helm", chart?.text ?? ""], ["release", release?.text ?? ""], ...listEffectiveValues(flags.filter(isRead))];
+}
+
+/** The command decides the method, the manager and force, so none of them is left to detection. */
+function listKubectlValues(command: KubectlDeployCommand): readonly FlagValue[] {
+  const { isServerSide = false, forcesConflicts = false, fieldManager, flags } = command;
+  if (forcesConflicts && !isServerSide)
+    throw new UsageError("kubectl apply takes --force-conflicts only with --server-side");
+  return [
+    ...listEffectiveValues(flags.filter(({ flag }) => flag.effect === "modelled" && flag.name !== "dry-run")),
+    ["server-side", String(isServerSide)],
+    ["force-conflicts", String(forcesConflicts)],
+    ["field-manager", fieldManager?.text ?? (isServerSide ? kubectlManager : kubectlClientSideManager)],
+  ];
+}

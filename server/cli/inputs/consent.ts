@@ -1,0 +1,104 @@
+/** On a terminal, asks before a download or the read of a Helm release, in place of naming a missing flag. */
+
+import { needsRelease } from "../../../shared/ownership/model/nextStep.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
+import type { Plan } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import type { CliEnvironment, PlanRun } from "../model.ts";
+import { printLine, sanitizeLine } from "../terminal/printable.ts";
+import { askForConfirmation } from "../terminal/prompt.ts";
+import { isAddress } from "./pathArguments.ts";
+import { type PlanRequest, planInputs } from "./planInputs.ts";
+
+export interface ConsentRequest {
+  /** Undefined if nothing may be asked. */
+  readonly ask: CliEnvironment["ask"];
+  /** Called for each attempt, since an answer starts the plan again. */
+  createPlanRequest(): PlanRequest;
+  /** Names the releases that are worth a question. By default, those without which something was not checked. */
+  readonly listReleases?: (plans: readonly Plan[]) => readonly string[];
+}
+
+export interface ConsentedRun<Options> {
+  readonly run: PlanRun | undefined;
+  /** The options with what the user has allowed. */
+  readonly options: Options;
+  /** Set if the input ended at a question. That allows nothing. */
+  readonly hasQuit: boolean;
+}
+
+/**
+ * Returns the prompt of `check` and `diff`. They ask only about an input that the user named, and never in a pipeline,
+ * which may have a terminal that nobody watches.
+ */
+export function findReportPrompt(options: CheckOptions, { ask, variables }: CliEnvironment): CliEnvironment["ask"] {
+  const { chart, deployCommand, inputs, output } = options;
+  const isNamed = chart !== undefined || deployCommand !== undefined || inputs.some(isAddress);
+  return isNamed && output === "text" && !variables.CI && !inputs.includes("-") ? ask : undefined;
+}
+
+/** Plans the inputs as `planInputs` does, and again after each yes. Only the last attempt's notes are passed on. */
+export async function planWithConsent<Options extends CheckOptions>(
+  options: Options,
+  environment: CliEnvironment,
+  consent: ConsentRequest,
+): Promise<ConsentedRun<Options>> {
+  const { ask, listReleases = listNeededReleases } = consent;
+  const request = consent.createPlanRequest();
+  if (ask === undefined) return { run: await planInputs(options, environment, request), options, hasQuit: false };
+  const neededHosts = new Set<string>();
+  const errors: string[] = [];
+  const notes: string[] = [];
+  const run = await planInputs(
+    options,
+    { ...environment, onHostNeeded: (host) => neededHosts.add(host) },
+    { ...request, onError: (line) => errors.push(line), onNote: (line) => notes.push(line) },
+  );
+  const question =
+    findFetchQuestion(options, [...neededHosts]) ?? findReleaseQuestion(options, listReleases(run?.plans ?? []));
+  const answer = question === undefined ? false : await askForConfirmation(sanitizeLine(question.text), ask);
+  if (answer) return planWithConsent({ ...options, ...question?.change }, environment, consent);
+  const print = (line: string): void => printLine(environment.stderr, line);
+  for (const line of errors) print(line);
+  for (const line of notes) (request.onNote ?? print)(line);
+  return { run, options, hasQuit: answer === undefined };
+}
+
+interface Question {
+  readonly text: string;
+  /** What a yes changes. */
+  readonly change: Partial<CheckOptions>;
+}
+
+/** A yes allows only the hosts that the question names. A redirect to another one is asked about again. */
+function findFetchQuestion({ fetch, isFetchDecided }: CheckOptions, hosts: readonly string[]): Question | undefined {
+  const { allowedHosts = [], mirrors = {} } = fetch ?? {};
+  if (isFetchDecided || allowedHosts === "all") return undefined;
+  const newHosts = hosts.filter((host) => !allowedHosts.includes(host));
+  if (newHosts.length === 0) return undefined;
+  return {
+    text: `Download from ${newHosts.join(", ")}, as --fetch does?`,
+    change: { fetch: { allowedHosts: [...allowedHosts, ...newHosts], mirrors } },
+  };
+}
+
+/** Reading a release means reading a Secret. Saved objects have no cluster to ask, and `--released` has given it. */
+function findReleaseQuestion(options: CheckOptions, names: readonly string[]): Question | undefined {
+  const { readRelease, isReadReleaseOff, live, base, released } = options;
+  if (names.length === 0 || readRelease || isReadReleaseOff || (live ?? base ?? released) !== undefined)
+    return undefined;
+  const releases = `${pluralize(names.length, "release", "releases")} ${formatList(names)}`;
+  return {
+    text: `The result depends on what Helm last applied. Read the Secret of ${releases}, as --read-release does?`,
+    change: { readRelease: true },
+  };
+}
+
+function listNeededReleases(plans: readonly Plan[]): readonly string[] {
+  const names = plans.flatMap(({ objects, gaps, unit }) =>
+    [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])].some(({ nextStep }) => needsRelease(nextStep))
+      ? (objects.find(({ readableRelease }) => readableRelease)?.readableRelease?.name ?? unit.name)
+      : [],
+  );
+  return [...new Set(names)];
+}

@@ -1,0 +1,33 @@
+/** Decides which values of a deploy command may be printed. */
+
+import { encodeUtf8 } from "../util/encoding.ts";
+import { minSecretLength } from "./storedValues.ts";
+import { describeHiddenValue } from "./tokens.ts";
+
+/** Whether the name of a chart value, such as `auth.rootPassword`, suggests a secret. */
+export function isSecretValueName(name: string): boolean {
+  return /pass|pwd|secret|token|credential|key|cert|salt|auth|licen[cs]e|dsn|private/i.test(name);
+}
+
+/**
+ * Whether the value of a `--set` flag must be hidden. Like a stored value, it is shown only if it is too short to be a
+ * secret, or if the release has it outside a Secret anyway. `publicTexts` are the scalars of those objects.
+ */
+export function mustHideSetValue(name: string, text: string, publicTexts: readonly string[]): boolean {
+  if (["", "true", "false", "null"].includes(text)) return false;
+  if (isSecretValueName(name) || hideLogin(text) !== text) return true;
+  return text.length >= minSecretLength && !publicTexts.some((publicText) => publicText.includes(text));
+}
+
+export function describeHiddenText(text: string): string {
+  return describeHiddenValue(encodeUtf8(text).length);
+}
+
+/** Removes the login and the query of an address, either of which may hold a token. Any other text stays as it is. */
+export function hideLogin(text: string): string {
+  const schemeEnd = text.indexOf("://") + 3;
+  if (schemeEnd < 3) return text;
+  const [address = ""] = text.slice(schemeEnd).split("?", 1);
+  const [authority = ""] = address.split("/", 1);
+  return text.slice(0, schemeEnd) + address.slice(authority.lastIndexOf("@") + 1);
+}
