@@ -1,10 +1,11 @@
 /** The user's own command is checked, and the one that `resolve` ends with is run by the real Helm and kubectl. */
-import { copyFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
+import { startChartRepository } from "../support/remoteSources.ts";
 import { clean, installPackedRelease, type PackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { chart, hotfix, readImage } from "./workerChart.ts";
@@ -57,6 +58,21 @@ test("on a terminal, the release is read after a yes", async () => {
   expect((await check("n")).stderr).toMatch(/^(?!.*reading the Secret).*--read-release/s);
 });
 
+test("the address of a chart's archive is downloaded after a yes", async () => {
+  const release = await installPackedRelease(cluster, "helm4", chart);
+  const repository = await startChartRepository();
+  repository.publish("queue", "1.0.0", readFileSync(path.join(release.root, "queue-1.0.0.tgz")));
+  const command = `helm upgrade queue ${repository.url}/queue-1.0.0.tgz -f prod.yaml --set tag=2.0`;
+  const { stdout } = await cli(`diff --kubeconfig ${release.kubeconfig} -- ${command}`, {
+    cwd: release.root,
+    client: createCluster(),
+    variables: release.variables,
+    ask: async () => "y",
+  });
+  expect(stdout.match(/^\+ .*queue:2\.0/gm)).toHaveLength(1);
+  expect(repository.requests).not.toContain("/index.yaml");
+});
+
 async function applySettings(): Promise<PackedRelease> {
   const release = await installPackedRelease(cluster, "helm4", chart);
   release.write("settings.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {mode: fast}\n");
@@ -89,4 +105,16 @@ test("a chart outside the repository gets the repository's post-renderer", async
   await release.shell(readLastLine(stdout));
   expect(await release.shell("kubectl get configmap web -o jsonpath={.data.mode}")).toBe("fast");
   expect(await release.run(`check -- ${readLastLine(stdout)}`)).toMatchObject(clean);
+});
+
+test("the namespace of a kuberc moves an overlay, and no release", async () => {
+  const { root, write, kubeconfig, variables, shell } = await installPackedRelease(cluster, "helm4", chart);
+  write("app/kustomization.yaml", "configMapGenerator: [{name: moved, literals: [a=b]}]\n");
+  const options = [{ name: "namespace", default: "default" }];
+  const preference = { apiVersion: "kubectl.config.k8s.io/v1beta1", kind: "Preference" };
+  write("kuberc", JSON.stringify({ ...preference, defaults: [{ command: "apply", options }] }));
+  await shell("KUBERC=kuberc kubectl apply -k app");
+  const world = { cwd: root, client: createCluster(), variables: { ...variables, KUBERC: path.join(root, "kuberc") } };
+  for (const input of ["-k app", "-- kubectl apply -k app", `-- ${upgrade} -f prod.yaml`])
+    expect(await cli(`diff --kubeconfig ${kubeconfig} ${input}`, world), input).toMatchObject({ code: 0, stdout: "" });
 });

@@ -14,14 +14,14 @@ export function findCommandError(command: DeployCommand): string | undefined {
     const names = flagsByAction[action].map(({ name }) => name);
     const nearest = unknownFlag.startsWith("--") ? findMostSimilarName(unknownFlag.slice(2), names) : undefined;
     const advice =
-      nearest === undefined ? "Remove it, or put it before -- if it is one of ours" : `Did you mean --${nearest}?`;
+      nearest === undefined ? "If it is a flag of the check, put it before --" : `Did you mean --${nearest}?`;
     return `unknown flag of ${subject}: ${unknownFlag}. ${advice}`;
   }
   const [problem] = problems;
   if (problem !== undefined) return `${subject} ${describeProblem(problem, command)}`;
   if (unmodelledFlags.length === 0) return undefined;
   const count = unmodelledFlags.length;
-  return `what ${formatList(unmodelledFlags)} of ${subject} ${pluralize(count, "does", "do")} cannot be predicted. Remove ${pluralize(count, "it", "them")} to check the rest`;
+  return `${subject} cannot be predicted with ${formatList(unmodelledFlags)}. Remove ${pluralize(count, "it", "them")} to check the rest`;
 }
 
 function describeProblem(problem: CommandProblem, { words, flags }: DeployCommand): string {

@@ -48,6 +48,8 @@ export const chartFlags: readonly CliFlag[] = [
   ...Object.entries(helpByHelmName).map(([name, help]) => ({ name: toOwnFlagName(name), ...help })),
   { name: "release", value: "NAME", description: "the release name (default: detected)" },
   ...flagsByAction.upgrade
+    // Beside our own flags, `-v` would rather be taken for the version than for Helm's log level.
+    .filter(({ name }) => name !== "v")
     .filter(({ name }) => !(name in helpByHelmName) && !generalFlagNames.includes(toOwnFlagName(name)))
     .map((flag) => ({ ...flag, description: "" })),
 ];

@@ -6,6 +6,7 @@
 import path from "node:path";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { type ConfiguredRelease, createProjectConfigs, parseChartReference } from "../../io/files/public.ts";
 import {
@@ -99,7 +100,7 @@ function resolveChart(
     return { chart, name: path.basename(chart).replace(/(?:-v?\d+\.\d+\.\d[\w.+-]{0,99})?\.tgz$/, "") };
   // No file declares a remote chart given by flag, so its findings are shown at the top of the last values file, where
   // its values can be overridden.
-  const { name = folder, path: file = name, text = "" } = valuesInputs.at(-1) ?? {};
+  const { name = hideLogin(folder), path: file = name, text = "" } = valuesInputs.at(-1) ?? {};
   const source = { kind: "chart", ...reference, ...(version !== undefined && { version }) } as const;
   return {
     chart: "",

@@ -93,9 +93,9 @@ export function printNextSteps(
     lines.push("To be able to undo a patch, add --write before you run it");
   const hasSteps = fields.length + verdict.leftOutFields.length > 0;
   if (finalCommand !== undefined && (hasSteps || verdict.isResolved)) {
-    const heading = hasSteps ? "After the other steps, apply with this" : "Apply with this";
+    const heading = hasSteps ? "The command for the apply" : "Your command needs no change";
     lines.push(
-      `${heading}${finalCommand.hasHiddenValues ? ", and fill in the hidden values" : ""}:`,
+      `${heading}${finalCommand.hasHiddenValues ? " (fill in the hidden values)" : ""}:`,
       `  ${finalCommand.line}`,
     );
   }

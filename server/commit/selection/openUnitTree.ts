@@ -88,6 +88,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
       const { cluster: loadCluster } = options;
       return createUnitSession({
         ...options,
+        ...(rendered?.unit.deployer !== undefined && withoutGivenApply(options)),
         commit,
         podPolicies: (rendered?.rendering.objects ?? []).flatMap(({ value }) => {
           const key = readObjectKey(value);
@@ -137,4 +138,11 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
 /** Lists the files whose paths determine which `.field-ownership.yaml` settings apply to a unit. */
 export function listEntryFiles(unit: ApplyUnit): readonly string[] {
   return [unit.declaredAt.file, getUnitEntryFile(unit)];
+}
+
+/** A deploy command applies a Flux or Argo CD object, and says nothing about how that object's own unit is applied. */
+function withoutGivenApply({ isApplyGiven, settings }: ServiceOptions): Partial<ServiceOptions> {
+  if (!isApplyGiven) return {};
+  const detected = { "apply.manager": "auto", "apply.with": "auto", "apply.force": "auto", "cluster.namespace": "" } as const;
+  return { isApplyGiven: false, upgradeFlags: undefined, settings: { ...settings, ...detected } };
 }

@@ -70,10 +70,10 @@ export function createOpenFiles(
     };
   }
 
-  /** A release and a deployer's unit have their own namespace, and read no kuberc. */
+  /** Helm and the deployers read no kuberc. */
   function withKubercNamespace(config: FileConfig): FileConfig {
-    const target =
-      config.deployers.length > 0 ? config.target : targets.addKubercNamespace(config.target, config.applier);
+    if (config.role.kind !== "manifest" || config.deployers.length > 0 || config.unit?.source.kind === "chart") return config;
+    const target = targets.addKubercNamespace(config.target, config.applier);
     return target === config.target ? config : { ...config, target };
   }
 
@@ -93,7 +93,7 @@ export function createOpenFiles(
       const config = graph.derived(() => {
         const baseConfig = readConfig(source.path, getAppliedAs?.()?.rules);
         if (role === undefined)
-          return internConfig(baseConfig.role.kind === "manifest" ? withKubercNamespace(baseConfig) : baseConfig);
+          return internConfig(withKubercNamespace(baseConfig));
         const { deployer, namespace, rendered, renderFacts, helmMajor, unit } = { ...getAppliedAs?.() };
         const target = namespace === undefined ? baseConfig.target : { ...baseConfig.target, namespace };
         const deployers = deployer === undefined ? [] : [deployer];

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
+import { stringify } from "yaml";
 import { commands } from "../../../server/cli/commands/index.ts";
 import { parseCommandLine } from "../../../server/cli/flags/program.ts";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
@@ -127,6 +128,19 @@ describe("kubectl apply -f", () => {
     const { namespaces, stdout } = await listObjects("-- kubectl apply -f settings.yaml", files);
     expect(namespaces).toEqual([undefined]);
     expect(stdout).toContain('"kubectl-client-side-apply"');
+  });
+
+  test("leaves what an Application deploys to Argo CD", async () => {
+    const spec = {
+      project: "default",
+      source: { repoURL: "https://git.example.test/shop", path: "web" },
+      destination: { server: "https://kubernetes.default.svc", namespace: "shop" },
+    };
+    const application = { apiVersion: "argoproj.io/v1alpha1", kind: "Application", metadata: { name: "web" }, spec };
+    const files = { "app.yaml": stringify(application), "web/settings.yaml": settings };
+    const { stdout, namespaces } = await listObjects("-- kubectl apply -n argocd -f app.yaml", files);
+    expect(namespaces).toEqual(["shop"]);
+    expect(stdout).toContain('"argocd-controller"');
   });
 
   test.each(["", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"])("sends a folder's files as they are, and fails on its kustomization: %j", async (header) => {
@@ -263,4 +277,14 @@ test("the program of the command is never run", async () => {
 
 test("completion offers files after --", async () => {
   expect((await cli("__complete check -- helm upgrade web --zzz -f ")).stdout).toBe(":0\n");
+});
+
+test("a login in a chart's address reaches no report", async () => {
+  const { stdout, stderr } = await cli("check -o json -- helm install web oci://robot:planted@registry.example.test/web", {
+    cwd: folderWith().root,
+    client: createFakeCluster().cluster,
+    variables: createSourceEnvironment(),
+  });
+  expect(stderr).toContain("its address contains credentials");
+  expect(stdout + stderr).not.toContain("planted");
 });
