@@ -58,15 +58,24 @@ test("on a terminal, the release is read after a yes", async () => {
   expect((await check("n")).stderr).toMatch(/^(?!.*reading the Secret).*--read-release/s);
 });
 
+test("a first install asks nothing", async () => {
+  const { root, kubeconfig, variables, shell } = await installPackedRelease(cluster, "helm4", chart);
+  await shell("helm uninstall queue");
+  const ask = (question: string): never => expect.unreachable(question);
+  const line = `check --kubeconfig ${kubeconfig} -- ${upgrade} --install`;
+  expect(await cli(line, { cwd: root, client: createCluster(), variables, ask })).toMatchObject(clean);
+});
+
 test("the address of a chart's archive is downloaded after a yes", async () => {
   const release = await installPackedRelease(cluster, "helm4", chart);
   const repository = await startChartRepository();
   repository.publish("queue", "1.0.0", readFileSync(path.join(release.root, "queue-1.0.0.tgz")));
+  const repositories = JSON.stringify({ repositories: [{ name: "added", url: repository.url }] });
   const command = `helm upgrade queue ${repository.url}/queue-1.0.0.tgz -f prod.yaml --set tag=2.0`;
   const { stdout } = await cli(`diff --kubeconfig ${release.kubeconfig} -- ${command}`, {
     cwd: release.root,
     client: createCluster(),
-    variables: release.variables,
+    variables: { ...release.variables, HELM_REPOSITORY_CONFIG: folderWith().write("repositories.yaml", repositories) },
     ask: async () => "y",
   });
   expect(stdout.match(/^\+ .*queue:2\.0/gm)).toHaveLength(1);

@@ -32,7 +32,7 @@ export interface PackedRelease {
   readonly root: string;
   readonly namespace: string;
   readonly kubeconfig: string;
-  readonly variables: Readonly<Record<string, string | undefined>>;
+  readonly variables: Readonly<Record<string, string>>;
   write(file: string, text: string): void;
   read(file: string): string;
   shell(line: string): Promise<string>;

@@ -48,8 +48,8 @@ export const chartFlags: readonly CliFlag[] = [
   ...Object.entries(helpByHelmName).map(([name, help]) => ({ name: toOwnFlagName(name), ...help })),
   { name: "release", value: "NAME", description: "the release name (default: detected)" },
   ...flagsByAction.upgrade
-    // Beside our own flags, `-v` would rather be taken for the version than for Helm's log level.
-    .filter(({ name }) => name !== "v")
+    // Beside our own flags, `-v` would be taken for the version, so Helm's log levels are left out.
+    .filter(({ name }) => name !== "v" && name !== "vmodule")
     .filter(({ name }) => !(name in helpByHelmName) && !generalFlagNames.includes(toOwnFlagName(name)))
     .map((flag) => ({ ...flag, description: "" })),
 ];

@@ -114,7 +114,8 @@ async function renderAndPlan(
   if (unit.source.kind === "files") {
     const { plan, childUnits } = await planPlainManifests(planner, selection, options);
     const namedManifests = inputs.filter(
-      ({ path, isNamed }) => isNamed && (selection.isRequested || path === undefined || planner.files.getRole(path).kind === "manifest"),
+      ({ path, isNamed }) =>
+        isNamed && (selection.isRequested || path === undefined || planner.files.getRole(path).kind === "manifest"),
     );
     return { plan: withRefusedDocuments(plan, namedManifests, planner.getRuleConfig), childUnits };
   }

@@ -143,6 +143,11 @@ export function listEntryFiles(unit: ApplyUnit): readonly string[] {
 /** A deploy command applies a Flux or Argo CD object, and says nothing about how that object's own unit is applied. */
 function withoutGivenApply({ isApplyGiven, settings }: ServiceOptions): Partial<ServiceOptions> {
   if (!isApplyGiven) return {};
-  const detected = { "apply.manager": "auto", "apply.with": "auto", "apply.force": "auto", "cluster.namespace": "" } as const;
+  const detected = {
+    "apply.manager": "auto",
+    "apply.with": "auto",
+    "apply.force": "auto",
+    "cluster.namespace": "",
+  } as const;
   return { isApplyGiven: false, upgradeFlags: undefined, settings: { ...settings, ...detected } };
 }

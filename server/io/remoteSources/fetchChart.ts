@@ -100,8 +100,9 @@ async function pullFromRepository(
 ): Promise<ProgramResult> {
   if (address.version.startsWith("sha256:")) throw new FetchError("only OCI charts have digests", "Use a version");
   const url = normalizeRepositoryUrl(address.url.href);
-  // The address of an archive needs no index.
-  if (address.chart.endsWith(".tgz")) return runHelm([...pullArgs, "--", `${url}/${address.chart}`], context);
+  // An archive needs no index. Helm would search those of all added repositories for it, which the private cache lacks.
+  if (address.chart.endsWith(".tgz"))
+    return runHelm([...pullArgs, "--repository-config=none.yaml", "--", `${url}/${address.chart}`], context);
   const [addedName] = [...urlsByName].find(([, candidate]) => normalizeRepositoryUrl(candidate) === url) ?? [];
   const name = addedName ?? "repository";
   const configArgs = addedName === undefined ? ["--repository-config=repositories.yaml"] : [];

@@ -72,7 +72,8 @@ export function createOpenFiles(
 
   /** Helm and the deployers read no kuberc. */
   function withKubercNamespace(config: FileConfig): FileConfig {
-    if (config.role.kind !== "manifest" || config.deployers.length > 0 || config.unit?.source.kind === "chart") return config;
+    if (config.role.kind !== "manifest" || config.deployers.length > 0 || config.unit?.source.kind === "chart")
+      return config;
     const target = targets.addKubercNamespace(config.target, config.applier);
     return target === config.target ? config : { ...config, target };
   }
@@ -92,8 +93,7 @@ export function createOpenFiles(
     add(source, role, getAppliedAs) {
       const config = graph.derived(() => {
         const baseConfig = readConfig(source.path, getAppliedAs?.()?.rules);
-        if (role === undefined)
-          return internConfig(withKubercNamespace(baseConfig));
+        if (role === undefined) return internConfig(withKubercNamespace(baseConfig));
         const { deployer, namespace, rendered, renderFacts, helmMajor, unit } = { ...getAppliedAs?.() };
         const target = namespace === undefined ? baseConfig.target : { ...baseConfig.target, namespace };
         const deployers = deployer === undefined ? [] : [deployer];

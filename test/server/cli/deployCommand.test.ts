@@ -5,7 +5,6 @@ import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { commands } from "../../../server/cli/commands/index.ts";
 import { parseCommandLine } from "../../../server/cli/flags/program.ts";
-import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -67,7 +66,7 @@ describe("the options", () => {
       options: { namespace: undefined, context: "dev", recursive: true },
     });
     expect(parse("check -- kubectl apply -f a", writeKuberc({ prune: "true" }))).toMatchObject({
-      message: expect.stringMatching(/--prune .*your kuberc/),
+      message: expect.stringMatching(/--prune\b.*your kuberc/),
     });
   });
 
@@ -104,10 +103,10 @@ test.each([
 const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {mode: fast}\n";
 
 async function listObjects(line: string, files: Readonly<Record<string, string>>, variables = {}) {
-  const { cluster, asked } = createFakeCluster();
+  const { cluster } = createFakeCluster();
   const namespaces: (string | undefined)[] = [];
   const get: typeof cluster.get = (target, key, signal) => {
-    if (key.kind === "ConfigMap") namespaces.push(target.namespace);
+    if (key.kind === "ConfigMap") namespaces.push(key.namespace ?? target.namespace);
     return cluster.get(target, key, signal);
   };
   const answer = await cli(`check -o json ${line}`, {
@@ -115,7 +114,7 @@ async function listObjects(line: string, files: Readonly<Record<string, string>>
     client: { ...cluster, get },
     variables,
   });
-  return { ...answer, asked, namespaces: [...new Set(namespaces)], report: JSON.parse(answer.stdout) as JsonReport };
+  return { ...answer, namespaces: [...new Set(namespaces)] };
 }
 
 describe("kubectl apply -f", () => {
@@ -143,16 +142,19 @@ describe("kubectl apply -f", () => {
     expect(stdout).toContain('"argocd-controller"');
   });
 
-  test.each(["", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"])("sends a folder's files as they are, and fails on its kustomization: %j", async (header) => {
-    const { code, stdout } = await listObjects("-- kubectl apply -f web", {
-      "web/settings.yaml": settings,
-      "web/unlisted.yaml": settings.replace("settings", "unlisted"),
-      "web/kustomization.yaml": `${header}namePrefix: prod-\nresources: [settings.yaml]\n`,
-    });
-    expect(code).toBe(1);
-    expect(stdout).toContain('"unlisted"');
-    expect(stdout).not.toContain("prod-settings");
-  });
+  test.each(["", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n"])(
+    "sends a folder's files as they are, and fails on its kustomization: %j",
+    async (header) => {
+      const { code, stdout } = await listObjects("-- kubectl apply -f web", {
+        "web/settings.yaml": settings,
+        "web/unlisted.yaml": settings.replace("settings", "unlisted"),
+        "web/kustomization.yaml": `${header}namePrefix: prod-\nresources: [settings.yaml]\n`,
+      });
+      expect(code).toBe(1);
+      expect(stdout).toContain('"unlisted"');
+      expect(stdout).not.toContain("prod-settings");
+    },
+  );
 });
 
 describe("a kuberc, without a command,", () => {
@@ -185,15 +187,18 @@ describe("a file at an address", async () => {
   async function check(flags: string, answer: string, variables = {}) {
     const questions: string[] = [];
     const requestCount = server.requests.length;
-    const result = await cli(`check --mirror https://files.example.test=${server.url} ${flags}-- kubectl apply -f https://files.example.test/all.yaml`, {
-      cwd: folderWith().root,
-      client: createFakeCluster().cluster,
-      variables: { ...createSourceEnvironment(), ...variables },
-      async ask(question) {
-        questions.push(question);
-        return answer;
+    const result = await cli(
+      `check --mirror https://files.example.test=${server.url} ${flags}-- kubectl apply -f https://files.example.test/all.yaml`,
+      {
+        cwd: folderWith().root,
+        client: createFakeCluster().cluster,
+        variables: { ...createSourceEnvironment(), ...variables },
+        async ask(question) {
+          questions.push(question);
+          return answer;
+        },
       },
-    });
+    );
     return { ...result, questions, requestCount: server.requests.length - requestCount };
   }
 
@@ -280,11 +285,14 @@ test("completion offers files after --", async () => {
 });
 
 test("a login in a chart's address reaches no report", async () => {
-  const { stdout, stderr } = await cli("check -o json -- helm install web oci://robot:planted@registry.example.test/web", {
-    cwd: folderWith().root,
-    client: createFakeCluster().cluster,
-    variables: createSourceEnvironment(),
-  });
+  const { stdout, stderr } = await cli(
+    "check -o json -- helm install web oci://robot:planted@registry.example.test/web",
+    {
+      cwd: folderWith().root,
+      client: createFakeCluster().cluster,
+      variables: createSourceEnvironment(),
+    },
+  );
   expect(stderr).toContain("its address contains credentials");
   expect(stdout + stderr).not.toContain("planted");
 });
