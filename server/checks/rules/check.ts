@@ -40,7 +40,7 @@ import { addRowRemarks } from "./ledger/rowRemarks.ts";
 import { raiseToRows } from "./ledger/severity.ts";
 import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
-import { isOverruledByServer } from "./overruled.ts";
+import { isOverruledByServer, restsOnWrongValues } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
@@ -164,7 +164,7 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): RuleResults 
     // A rule that the user has switched off still runs, or its rows would come back under another code.
     if (rule.severity === "off" && (snapshot.levels[code] ?? "off") === "off") continue;
     rule.check(snapshot, prediction, (ruleFinding) => {
-      if (isOverruledByServer(snapshot, rule, ruleFinding)) return;
+      if (isOverruledByServer(snapshot, rule, ruleFinding) || restsOnWrongValues(snapshot, ruleFinding)) return;
       const finding = toDraft(snapshot, rule, ruleFinding);
       if (finding === undefined) {
         silenced.push(ruleFinding);

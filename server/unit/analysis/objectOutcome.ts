@@ -31,10 +31,10 @@ import {
 import { unknownRemovalCaveat } from "../../../shared/ownership/refusals/excludedFields.ts";
 import {
   type FinalApplyOutcome,
-  findGuessedValuesCaveat,
   findOutdatedCrdCaveat,
   findPendingCrdCaveat,
   getFinalApplyOutcome,
+  guessedValuesCaveat,
   isRecreatedByDeployer,
   listRefusedFields,
   pendingCrdAdvice,
@@ -314,7 +314,7 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
       unknownRemovalCaveat,
       unknownMembershipCaveat,
       unknownMethodCaveat,
-      findGuessedValuesCaveat(snapshot),
+      guessedValuesCaveat,
     ].includes(reason)
   )
     return { cause: "unknown-input", reason, nextStep: adviseOnUnreadRelease(snapshot) };

@@ -18,6 +18,8 @@ import {
 } from "../owners/releaseOwnership.ts";
 import { mayDifferByAdmission } from "../prediction/admission/changes.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../prediction/fields/missingIgnoredFields.ts";
+import { contradictsGuessedValues } from "../prediction/ledger/doubt.ts";
+import { listLedgerRows } from "../prediction/ledger/rows.ts";
 import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/outcomeGivenInputs.ts";
 import { listRefusedPaths, type Prediction, predict } from "../prediction/predict.ts";
 import {
@@ -122,7 +124,14 @@ export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = 
  */
 export function findGuessedValuesCaveat(snapshot: Snapshot): string | undefined {
   const isRefused = snapshot.renderFacts?.hasGuessedValues === true && computeOutcome(snapshot).verdict === "refused";
-  return isRefused ? "it was rendered without the release's own values" : undefined;
+  return isRefused ? guessedValuesCaveat : undefined;
+}
+
+export const guessedValuesCaveat = "it was rendered without the release's own values";
+
+function hasContradictedValues(snapshot: Snapshot): boolean {
+  if (snapshot.renderFacts?.hasGuessedValues !== true) return false;
+  return listLedgerRows(snapshot).some((row) => contradictsGuessedValues(snapshot, row));
 }
 
 export const pendingCrdAdvice = "Run Check Workspace to see whether that CRD is applied first";
@@ -186,6 +195,7 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
   if (failsIfReleaseIsServerSide(snapshot)) reasons.push(unknownMethodCaveat);
   if (isReleaseMembershipInDoubt(snapshot)) reasons.push(unknownMembershipCaveat);
   if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
+  if (hasContradictedValues(snapshot)) reasons.push(guessedValuesCaveat);
   if (failsUnlessAdmitted(snapshot)) reasons.push(unknownAdmissionCaveat);
   return reasons.length === 0
     ? prediction

@@ -45,6 +45,8 @@ function weighField(snapshot: Snapshot, live: LiveObject, path: FieldPath): Admi
   if (changes.length === 0 || !isKnownToBeSent(snapshot, path)) return undefined;
   const recurring = changes.find((change) => readDryRun(snapshot, change) ?? hasSecondSign(snapshot, live, change));
   if (recurring !== undefined) return { ...recurring, recurs: true };
+  // The release most likely sent the live value, from values of its own.
+  if (snapshot.renderFacts?.hasGuessedValues) return undefined;
   // Without any evidence of the last apply, a difference is most likely the user's own edit.
   const doubtful = changes.findLast(
     (change) => change.evidence !== "assumed" || resemblesAdmission(snapshot, live, change),

@@ -12,9 +12,11 @@ import {
 } from "../../../manifest/placeholders.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
-import { findDefaultOfLiveField } from "../../model/defaults.ts";
+import { compareLiveValueWithDefault, findDefaultOfLiveField } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
 import { isPartialManifest } from "../completeness.ts";
+import { wasInFiles } from "../history/fieldBase.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { predictObjectAfterApply, widenMergeKeyToListItem } from "../predict.ts";
 import {
@@ -23,6 +25,7 @@ import {
   getValidationErrorPath,
   listIntendedPathsOfTypos,
 } from "../schemaProblems.ts";
+import { isAddedByDeployer } from "../sentObject.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 import type { LedgerRow } from "./rows.ts";
 export const isRowInDoubt: (snapshot: Snapshot, row: LedgerRow) => boolean = memoizeByHistory(computeDoubt);
@@ -38,7 +41,29 @@ function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
   // Without a schema, it is not known how lists merge, or whether status is a subresource.
   if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
     return true;
+  if (contradictsGuessedValues(snapshot, row)) return true;
   return dependsOnUnknownValue(snapshot, row) || (written === undefined && isPartialManifest(snapshot));
+}
+
+/**
+ * Whether the row shows that the release has other values than the chart's defaults, with which it was rendered: the
+ * release alone set the live value, and no version of the user's files gives it.
+ */
+export function contradictsGuessedValues(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (snapshot.renderFacts?.hasGuessedValues !== true || !changesDeployersValue(snapshot, row)) return false;
+  return !wasInFiles(snapshot, row.path, row.theirs ?? null);
+}
+
+/** Whether the apply certainly changes a live value that only the deployer holds, and that it took from its inputs. */
+export function changesDeployersValue(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, isChanged, theirs, holders } = row;
+  if (!isChanged || theirs === undefined || holders.length !== 1) return false;
+  return (
+    holders[0] === findAppliersManagedFieldsEntry(snapshot) &&
+    compareLiveValueWithDefault(snapshot, path) === "other" &&
+    !isAddedByDeployer(snapshot, path) &&
+    !dependsOnUnknownValue(snapshot, row)
+  );
 }
 
 /** The fields that the server refuses or drops, and those that a misspelled name was meant to set. */
