@@ -32,6 +32,8 @@ export interface StatusBarState {
   readonly tooltip: string;
   /** Whether any of the document's objects were applied client-side and can be migrated. */
   readonly canMove?: true;
+  /** Set if the document is not checked until the user chooses how it is deployed. No other status hides that. */
+  readonly needsChoice?: true;
 }
 /** The icon of the status bar item. `question` means that user input is needed. */
 export type StatusIcon =
@@ -53,6 +55,8 @@ export const statusMenuRequest: RequestType<DocumentPositionParams, StatusMenu |
 export interface StatusMenu {
   /** The menu row that needs the user's input. */
   readonly opensAt?: "appliedBy" | "comparedWith" | "overlay" | "release";
+  /** The ways in which the file may be deployed, if a guess would decide its verdict. */
+  readonly proposals?: readonly { readonly title: string; readonly entry: ProposedEntry }[];
   /** The errors that make the apply fail, from all files that are applied together with this one. */
   readonly errors: readonly { readonly message: string; readonly uri: string; readonly position: TextPosition }[];
   /** The total number of errors; `errors` may be truncated. */
@@ -156,9 +160,45 @@ export interface ProjectConfigEditsParams {
   readonly path: string;
   readonly chosen: ProjectConfigChoice;
 }
-export type ProjectConfigChoice = StatusMenuChoice | { readonly roles: Readonly<Record<string, ChosenRole>> };
+export type ProjectConfigChoice =
+  | StatusMenuChoice
+  | DeploymentChoice
+  | { readonly roles: Readonly<Record<string, ChosenRole>> };
 export type ChosenRole = "controller" | "deployer" | "hand";
 export type ProjectConfigEditsResponse = readonly (TextRange & { readonly newText: string })[] | null;
+
+/** How some files are deployed, with the keys of `.field-ownership.yaml`. It has no way to name a cluster. */
+export interface DeploymentChoice {
+  readonly release?: string;
+  readonly namespace?: string;
+  readonly chart?: string;
+  readonly version?: string;
+  readonly values?: string | readonly string[];
+  readonly helmFlags?: readonly string[];
+  readonly unknownValues?: readonly string[];
+  readonly manager?: string;
+  readonly applyWith?: "server-side" | "client-side";
+  readonly force?: boolean;
+}
+
+/** An entry for the `.field-ownership.yaml` at `configFile`. */
+export interface ProposedEntry {
+  readonly configFile: string;
+  readonly path: string;
+  readonly chosen: DeploymentChoice;
+}
+
+/** The command that saves one of the proposals in a file's menu. */
+export const useProposalCommand = "fieldOwnership.useProposal";
+export interface UseProposalParams {
+  readonly uri: string;
+  readonly entry: ProposedEntry;
+}
+
+/** Client to server: read a deploy command that the user has pasted for a file. `problem` ends a sentence. */
+export const pastedCommandRequest: RequestType<{ readonly uri: string; readonly text: string }, PastedCommandResponse> =
+  "fieldOwnership/pastedCommand";
+export type PastedCommandResponse = ProposedEntry | { readonly problem: string };
 
 /**
  * Client to server: the user's local context overrides, keyed by the context that each replaces ("" for the current

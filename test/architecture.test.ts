@@ -48,6 +48,8 @@ const mayImport: Record<string, readonly string[]> = {
     "shared/schema/",
     "shared/typed/",
     "shared/yaml/",
+    "shared/deployCommand/storedFlags.ts",
+    "shared/messages.ts",
     "yaml",
   ],
   "shared/masking/": belowMasking,
@@ -71,7 +73,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/repository/": [...foundation, "server/checks/"],
   "server/unit/": [...foundation, "server/checks/", "server/repository/"],
   "server/commit/": [...foundation, "server/checks/", "server/repository/", "server/unit/"],
-  "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument"],
+  "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument", "unbash"],
   "server/cli/": [...belowFrontEnds, "diff"],
   "client/": [
     "shared/changeBase.ts",

@@ -5,8 +5,10 @@
  * cluster.
  */
 
+import { parseStoredFlags } from "../deployCommand/storedFlags.ts";
 import { type FieldPath, field, fieldPath } from "../fieldpath/pathElement.ts";
 import { fromPlainJson, isList, isMap, type Value, type ValueMap } from "../fieldpath/value.ts";
+import type { DeploymentChoice } from "../messages.ts";
 import { deducedType } from "../schema/deduced.ts";
 import { type CollectionEntry, resolveAlias, YamlError, type YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
@@ -43,6 +45,10 @@ export interface PathRule {
   readonly chart?: { readonly reference: string; readonly version?: string; readonly range: Range };
   /** The release's values files, relative to the config file's folder; the last wins. */
   readonly values?: readonly string[];
+  /** The release's other flags of `helm upgrade`, each as `--name` or `--name=VALUE`. */
+  readonly helmFlags?: readonly string[];
+  /** The dotted keys of the chart values that are set only at deploy time. "*" stands for any key. */
+  readonly unknownValues?: readonly string[];
   /** Severity overrides, keyed by finding code. */
   readonly severities?: Readonly<Record<string, (typeof severityLevels)[number]>>;
   readonly ignores?: readonly FindingSuppression[];
@@ -114,7 +120,7 @@ export type UserChosenPathRule = Pick<PathRule, "path"> &
     | Required<Pick<PathRule, "namespace">>
     | Required<Pick<PathRule, "overlay">>
     | Required<Pick<PathRule, "roles">>
-    | (Required<Pick<PathRule, "release">> & Partial<Record<"namespace" | "values" | "chart" | "version", string>>)
+    | DeploymentChoice
   );
 
 /**
@@ -208,6 +214,8 @@ const stringValuedRuleKeys = ["path", "applyWith", "chart", "version", ...plainS
 const knownRuleKeys = [
   ...stringValuedRuleKeys,
   "values",
+  "helmFlags",
+  "unknownValues",
   "force",
   "partial",
   "severities",
@@ -266,6 +274,8 @@ class PathRulesReader {
       roles: readIfSet("roles", this.readRoles),
       ...Object.fromEntries(plainStringKeys.map((key) => [key, this.readString(rulePath, item, key)])),
       values: readIfSet("values", this.readValuesFiles),
+      helmFlags: readIfSet("helmFlags", this.readHelmFlags),
+      unknownValues: readIfSet("unknownValues", this.readUnknownValues),
       outOfScope: readIfSet("outOfScope", this.readScopeNames),
       dataKinds: readIfSet("dataKinds", this.readDataKinds),
       deploymentInput: this.readBoolean(rulePath, item, "deploymentInput"),
@@ -391,6 +401,21 @@ class PathRulesReader {
     const files = isList(value) ? value : [value];
     if (files.every((file) => typeof file === "string")) return files;
     return this.reportError(settingPath, "values must be a file, or a list of files");
+  }
+
+  /** An invalid flag is an error, since the release would be checked with other values than it is deployed with. */
+  private readHelmFlags(settingPath: FieldPath, value: Value): PathRule["helmFlags"] {
+    if (!isList(value) || !value.every((flag) => typeof flag === "string"))
+      return this.reportError(settingPath, "helmFlags must be a list, such as [--set=image.tag=2]");
+    const index = value.findIndex((flag) => parseStoredFlags([flag]) === undefined);
+    if (index < 0) return value;
+    const message = "an item of helmFlags is one flag that sets a value or an option, such as --set=KEY=VALUE";
+    return this.reportError([...settingPath, { kind: "index", index }], message);
+  }
+
+  private readUnknownValues(settingPath: FieldPath, value: Value): PathRule["unknownValues"] {
+    if (isList(value) && value.every((key) => typeof key === "string")) return value;
+    return this.reportError(settingPath, "unknownValues must be a list of keys, such as [image.tag]");
   }
 
   private readBoolean(rulePath: FieldPath, item: ValueMap, key: string): boolean | undefined {

@@ -14,6 +14,7 @@ import {
   createReleaseUnit,
   findChartFile,
   type ReleaseRequest,
+  readConfiguredOptions,
 } from "../../repository/deployers/public.ts";
 import type { Release } from "../../repository/render/public.ts";
 import { listSentObjects } from "../../unit/plan/public.ts";
@@ -67,13 +68,19 @@ export async function resolveReleaseFromFlags(
   const { fileValuePaths: paths, ...releaseOptions } = flags.options;
   const fileValues =
     paths.length === 0 ? [] : [{ unknown: "values from --set-file", paths, nextStep: "Pass them with --set-literal" }];
+  // An entry's flags belong to its values files. Given files replace both, and a given flag overrides the entry's.
+  const configured =
+    configuredRelease === undefined || valuesFiles.length > 0 || isCommand
+      ? { values: valuesFiles, flags: [] }
+      : readConfiguredOptions(configuredRelease);
   const release: ReleaseRequest = {
     ...chart,
+    ...configured,
     ...releaseOptions,
     name: name ?? chart.name,
     namespace,
-    values: [...(valuesFiles.length > 0 || isCommand ? valuesFiles : (configuredRelease?.values ?? [])), ...fileValues],
-    flags: flags.passed,
+    values: [...configured.values, ...fileValues],
+    flags: [...configured.flags, ...flags.passed],
     postRenderer: flags.postRenderer === undefined ? null : path.resolve(cwd, flags.postRenderer),
     workingFolder: cwd,
     ...(configuredRelease && { rules: configuredRelease.rules }),

@@ -7,7 +7,7 @@ import { isWithin } from "./findFiles.ts";
 import { choosePostRendererFolder } from "./postRendererFolder.ts";
 import { pathExistsSync } from "./regularFile.ts";
 
-export interface ReleaseEntry {
+export interface ReleaseEntry extends Pick<PathRule, "helmFlags" | "unknownValues"> {
   /** The index of the release's entry in the `.field-ownership.yaml`. */
   readonly index: number;
   readonly name: string;
@@ -52,7 +52,9 @@ export function parseChartReference(
  * file.
  */
 export function listReleaseEntries(rules: readonly PathRule[], folder: string): readonly ReleaseEntry[] {
-  return rules.flatMap(({ path: pattern, release, chart, values }, index): readonly ReleaseEntry[] => {
+  return rules.flatMap((rule, index): readonly ReleaseEntry[] => {
+    const { path: pattern, release, chart, values, helmFlags, unknownValues } = rule;
+    const flags = { ...(helmFlags && { helmFlags }), ...(unknownValues && { unknownValues }) };
     const relativePattern = pattern.replace(/^\//, "");
     const globBaseFolder = path.resolve(folder, getGlobBaseFolder(relativePattern));
     const valuesFiles = values?.map((file) => path.resolve(folder, file));
@@ -65,6 +67,7 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
               name: release,
               chart: globBaseFolder,
               values: valuesFiles ?? [],
+              ...flags,
               anchor: path.join(globBaseFolder, "Chart.yaml"),
             },
           ];
@@ -78,6 +81,7 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
         chart: remote === undefined ? path.resolve(folder, reference) : "",
         ...(remote !== undefined && { remote: { ...remote, ...chartOptions } }),
         values: valuesFiles ?? entryFiles,
+        ...flags,
         anchor: entryFiles[0] ?? valuesFiles?.at(-1) ?? path.join(globBaseFolder, "values.yaml"),
       },
     ];

@@ -12,6 +12,7 @@ import {
   type WorkspaceFiles,
 } from "../../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName, locateFileStart, type ReleaseRequest } from "../applyUnit.ts";
+import { readConfiguredOptions } from "./configuredFlags.ts";
 
 /** Creates the apply unit for `helm upgrade --install` of a release. */
 export function createReleaseUnit(release: ReleaseRequest, repositoryRoots: readonly string[]): ApplyUnit {
@@ -29,11 +30,9 @@ export function findChartFile(chart: string): string {
 }
 
 /** Creates the unit of the release that an entry of `.field-ownership.yaml` describes. */
-export function createConfiguredUnit(
-  { name, chart, remote, values, rules, text }: ConfiguredRelease,
-  files: WorkspaceFiles,
-): ApplyUnit {
-  const release = { name, chart, values, flags: [], namespace: rules.namespace, rules };
+export function createConfiguredUnit(entry: ConfiguredRelease, files: WorkspaceFiles): ApplyUnit {
+  const { name, chart, remote, rules, text } = entry;
+  const release = { name, chart, ...readConfiguredOptions(entry), namespace: rules.namespace, rules };
   const { repositoryRoots } = files.getWorkspaceScope();
   if (remote === undefined) return createReleaseUnit(release, repositoryRoots);
   const { range, ...source } = remote;

@@ -21,7 +21,8 @@ export function composeHelmLine(
   const { release, rendering } = build;
   const chart = listChartArguments(release);
   const valuesFiles = release.values.filter((source) => typeof source === "string");
-  const isKnown = valuesFiles.length === release.values.length && release.flags.length === 0;
+  const hasFlags = release.flags.length > 0 || release.rules?.helmFlags !== undefined;
+  const isKnown = valuesFiles.length === release.values.length && !hasFlags;
   if (chart === undefined || !isKnown || (rendering.droppedValues?.length ?? 0) > 0) return undefined;
   if (options.some((option) => option.arguments.length === 0)) return undefined;
   const [live] = listObjectsOfFile(context.analysis, file).flatMap((object) => {
