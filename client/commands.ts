@@ -18,6 +18,8 @@ import {
   openLiveObjectCommand,
   refreshCommand,
   showStatusMenuCommand,
+  type UseProposalParams,
+  useProposalCommand,
 } from "../shared/messages.ts";
 import { previewApplyCommand } from "../shared/protocol/preview.ts";
 import { connect } from "./connect.ts";
@@ -30,6 +32,7 @@ import type { LiveObjectViewer } from "./liveObjects.ts";
 import { showMenu } from "./menu.ts";
 import { confirm, escapeUiText, notify } from "./plainText.ts";
 import type { DiffView } from "./preview/diffView.ts";
+import { useProposal } from "./proposals.ts";
 import { chooseRole } from "./roles.ts";
 
 export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewer, diffView: DiffView): void {
@@ -55,6 +58,7 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(host, params)),
     registerCommand(copyToClipboardCommand, copyFixCommand),
     registerCommand(chooseRoleCommand, (params: ChooseRoleParams) => chooseRole(host, params)),
+    registerCommand(useProposalCommand, (params: UseProposalParams) => useProposal(host, params)),
     registerCommand(explainRefusalCommand, (reason: string) => void notify(`${reason}.`)),
   );
 }

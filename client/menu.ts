@@ -33,6 +33,7 @@ import { allowFetchingCommand } from "./fetchConsent.ts";
 import { openByNameCommand } from "./liveObjects.ts";
 import { escapeUiText, manageTrustCommand, notify } from "./plainText.ts";
 import { locateProjectConfig, saveInProjectConfig, toProjectConfigPath } from "./projectConfig.ts";
+import { createPasteRow, listProposalRows } from "./proposals.ts";
 import { createCommandRow, createSeparator, pickAndRun, pickYamlFile, type QuickPickRow } from "./quickPick.ts";
 import { createHelmReleasePicker } from "./releases.ts";
 
@@ -119,17 +120,22 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
     release: onlyReleaseRow ?? chartRow,
   };
   const isReleaseUnread = menu.release?.isKnown === false;
-  const moreRows = [createSeparator("This file"), ...listActionRows(menu)];
+  const proposalRows = listProposalRows(host, menu);
+  const pasteRow = createPasteRow(host, location);
+  const isAsked = menu.proposals !== undefined || menu.opensAt === "release" || menu.opensAt === "appliedBy";
+  const moreRows = [createSeparator("This file"), ...listActionRows(menu), ...(isAsked ? [] : [pasteRow])];
   if (lastReleaseRow !== undefined && !isReleaseUnread) moreRows.push(lastReleaseRow);
   moreRows.push(createSeparator("Workspace"), ...firstWorkspaceRows, ...listOtherWorkspaceRows(host));
   const rows = [
     ...foldErrorRows(errorRows, menu.errorCount),
     vscode.workspace.isTrusted ? undefined : trustRow,
     fetchRow,
+    ...proposalRows,
     onlyReleaseRow,
     overlayRow,
     chartRow,
     applierRow,
+    isAsked ? pasteRow : undefined,
     clusterRow,
     connectRow,
     isReleaseUnread ? lastReleaseRow : undefined,
@@ -139,7 +145,7 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
   await pickAndRun(
     errorRows.length === 0 ? "Field Ownership" : "Field Ownership: apply will fail",
     rows,
-    menu.opensAt && rowsByTopic[menu.opensAt],
+    proposalRows[0] ?? (menu.opensAt && rowsByTopic[menu.opensAt]),
   );
 }
 

@@ -26,6 +26,7 @@ import {
   refreshCommand,
   refreshNotification,
   serverHeapLimits,
+  useProposalCommand,
   visibleDocumentsNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
@@ -157,6 +158,7 @@ export function startServer(
             resolveFieldCommand,
             compareFieldCommand,
             reviewCommand,
+            useProposalCommand,
           ],
         },
       },

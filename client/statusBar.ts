@@ -43,9 +43,10 @@ export function registerStatusBarItem(
       ? undefined
       : statusByUri.get(changesStatusUri);
     // Beside a manifest that applies, a failure would be taken for that file's. A loss names its object.
-    const prefix = status !== undefined && changesStatus?.icon === "fails" ? "in other files · " : "";
+    const place = status !== undefined && changesStatus?.icon === "fails" ? "in other files · " : "";
+    const prefix = status?.needsChoice ? `${status.text} · ${place}` : place;
     const shownStatus = changesStatus ? { ...changesStatus, text: prefix + changesStatus.text } : status;
-    item.command = changesStatus ? showChangesCommand : toMenuCommand(sourceUri);
+    item.command = changesStatus && !status?.needsChoice ? showChangesCommand : toMenuCommand(sourceUri);
     if (shownStatus) renderStatus(item, shownStatus);
     else item.hide();
   };

@@ -30,6 +30,7 @@ type ReadPurpose =
   | "commitStore"
   | "committedArchive"
   | "versionPin"
+  | "deployScript"
   | "supportingFile";
 
 /** The most bytes that are read of one file, by the purpose of the read. */
@@ -62,6 +63,7 @@ export const maxFileBytes: Readonly<Record<ReadPurpose, number>> = {
   commitStore: 16 * mebibyte,
   committedArchive: 16 * mebibyte,
   versionPin: 256 * kibibyte,
+  deployScript: 256 * kibibyte,
   // A file that is only searched or outlined, such as a .gitignore, a workflow or a plugin's script.
   supportingFile: mebibyte,
 };

@@ -19,6 +19,18 @@ export function mustHideSetValue(name: string, text: string, publicTexts: readon
   return text.length >= minSecretLength && !publicTexts.some((publicText) => publicText.includes(text));
 }
 
+/** Whether the value of a `--set` flag must not be stored in a file: by its name, the keys inside it, or its looks. */
+export function looksSecret(name: string, text: string): boolean {
+  if (["", "true", "false", "null"].includes(text)) return false;
+  // JSON has keys of its own, and a list's item may be named by a value, as in `env[0].name=DB_PASSWORD`.
+  const hasKeys = /[{=]/.test(text) || name.includes("[");
+  const isRandom = (word: string): boolean => word.length >= minTokenLength && /\d/.test(word) && /[a-z]/i.test(word);
+  const hasLogin = hideLogin(text) !== text || /:[^:@/]{1,200}@/.test(text);
+  return isSecretValueName(hasKeys ? name + text : name) || hasLogin || text.split(/[^\w+]/).some(isRandom);
+}
+
+const minTokenLength = 16;
+
 export function describeHiddenText(text: string): string {
   return describeHiddenValue(encodeUtf8(text).length);
 }

@@ -15,6 +15,7 @@ import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareDay } from "./dayWorkspace.ts";
 import { commitAll, pretendPushed } from "./git.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
+import { prepareSetup } from "./setupWorkspace.ts";
 import { prepareSituations } from "./situations/workspace.ts";
 import { prepareViews } from "./viewsWorkspace.ts";
 
@@ -343,6 +344,7 @@ export const launches: readonly Launch[] = [
   { suite: "remote", trusted: true, installers: [buildKubernetes, buildDeployers], prepare: prepareRemote },
   withTools("views", prepareViews),
   withTools("charts", prepareCharts),
+  withTools("setup", prepareSetup),
   withTools("day", prepareDay),
 ];
 

@@ -6,6 +6,8 @@ import {
   applyFixCommand,
   connectCommand,
   showStatusMenuCommand,
+  type UseProposalParams,
+  useProposalCommand,
 } from "../../../shared/messages.ts";
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
@@ -39,6 +41,11 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
         return { title: stepTitle, ...openMenu };
       case "connect":
         return { title: stepTitle, command: connectCommand, arguments: [{ uri, position }] };
+      case "useProposal": {
+        const params: UseProposalParams = { uri, entry: step.entry };
+        const tooltip = "Saves this in .field-ownership.yaml";
+        return { title: stepTitle, tooltip, command: useProposalCommand, arguments: [params] };
+      }
       case "removeUnowned": {
         if (forcedApply !== undefined) return { ...forcedApply, title: "Decided: copy the command with force" };
         const scope: ReviewScope = step.unit === undefined ? { uri } : { uri, unit: step.unit };

@@ -11,6 +11,7 @@ import { parseGlob } from "../../../shared/manifest/glob.ts";
 import type { Log } from "../../io/cluster/ports.ts";
 import { findMatchingFiles, isWithin, listFolderAndAncestors, toSlashes } from "../../io/files/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
+import { scriptGlobs } from "../setup/scripts/fileNames.ts";
 import { toFilePaths } from "./editorSettings.ts";
 
 /**
@@ -27,6 +28,7 @@ export const watchedGlobs: readonly string[] = [
   // The inputs of ConfigMap and Secret generators
   "**/*.{env,properties,conf,cfg,ini,toml}",
   "**/.env*",
+  ...scriptGlobs,
 ];
 
 /** A commit, a fetch or a branch switch moves the base of the user's changes. */

@@ -33,6 +33,7 @@ import {
   migrateFilesRequest,
   migrationRequest,
   type NotificationType,
+  pastedCommandRequest,
   projectConfigEditsRequest,
   readReleaseRequest,
   refreshNotification,
@@ -67,7 +68,7 @@ import {
   toAbortSignal,
 } from "./feature.ts";
 import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
-import { formatHoverLinks } from "./hoverLinks.ts";
+import { formatHoverLinks, formatQuestion } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { handleNavigation } from "./navigation.ts";
 import { listHoverCommands, needsExplainedChoices } from "./offers.ts";
@@ -218,7 +219,8 @@ export function registerHandlers(
         ? formatHoverLinks(hover, location, client.isOwnExtension, offers, explainsOffers)
         : undefined;
       const diff = hovered[0] && (await session.getConflictDiff(uri, hovered[0]));
-      const text = [hover.markdown, links ?? ""].filter((part) => part !== "").join("  \n");
+      const question = formatQuestion(hover, uri, trusted && client.isOwnExtension);
+      const text = [hover.markdown, question, links ?? ""].filter((part) => part !== "").join("  \n");
       const value = diff?.lines.length ? `${formatHoverDiff(diff)}\n\n${text}` : text;
       if (value === "") return null;
       const contents = { kind: MarkupKind.Markdown, value };
@@ -272,6 +274,12 @@ export function registerHandlers(
     async (session, params) => (await session.menuAt(params.uri, getOffset(params))) ?? null,
   );
   connection.onRequest(projectConfigEditsRequest, toRulesFileEdits);
+  handleRequest(
+    context,
+    pastedCommandRequest,
+    requestFailed,
+    async (session, { uri, text }) => (await session.readPastedCommand?.(uri, text)) ?? requestFailed,
+  );
   handleRequest(context, targetClusterRequest, requestFailed, (session, { uri }) => session.getTarget(uri));
   handleRequest(context, applyFixRequest, requestFailed.problem, async (session, { uri, position, title }) => {
     const fixOutdatedMessage = "The text or the live object has changed, so this fix is no longer offered";

@@ -11,6 +11,8 @@ import {
   dryRunCommand,
   openLiveObjectCommand,
   refreshCommand,
+  type UseProposalParams,
+  useProposalCommand,
 } from "../../../shared/messages.ts";
 import { compareFieldCommand } from "../../../shared/protocol/review.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
@@ -52,6 +54,15 @@ export function formatHoverLinks(
     [...offerLinks, ...fixLinks, ...actionLinks].join(" · "),
   ];
   return lines.filter((line) => line !== "").join("  \n") || undefined;
+}
+
+/** Formats the open question about how the file is deployed, with the link that answers it. */
+export function formatQuestion({ question }: LocatedHover, uri: string, supportsCommands: boolean): string {
+  if (question === undefined) return "";
+  const { title, link } = question;
+  if (link === undefined || !supportsCommands) return escapeMarkdown(title);
+  const params: UseProposalParams = { uri, entry: link.entry };
+  return `${escapeMarkdown(title)} · ${formatCommandLink(link.title, useProposalCommand, undefined, params)}`;
 }
 
 const linksByAction: Readonly<

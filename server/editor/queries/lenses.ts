@@ -40,7 +40,7 @@ const releaseChoiceLens: LocatedLens = {
 };
 
 export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {
-  if (["chart", "values"].includes(file.role.kind) && needsHelmReleaseChoice(context, file)) return [releaseChoiceLens];
+  if (file.role.kind !== "template" && needsHelmReleaseChoice(context, file)) return [releaseChoiceLens];
   const units = outlineFileUnits(context, file);
   const unitLenses = units.flatMap((unit) => addUnitSteps(context, file, unit, createUnitLens(file, unit, units)));
   const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);

@@ -67,6 +67,7 @@ const releaseNeededStatus: StatusBarState = {
   icon: "information",
   text: "not checked: choose a Helm release",
   tooltip: "Not checked yet: click to choose the Helm release, which is saved in .field-ownership.yaml",
+  needsChoice: true,
 };
 
 /** Lists the status of each unit, most urgent first. */

@@ -5,6 +5,7 @@ import type {
   BeforeAfterPreview,
   ClusterHelmRelease,
   LiveObjectResponse,
+  PastedCommandResponse,
   PlannedDryRun,
   StatusBarState,
   StatusMenu,
@@ -37,6 +38,8 @@ export interface Session extends SessionHost, EditorQueries {
   readonly changes?: ChangesQueries;
   /** The plans that the lenses, the status and the views read. Set if and only if `changes` is. */
   readonly store?: PlanStore;
+  /** Turns a deploy command of an open file into an entry of `.field-ownership.yaml`. Set if `changes` is. */
+  readPastedCommand?(uri: string, text: string): Promise<PastedCommandResponse>;
 }
 
 /**

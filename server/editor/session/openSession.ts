@@ -4,11 +4,13 @@ import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../.
 import { readKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import { createSharedKustomizeOutputs } from "../../repository/render/public.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
 import { createUnitSession } from "../../unit/session/session.ts";
 import type { SessionOptions } from "../../unit/types/public.ts";
 import { withChanges } from "../background/changeSession.ts";
 import { createLiveReads } from "../background/liveReads.ts";
 import { createEditorQueries } from "../queries/queries.ts";
+import { withSetupQuestions } from "../setup/setupSession.ts";
 import { createEditorRemoteSources, type EditorRemoteSources } from "./editorSources.ts";
 import type { Session } from "./model.ts";
 
@@ -56,12 +58,15 @@ export function openSession(options: EditorOptions): Session {
     openService: (serviceOptions) => openOwnershipService(toWorkspaceOptions(serviceOptions, blockingResolver)),
   });
   const getOptions = (): WorkspaceOptions => toWorkspaceOptions(fileSession.getServiceOptions(), backgroundResolver);
-  const session: Session = liveReads === undefined ? fileSession : withChanges(fileSession, getOptions, liveReads);
+  const session: Session =
+    liveReads === undefined
+      ? fileSession
+      : withSetupQuestions(withChanges(fileSession, getOptions, liveReads), fileSession.queryContext);
   return sources.wrapSession(session);
 }
 
 /** Adds the editor's queries to a unit session. */
-export function createSession(options: SessionOptions): Session {
+export function createSession(options: SessionOptions): Session & { readonly queryContext: QueryContext } {
   const unitSession = createUnitSession(options);
   return { ...unitSession, ...createEditorQueries(unitSession.queryContext) };
 }

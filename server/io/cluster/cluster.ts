@@ -10,6 +10,7 @@ import { createCapabilityReader } from "./capabilities.ts";
 import { createKubeconfigResolver, type KubeconfigEnvironment, type PinnedClusterTarget } from "./config/kubeconfig.ts";
 import { type ApiServerConnection, createApiServerConnection } from "./connection.ts";
 import { createDryRunSender, type DryRunSender } from "./dryRun.ts";
+import { findNamespaces } from "./findNamespaces.ts";
 import { createListGate } from "./listGate.ts";
 import { listObjects } from "./listObjects.ts";
 import { createLiveObjectReader, type LiveObjectReader } from "./liveObjects.ts";
@@ -186,6 +187,10 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
       withClient(target, toProblem, ({ connection }) =>
         readStoredRelease(connection, release, options.limits.body, signal),
       ),
+    async findNamespaces(target, key, signal) {
+      const located = await locateObject(target, key, signal);
+      return "location" in located ? findNamespaces(located.client.connection, located.location, signal) : [];
+    },
     openSurvey(target) {
       const client = getClient(target);
       if ("problem" in client) return client;

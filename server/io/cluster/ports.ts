@@ -332,6 +332,11 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<ObjectList>;
   /**
+   * Lists the readable namespaces that have an object of this kind and name. A `Cluster` lacks this method if it serves
+   * saved or simulated objects.
+   */
+  findNamespaces?(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<readonly string[]>;
+  /**
    * Creates a reader for the metadata of whole kinds, without sending a request yet. A `Cluster` lacks this method if
    * it serves saved or simulated objects, or if it is wrapped by the editor's consent check.
    */

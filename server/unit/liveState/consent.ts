@@ -133,6 +133,7 @@ export function createConsent({
       hasRelease: guard(cluster, cluster.hasRelease, () => undefined),
       listReleaseRevisions: guard(cluster, cluster.listReleaseRevisions, () => undefined),
       readStoredRelease: guard(cluster, cluster.readStoredRelease, ({ message }) => ({ problem: message })),
+      ...(cluster.findNamespaces && { findNamespaces: guard(cluster, cluster.findNamespaces, () => []) }),
       refresh: () => cluster.refresh(),
       dispose: () => cluster.dispose(),
     }),

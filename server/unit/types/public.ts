@@ -43,6 +43,7 @@ export type {
   LocatedLens,
   ObjectQueries,
   PlanningSession,
+  ProposalLink,
   RenderedHelmRelease,
   SessionHost,
   SessionOptions,

@@ -4,7 +4,7 @@ import type { DryRunFacts } from "../../../shared/apply/dryRunOutcome.ts";
 import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
-import type { LiveObjectUnavailable, PlannedDryRun } from "../../../shared/messages.ts";
+import type { LiveObjectUnavailable, PlannedDryRun, ProposedEntry } from "../../../shared/messages.ts";
 import type { WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
@@ -155,6 +155,14 @@ export interface LocatedHover {
   readonly fixes: readonly Required<Pick<FileFix, "title" | "link">>[];
   /** The file offset at which the linked quick fixes are requested. */
   readonly fixLinksOffset: number;
+  /** Set while the hover rests on a guess about how the file is deployed. */
+  readonly question?: { readonly title: string; readonly link: ProposalLink | undefined };
+}
+
+/** A click that saves an entry in `.field-ownership.yaml`. */
+export interface ProposalLink {
+  readonly title: string;
+  readonly entry: ProposedEntry;
 }
 
 /** The short-lived session in which a service plans a unit. */
@@ -285,6 +293,7 @@ export interface LocatedLens {
 
 export type LensStep = { readonly title: string } & (
   | { readonly runs: "menu" | "connect" }
+  | ({ readonly runs: "useProposal" } & ProposalLink)
   /** Runs "Remove Fields I Don't Own" on the unit with this ID or, without `unit`, on the file that shows the lens. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }
   /** The quick fix with this title at this offset. */

@@ -1,0 +1,33 @@
+import type { ProposedEntry } from "../../../shared/messages.ts";
+import type { OpenFile } from "../../unit/openFiles/public.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
+
+/** Asks how an open file is deployed, where a guess would decide its verdict. */
+export interface SetupQuestion {
+  /** What was found, such as "Found in namespace vote". */
+  readonly title: string;
+  /** What is to be confirmed, to follow "choose" in the status bar. */
+  readonly subject: "the release" | "the values" | "the namespace" | "how it is applied";
+  /** The answers, the likeliest first. */
+  readonly proposals: readonly SetupProposal[];
+  /** The label of the click that takes the first proposal. Absent if the evidence does not decide. */
+  readonly acceptLabel?: string | undefined;
+  /** Set if a predicted failure holds whatever the answer is. */
+  readonly keepsFailures?: true;
+}
+
+export interface SetupProposal {
+  readonly title: string;
+  readonly entry: ProposedEntry;
+}
+
+/** An open file of the workspace. */
+export interface SetupScope {
+  readonly context: QueryContext;
+  readonly file: OpenFile;
+  readonly path: string;
+  /** The workspace folder. */
+  readonly root: string;
+  /** The `.field-ownership.yaml` that applies to the file, or that would. */
+  readonly configFile: string;
+}

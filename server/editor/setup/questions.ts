@@ -1,0 +1,129 @@
+/** Finds the question about how an open file is deployed, and keeps what was read for it. */
+
+import path from "node:path";
+import type { PastedCommandResponse } from "../../../shared/messages.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import { getDisplayName, isChartRole, isWithin, projectConfigName, toSlashes } from "../../io/files/public.ts";
+import type { UnitBuild } from "../../unit/builds/public.ts";
+import { getClusterObjectId, type OpenFile } from "../../unit/openFiles/public.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
+import { needsHelmReleaseChoice } from "../queries/unitStatus.ts";
+import { type ProposedDeployment, resolveDeployment } from "./deployments.ts";
+import { toReleaseEntry } from "./entries.ts";
+import { askAboutManifests, type NamespaceSearch, toManifestEntry } from "./manifestQuestions.ts";
+import type { SetupQuestion, SetupScope } from "./model.ts";
+import { askForRelease, askForValues, completeRelease, type Sourced, usesFile } from "./releaseQuestions.ts";
+import { findDeployCommands, readPastedCommands } from "./scripts/findCommands.ts";
+import { countContradictions } from "./valuesFiles.ts";
+
+export interface SetupQuestions {
+  ask(file: OpenFile): Promise<SetupQuestion | undefined>;
+  readPastedCommand(file: OpenFile, text: string): Promise<PastedCommandResponse>;
+  /** Call when a script, or a file that one names, may have changed. */
+  forgetCommands(): void;
+  forgetCluster(): void;
+}
+
+/** The lenses wait for this search. */
+const searchTimeoutMs = 3_000;
+
+export function createSetupQuestions(context: QueryContext): SetupQuestions {
+  const { builds, sources } = context;
+  const deploymentsByRoot = new Map<string, Promise<readonly Sourced<ProposedDeployment>[]>>();
+  const namespacesByObject = new LRUCache<string, Promise<readonly string[]>>({ max: 256, ttl: 60_000 });
+  const valuesQuestionsByBuild = new LRUCache<string, Promise<SetupQuestion | undefined>>({ max: 16 });
+
+  function toScope(file: OpenFile): SetupScope | undefined {
+    const { path: filePath } = file;
+    if (filePath === undefined) return undefined;
+    const root = sources.files.getWorkspaceScope().repositoryRoots.find((folder) => isWithin(filePath, folder));
+    const rules = sources.files.getRules(filePath);
+    if (root === undefined || rules?.error !== undefined) return undefined;
+    return { context, file, path: filePath, root, configFile: rules?.file ?? path.join(root, projectConfigName) };
+  }
+
+  async function listDeployments<Kind extends ProposedDeployment["kind"]>(
+    { root }: SetupScope,
+    kind: Kind,
+  ): Promise<readonly Sourced<Extract<ProposedDeployment, { kind: Kind }>>[]> {
+    const deployments = await getOrCompute(deploymentsByRoot, root, () => findDeployments(root));
+    return deployments.filter(
+      (sourced): sourced is Sourced<Extract<ProposedDeployment, { kind: Kind }>> => sourced.deployment.kind === kind,
+    );
+  }
+
+  function createNamespaceSearch({ target }: OpenFile): NamespaceSearch {
+    return (key) =>
+      getOrCompute(namespacesByObject, getClusterObjectId(target, key), async () => {
+        const cluster = await sources.clusters.loadAllowed();
+        return (await cluster?.findNamespaces?.(target, key, AbortSignal.timeout(searchTimeoutMs))) ?? [];
+      });
+  }
+
+  /** The trials run Helm, so typing repeats them only if it changes the number of contradictions. */
+  async function askAboutRelease(scope: SetupScope, build: UnitBuild): Promise<SetupQuestion | undefined> {
+    const count = build.release?.isOnlyInCluster ? countContradictions(scope, build) : 0;
+    if (count === 0) return undefined;
+    return getOrCompute(valuesQuestionsByBuild, [scope.path, build.unit.id, count].join("\n"), async () =>
+      askForValues(scope, await listDeployments(scope, "release"), build),
+    );
+  }
+
+  return {
+    async ask(file) {
+      const scope = toScope(file);
+      if (scope === undefined) return undefined;
+      const build = builds.getBuild(file);
+      if (build?.release !== undefined) return askAboutRelease(scope, build);
+      if (build === undefined && mayBelongToRelease(context, file)) {
+        const isValuesFile = !isChartRole(file.role) && needsHelmReleaseChoice(context, file);
+        return askForRelease(scope, await listDeployments(scope, "release"), isValuesFile);
+      }
+      if (build?.deployer !== undefined) return undefined;
+      const search = createNamespaceSearch(build?.file ?? file);
+      return askAboutManifests(scope, build, () => listDeployments(scope, "manifests"), search);
+    },
+    async readPastedCommand(file, text) {
+      const scope = toScope(file);
+      if (scope === undefined)
+        return { problem: `this file is outside the workspace, or ${projectConfigName} is broken` };
+      const found = readPastedCommands(text, scope.path, scope.root).at(-1);
+      if (found === undefined) return { problem: "it is no helm upgrade, helm install or kubectl apply" };
+      const deployment = await resolveDeployment(found, scope.root);
+      if (deployment.kind === "unusable") return { problem: deployment.problem };
+      const notThisFile = { problem: "it does not deploy this file" };
+      if (deployment.kind === "manifests")
+        return toManifestEntry(scope, builds.getBuild(file), deployment) ?? notThisFile;
+      if (!usesFile(deployment, scope.path)) return notThisFile;
+      const known = completeRelease(deployment, await sources.releases.listClusterReleases(file.target));
+      if (known === undefined) return { problem: "replace its variables with their values" };
+      return toReleaseEntry(scope, known) ?? { problem: `its files are not below ${projectConfigName}` };
+    },
+    forgetCommands() {
+      deploymentsByRoot.clear();
+      valuesQuestionsByBuild.clear();
+    },
+    forgetCluster() {
+      namespacesByObject.clear();
+      valuesQuestionsByBuild.clear();
+    },
+  };
+}
+
+/** A values file can have any name, so every file without Kubernetes objects may be one. */
+function mayBelongToRelease({ builds, sources }: QueryContext, file: OpenFile): boolean {
+  if (builds.isBuildSource(file)) return false;
+  const hasNoObjects = (): boolean => file.parts.every((part) => sources.documentCache.summary(part).kind === "other");
+  return isChartRole(file.role) || (file.role.kind === "manifest" && hasNoObjects());
+}
+
+async function findDeployments(root: string): Promise<readonly Sourced<ProposedDeployment>[]> {
+  const deployments: Sourced<ProposedDeployment>[] = [];
+  for (const found of await findDeployCommands(root)) {
+    const deployment = await resolveDeployment(found, root);
+    const source = toSlashes(getDisplayName(found.file ?? root, [root]));
+    if (deployment.kind !== "unusable") deployments.push({ deployment, source });
+  }
+  return deployments;
+}

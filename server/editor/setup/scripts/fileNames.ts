@@ -1,0 +1,17 @@
+/** Recognizes the files that may hold a deploy command. */
+
+import { toSlashes } from "../../../io/files/public.ts";
+
+export type ScriptKind = "makefile" | "shell" | "workflow";
+
+/** Workflows are YAML files, which are watched anyway. */
+export const scriptGlobs: readonly string[] = ["**/{Makefile,makefile,GNUmakefile}", "**/*.{mk,sh,bash}"];
+
+export function findScriptKind(file: string): ScriptKind | undefined {
+  const slashPath = toSlashes(file);
+  if (/(?:\/(?:M|m|GNUm)akefile|\.mk)$/.test(slashPath)) return "makefile";
+  if (/\.(?:ba)?sh$/.test(slashPath)) return "shell";
+  const workflowPattern =
+    /\/(?:\.github\/workflows\/[^/]{1,255}|\.gitlab-ci|\.circleci\/config|azure-pipelines)\.ya?ml$/;
+  return workflowPattern.test(slashPath) ? "workflow" : undefined;
+}

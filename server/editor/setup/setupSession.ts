@@ -1,0 +1,130 @@
+/**
+ * Wraps a session, so that a file's lens, status, hover and menu ask how it is deployed where a guess would decide its
+ * verdict. An answer is an entry of `.field-ownership.yaml`, and takes effect only once the user has saved it by a click.
+ *
+ * This is the folder's main file. `scripts` finds the deploy commands of the workspace, `deployments.ts` works out what
+ * each deploys, and `questions.ts` tests that against the cluster.
+ *
+ * Invariant: findings and hovers never wait for a question. Lenses and the status do, since they would show the guess.
+ */
+
+import type { PastedCommandResponse, StatusBarState } from "../../../shared/messages.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
+import type { LensStep, LocatedLens, ProposalLink } from "../../unit/types/public.ts";
+import type { Session } from "../session/model.ts";
+import type { SetupQuestion } from "./model.ts";
+import { createSetupQuestions } from "./questions.ts";
+import { findScriptKind } from "./scripts/fileNames.ts";
+
+export function withSetupQuestions(session: Session, context: QueryContext): Session {
+  const questions = createSetupQuestions(context);
+  /** Typing alone does not outdate these, so that the status costs a keystroke nothing. */
+  const askingByUri = new Map<string, Promise<SetupQuestion | undefined>>();
+  const lastQuestionsByUri = new Map<string, SetupQuestion | undefined>();
+  const listeners = new Set<Parameters<Session["onRefresh"]>[0]>();
+
+  function getQuestion(uri: string): Promise<SetupQuestion | undefined> {
+    return getOrCompute(askingByUri, uri, async () => {
+      const question = await context.withFile(uri, undefined, questions.ask);
+      if (context.sources.openFiles.get(uri) !== undefined) lastQuestionsByUri.set(uri, question);
+      return question;
+    });
+  }
+
+  function announce(uris: readonly string[]): void {
+    for (const uri of uris) askingByUri.delete(uri);
+    for (const listener of listeners) listener(uris);
+  }
+  session.onRefresh(announce);
+  session.onKubeconfigChange(questions.forgetCluster);
+
+  /** Passes on a change of the cluster that is read. */
+  const andForgetCluster =
+    <Args extends readonly unknown[]>(tell: (...args: Args) => void) =>
+    (...args: Args): void => {
+      questions.forgetCluster();
+      tell(...args);
+      announce([...lastQuestionsByUri.keys()]);
+    };
+
+  return {
+    ...session,
+    onRefresh(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    async getLenses(uri) {
+      const lenses = await session.getLenses(uri);
+      const question = await getQuestion(uri);
+      if (question === undefined) return lenses;
+      return [toLens(question), ...lenses.filter(({ isFailure }) => isFailure && question.keepsFailures)];
+    },
+    async getStatus(uri) {
+      const status = await session.getStatus(uri);
+      if (status?.icon === "checking") return status;
+      const question = await getQuestion(uri);
+      const isHarmKept = status?.icon === "dataLoss" || (status?.icon === "fails" && question?.keepsFailures);
+      return question === undefined || isHarmKept ? status : toStatus(question);
+    },
+    async hoverAt(uri, offset) {
+      const hover = await session.hoverAt(uri, offset);
+      const question = lastQuestionsByUri.get(uri);
+      return hover && question ? { ...hover, question: { title: question.title, link: toLink(question) } } : hover;
+    },
+    async menuAt(uri, offset) {
+      const menu = await session.menuAt(uri, offset);
+      const question = await getQuestion(uri);
+      return menu && question ? { ...menu, proposals: question.proposals } : menu;
+    },
+    readPastedCommand: (uri, text) =>
+      context.withFile<PastedCommandResponse>(uri, { problem: "the file is no longer open" }, (file) =>
+        questions.readPastedCommand(file, text),
+      ),
+    filesChanged(changedPaths) {
+      session.filesChanged(changedPaths);
+      if (changedPaths?.some((file) => findScriptKind(file) !== undefined) === false) return askingByUri.clear();
+      questions.forgetCommands();
+      announce([...lastQuestionsByUri.keys()]);
+    },
+    close(uri) {
+      session.close(uri);
+      askingByUri.delete(uri);
+      lastQuestionsByUri.delete(uri);
+    },
+    connect: andForgetCluster(session.connect),
+    configure: andForgetCluster(session.configure),
+    setContextOverrides: andForgetCluster(session.setContextOverrides),
+    markWorkspaceTrusted: andForgetCluster(session.markWorkspaceTrusted),
+    refresh: andForgetCluster(() => {
+      questions.forgetCommands();
+      session.refresh();
+    }),
+  };
+}
+
+function toLink({ acceptLabel, proposals: [first] }: SetupQuestion): ProposalLink | undefined {
+  return acceptLabel === undefined || first === undefined ? undefined : { title: acceptLabel, entry: first.entry };
+}
+
+function toLens(question: SetupQuestion): LocatedLens {
+  const link = toLink(question);
+  const steps: readonly LensStep[] =
+    link === undefined
+      ? [{ title: "Choose…", runs: "menu" }]
+      : [
+          { ...link, runs: "useProposal" },
+          { title: "Other…", runs: "menu" },
+        ];
+  return { range: { start: 0, end: 0 }, title: question.title, opens: "menu", steps };
+}
+
+function toStatus({ title, subject }: SetupQuestion): StatusBarState {
+  return {
+    icon: "question",
+    text: `not checked: choose ${subject}`,
+    tooltip: `${toSanitizedLine(title)}\nClick to choose. Your choice is saved in .field-ownership.yaml`,
+    needsChoice: true,
+  };
+}

@@ -1,0 +1,90 @@
+/** Tries the values files near a chart against the fields that its release owns in the cluster. */
+
+import path from "node:path";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { changesDeployersValue, contradictsGuessedValues } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { isWithin, listFolder } from "../../io/files/public.ts";
+import { createReleaseUnit, getObjectId } from "../../repository/deployers/public.ts";
+import { listObjectsOfFile } from "../../unit/analysis/public.ts";
+import type { UnitBuild } from "../../unit/builds/public.ts";
+import type { SetupScope } from "./model.ts";
+
+export interface MatchingValuesFiles {
+  /** Those that match best, if that is better than the chart's defaults. */
+  readonly files: readonly string[];
+  /** Whether they give every field that the release alone owns. */
+  readonly isExact: boolean;
+}
+
+/** Each costs a run of Helm. */
+const maxTriedFiles = 8;
+
+/** Counts the live values that show that the release was not installed with the chart's defaults. */
+export function countContradictions(scope: SetupScope, build: UnitBuild): number {
+  return listLiveSnapshots(scope, build).flatMap((snapshot) =>
+    listLedgerRows(snapshot).filter((row) => contradictsGuessedValues(snapshot, row)),
+  ).length;
+}
+
+export async function findMatchingValuesFiles(scope: SetupScope, build: UnitBuild): Promise<MatchingValuesFiles> {
+  const { release } = build;
+  const { renderings } = scope.context.sources.options;
+  let best = { files: [] as string[], count: countContradictions(scope, build) };
+  if (release === undefined || renderings === undefined) return { files: [], isExact: false };
+  for (const file of await listNeighbours(release.chart, scope.root)) {
+    const unit = createReleaseUnit({ ...release, values: [file] }, [scope.root]);
+    const { rendering } = await renderings.render(unit, { trace: "objects", isTrial: true });
+    if (rendering.refusal !== undefined) continue;
+    const manifests = new Map(rendering.objects.map(({ value }) => [getObjectId(readObjectKey(value)), value]));
+    const count = listLiveSnapshots(scope, build).reduce(
+      (sum, snapshot) =>
+        sum + countMismatches(snapshot, manifests.get(getObjectId(readObjectKey(snapshot.object.value)))),
+      0,
+    );
+    if (count < best.count) best = { files: [file], count };
+    else if (count === best.count && best.files.length > 0) best.files.push(file);
+  }
+  return { files: best.files, isExact: best.count === 0 };
+}
+
+/** Secrets are left out, since their snapshots are masked and a plain rendering is not. */
+function listLiveSnapshots({ context: { analysis } }: SetupScope, build: UnitBuild): readonly Snapshot[] {
+  return listObjectsOfFile(analysis, build.file).flatMap((object) => {
+    const snapshot = analysis.getSnapshot(object);
+    return snapshot?.live.state === "live" && snapshot.object.kind !== "Secret" ? snapshot : [];
+  });
+}
+
+/** Counts the release's live values that `manifest` would change, apart from the user's own edits of the chart. */
+function countMismatches(snapshot: Snapshot, manifest: Value | undefined): number {
+  if (manifest === undefined) return 1;
+  const ownEdits = listLedgerRows(snapshot).filter((row) => row.isChanged && !contradictsGuessedValues(snapshot, row));
+  const editedPaths = new Set(ownEdits.map((row) => printPath(row.path)));
+  const trial = { ...snapshot, object: { ...snapshot.object, value: manifest } };
+  return listLedgerRows(trial).filter(
+    (row) => changesDeployersValue(trial, row) && !editedPaths.has(printPath(row.path)),
+  ).length;
+}
+
+/** Lists the files in the chart's folder and in the one above that are named like values, or lie in a folder that is. */
+async function listNeighbours(chart: string, root: string): Promise<readonly string[]> {
+  const isLikeValues = (name: string): boolean => /values|^envs?$|^environments$/.test(name);
+  const files: string[] = [];
+  for (const folder of [chart, path.dirname(chart)].filter((candidate) => isWithin(candidate, root)))
+    for (const file of (await listPaths(folder)).filter((entry) => isLikeValues(path.basename(entry))))
+      files.push(file, ...(await listPaths(file)));
+  return files
+    .filter((file) => /\.ya?ml$/.test(file) && file !== path.join(chart, "values.yaml"))
+    .slice(0, maxTriedFiles);
+}
+
+/** Empty for a file. */
+async function listPaths(folder: string): Promise<readonly string[]> {
+  const entries = await listFolder(folder).catch(() => []);
+  const names = entries.filter((entry) => !entry.isSymbolicLink()).map(({ name }) => name);
+  return names.sort().map((name) => path.join(folder, name));
+}

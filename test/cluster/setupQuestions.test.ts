@@ -1,0 +1,155 @@
+/** Guesses about a file's namespace, applier and values, tested against a cluster that the real tools have filled. */
+import { rmSync, symlinkSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, inject, onTestFinished, test, vi } from "vitest";
+import { editRepository } from "../support/changes.ts";
+import { folderWith } from "../support/folder.ts";
+import { acceptProposal } from "../support/proposals.ts";
+import { createReplicatedChart, printDeployment } from "../support/replicatedChart.ts";
+import { repositoryWith } from "../support/repository.ts";
+import { programsIn } from "./repositories/programs.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cluster = sharedServer();
+const patience = { timeout: 60_000 };
+
+function setUp(files: Record<string, string>) {
+  const repository = repositoryWith(files);
+  const tools = folderWith().root;
+  symlinkSync(path.join(inject("deployers"), "helm4"), path.join(tools, "helm"));
+  const PATH = [tools, process.env.PATH].join(path.delimiter);
+  vi.stubEnv("PATH", PATH);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const programs = programsIn(repository.root, cluster, inject("deployers"));
+  return {
+    repository,
+    helm: (line: string) => programs.must("helm4", line.split(" ")),
+    kubectl: (line: string) => programs.must("kubectl", line.split(" ")),
+    check: (line: string) => programs.run("check", line.split(" "), { environment: { PATH } }),
+    async open(name: string, kubeconfig = cluster.kubeconfig) {
+      const edited = await editRepository(repository, { settings: { cluster: { connect: "auto", kubeconfig } } });
+      await edited.open(name);
+      return {
+        ...edited,
+        accept: () => acceptProposal(edited, name),
+        expectLens: (text: string) =>
+          expect.poll(async () => (await edited.getLenses(name)).join("\n"), patience).toContain(text),
+        expectSquiggle: (text: string) =>
+          expect.poll(async () => (await edited.getSquiggles(name)).join("\n"), patience).toContain(text),
+      };
+    },
+  };
+}
+
+describe("a file without a namespace", () => {
+  test("is found in the only namespace that has it", async () => {
+    const { kubectl, open } = setUp({ "k8s/poll.yaml": printDeployment("asked-poll") });
+    await kubectl("create namespace asked-polls");
+    await kubectl("apply --server-side -n asked-polls -f k8s");
+    await kubectl("scale -n asked-polls deployment/asked-poll --replicas=5");
+    const edited = await open("k8s/poll.yaml");
+    await edited.expectLens("Found in namespace");
+    expect(await edited.getLenses("k8s/poll.yaml")).toEqual([
+      "1: Found in namespace asked-polls",
+      "1: Use asked-polls",
+      "1: Other…",
+    ]);
+    const hover = await edited.editor.hover(edited.uriOf("k8s/poll.yaml"), { line: 5, character: 4 });
+    expect(JSON.stringify(hover)).toMatch(/Found in namespace asked.*fieldOwnership\.useProposal/);
+    expect(await edited.accept()).toMatch(/path: "?k8s\/\*"?\n {2}namespace: asked-polls\n$/);
+    await edited.expectSquiggle("Apply will fail");
+  });
+
+  test("that several namespaces have is settled by the command, with its field manager", async () => {
+    const apply = "apply --server-side --field-manager=ci -f vote.yaml -n";
+    const { kubectl, open } = setUp({
+      "vote.yaml": printDeployment("asked-vote"),
+      Makefile: `deploy:\n\tkubectl ${apply} asked-b\ntest:\n\tkubectl ${apply} asked-nowhere\n`,
+    });
+    for (const namespace of ["asked-a", "asked-b"]) {
+      await kubectl(`create namespace ${namespace}`);
+      await kubectl(`${apply} ${namespace}`);
+    }
+    const edited = await open("vote.yaml");
+    await edited.expectLens("Makefile applies this in namespace asked-b, server-side as ci");
+    await edited.accept();
+    await edited.expectLens("change nothing");
+  });
+
+  test("that is new everywhere is not asked about", async () => {
+    const { open } = setUp({ "new.yaml": printDeployment("asked-new"), "up.sh": "kubectl apply -f new.yaml" });
+    await (await open("new.yaml")).expectLens("would create it");
+  });
+});
+
+test("a command that the live object contradicts is not proposed", async () => {
+  const { kubectl, open } = setUp({ "a.yaml": printDeployment("asked-ci"), "up.sh": "kubectl apply -f a.yaml" });
+  await kubectl("apply --server-side --field-manager=ci -f a.yaml");
+  await (await open("a.yaml")).expectLens("change nothing");
+});
+
+describe("a chart's only release", () => {
+  test("is never judged by defaults that it contradicts, and gets the values file that matches", async () => {
+    const { helm, check, open } = setUp({
+      ...createReplicatedChart("asked-shop"),
+      "asked-shop/values-dev.yaml": "replicas: 2\n",
+      "asked-shop/values-prod.yaml": 'replicas: 3\ntag: "2.0"\n',
+    });
+    await helm("install portal asked-shop -f asked-shop/values-prod.yaml -n asked-shop --create-namespace");
+    const { stdout } = await check("-R -f . --verbose");
+    expect(stdout).toContain("it was rendered without the release's own values");
+    expect(stdout).not.toMatch(/to update|no findings|replicas|0\.1/);
+    const edited = await open("asked-shop/templates/app.yaml");
+    await edited.expectLens("These values do not match release portal. values-prod.yaml does");
+    expect(await edited.getSquiggles("asked-shop/templates/app.yaml")).toEqual([]);
+    expect(await edited.accept()).toContain("values: asked-shop/values-prod.yaml");
+    await edited.expectLens("Upgrade of portal: no change");
+  });
+
+  test("takes the user's edit of the defaults for no contradiction", async () => {
+    const { repository, helm, check, open } = setUp(createReplicatedChart("asked-blog"));
+    await helm("install news asked-blog -n asked-blog --create-namespace");
+    repository.write("asked-blog/values.yaml", 'replicas: 4\ntag: "0.1"\n');
+    expect((await check("-R -f .")).stdout).toContain("1 to update");
+    await (await open("asked-blog/values.yaml")).expectLens("1 to update");
+  });
+
+  test("keeps the command's flags, and leaves its variable unknown", async () => {
+    const install = "upgrade --install wiki asked-wiki -n asked-wiki --create-namespace --set replicas=3";
+    const { helm, check, open } = setUp({
+      ...createReplicatedChart("asked-wiki"),
+      "up.sh": `helm ${install} --set tag=$TAG\n`,
+    });
+    await helm(`${install} --set tag=7`);
+    const edited = await open("asked-wiki/values.yaml");
+    await edited.expectLens("up.sh deploys this as release wiki in asked-wiki");
+    await edited.accept();
+    await edited.expectLens("Upgrade of wiki");
+    for (const inputs of ["-R -f .", "--helm asked-wiki"]) {
+      const { stdout } = await check(inputs);
+      expect(stdout).toContain("values that are set at deploy time");
+      expect(stdout).not.toMatch(/to update|no findings|replicas/);
+    }
+  });
+});
+
+test.each([
+  ["a Makefile", "asked-cache", "Makefile deploys this as release asked-cache in asked-cache, from asked-cache-1.0.0"],
+  ["its archive", "asked-queue", "Release asked-queue in asked-queue runs asked-queue-1.0.0.tgz"],
+])("the values of a packed chart are found by %s", async (source, name, lens) => {
+  const install = `upgrade --install ${name} ${name}-1.0.0.tgz -f values.yaml -n ${name} --create-namespace`;
+  const { repository, helm, kubectl, open } = setUp({
+    ...createReplicatedChart(name),
+    "values.yaml": "replicas: 2\n",
+    ...(source === "a Makefile" && { Makefile: `deploy:\n\thelm ${install}\n` }),
+  });
+  await helm(`package ${name}`);
+  rmSync(path.join(repository.root, name), { recursive: true });
+  repository.commit();
+  await helm(install);
+  await kubectl(`scale -n ${name} deployment/${name} --replicas=5`);
+  const edited = await open("values.yaml");
+  await edited.expectLens(lens);
+  await edited.accept();
+  await edited.expectSquiggle("will fail");
+});
