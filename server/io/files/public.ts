@@ -113,6 +113,7 @@ export {
   isLackedByDeployer,
   type ReadRefusal,
   type ReadScope,
+  type SourceExclusion,
 } from "./readPolicy.ts";
 export { readStream } from "./readStream.ts";
 export {

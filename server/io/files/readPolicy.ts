@@ -4,6 +4,7 @@
  * - No file that Git ignores, if the deployer gets its files from Git or the run compares revisions. Downloaded charts
  *   are exempt.
  * - No path in another letter case than Git's, if the deployer gets its files from Git.
+ * - No file that the deployer's own patterns leave out of its copy.
  *
  * A run that compares revisions may check a stranger's pull request in a checkout that holds credentials. Such a run
  * calls `confineReads`, which applies these rules to every read in its repository. Like a mounted revision, the
@@ -44,6 +45,14 @@ export interface GitSource {
    */
   readonly isIgnored?: IsIgnored | undefined;
   readonly findCrlfHandling?: FindCrlfHandling;
+  readonly exclusion?: SourceExclusion;
+}
+
+/** The committed files that a deployer leaves out of its copy of the repository. */
+export interface SourceExclusion {
+  /** Where the patterns are written, for messages. */
+  readonly origin: string;
+  excludes(file: string): Promise<boolean>;
 }
 
 export interface ReadScope {
@@ -62,8 +71,11 @@ export interface ReadScope {
 }
 
 export interface ReadRefusal {
-  /** `outside`: the path itself leaves the repository. `link`: a link in it does. `spelling`: its case is not Git's. */
-  readonly cause: "git" | "ignored" | "link" | "outside" | "spelling";
+  /**
+   * `outside`: the path itself leaves the repository. `link`: a link in it does. `spelling`: its case is not Git's.
+   * `excluded`: see `SourceExclusion`.
+   */
+  readonly cause: "git" | "ignored" | "link" | "outside" | "spelling" | "excluded";
   readonly message: string;
   readonly nextStep: string;
   /**
@@ -164,7 +176,22 @@ export function isKnownToBeAllowed(file: string): boolean {
 /** Says why a build may not read a path; undefined if it may. Rejects if the disk cannot tell where the path leads. */
 export async function findReadRefusal(file: string, scope: ReadScope): Promise<ReadRefusal | undefined> {
   const cause = await findRefusalCause(file, scope);
-  return cause === undefined ? findSpellingRefusal(file, scope) : describeRefusal(cause, file, scope);
+  if (cause !== undefined) return describeRefusal(cause, file, scope);
+  return (await findSpellingRefusal(file, scope)) ?? findExclusionRefusal(file, scope);
+}
+
+/** Refuses only a file, since a later pattern can take a file out of an excluded folder. */
+async function findExclusionRefusal(file: string, scope: ReadScope): Promise<ReadRefusal | undefined> {
+  const { root, gitSource, isOptional } = scope;
+  if (gitSource?.exclusion === undefined || !(await gitSource.exclusion.excludes(file))) return undefined;
+  if (!(await findStats(file))?.isFile()) return undefined;
+  const name = toSlashes(toRelativePath(root, file));
+  return {
+    cause: "excluded",
+    effect: isOptional ? "lacks" : "fails",
+    message: `${name} is excluded by ${gitSource.exclusion.origin}, so ${gitSource.tool} does not get it`,
+    nextStep: `Add the pattern !/${name}, or remove the reference`,
+  };
 }
 
 /** Refuses a path that only a disk which ignores letter case finds. */

@@ -80,14 +80,14 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
   }
 
   /**
-   * Whether the read policy allows reading the file. Returns false if Git ignores the file or spells it differently,
-   * and the deployer builds without it. Throws if the policy refuses the file in any other case.
+   * Whether the read policy allows reading the file. Returns false if the file is ignored, excluded or spelled
+   * differently in Git, and the deployer builds without it. Throws if the policy refuses the file in any other case.
    */
   async function mayRead(file: string, scope: ReadScope, field?: LocatedValue): Promise<boolean> {
     const refusal = await findReadRefusal(file, scope).catch((error: unknown) => throwReadError(file, error));
-    if (refusal !== undefined && (!["ignored", "spelling"].includes(refusal.cause) || refusal.effect !== "lacks"))
-      throwRenderError(toReadProblem(refusal, inputs.file, field));
-    return refusal === undefined;
+    if (refusal === undefined) return true;
+    if (["ignored", "excluded", "spelling"].includes(refusal.cause) && refusal.effect === "lacks") return false;
+    return throwRenderError(toReadProblem(refusal, inputs.file, field));
   }
 
   async function readText(file: string, scope: ReadScope, field?: LocatedValue): Promise<string | undefined> {
@@ -164,6 +164,9 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
         // have been converted.
         findCrlfHandling: async (file) => (isWithin(file, repository.top) ? revisions.findCrlfHandling(file) : "kept"),
       };
+    },
+    excludeFromSource(exclusion) {
+      if (record.gitSource !== undefined) record.gitSource = { ...record.gitSource, exclusion };
     },
     reportOmission: (problem) => void record.omissionsByMessage.set(problem.message, problem),
     classifyRef: (name) => revisions.classifyRef(repository.top, name),

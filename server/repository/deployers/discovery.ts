@@ -1,7 +1,13 @@
 /** The interfaces through which a deployer finds its apply units and passes them to the renderers. */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
-import type { ApplyDeclaration, ApplyDeclarationReader, GitSource, Repository } from "../../io/files/public.ts";
+import type {
+  ApplyDeclaration,
+  ApplyDeclarationReader,
+  GitSource,
+  Repository,
+  SourceExclusion,
+} from "../../io/files/public.ts";
 import type { RemoteSource } from "../../io/remoteSources/public.ts";
 import type { DeclaredRelease } from "../render/declaredRelease.ts";
 import type { Release } from "../render/helm/release.ts";
@@ -70,6 +76,8 @@ export interface UnitWorkspace {
    * `lacksIgnored` if the deployer may also get files that Git ignores here.
    */
   markGitSource(source: Omit<GitSource, "isIgnored">, lacksIgnored: boolean): void;
+  /** Limits later reads further. Has no effect unless the deployer gets its files from Git. */
+  excludeFromSource(exclusion: SourceExclusion): void;
   /** Converts a file's text to the line endings that the deployer gets from Git. */
   toDeployedText(file: string, text: string): Promise<string>;
   /** The whole text of the file in which a value is written. */

@@ -3,14 +3,14 @@ import path from "node:path";
 import { isMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { KustomizationFields } from "../../render/kustomize/layerModel.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
-import { throwRenderErrorAt } from "../../render/refusals.ts";
+import { throwFailureAt, throwRenderErrorAt } from "../../render/refusals.ts";
 import type { SourceFolder, UnitDiscovery, UnitWorkspace } from "../discovery.ts";
 import { appendToListField, listComponents, setKustomizationField } from "../kustomizationEdits.ts";
 import { fieldAt, isKind, setFields } from "../locatedFields.ts";
 import { addPatchesAndImages } from "../postRender.ts";
 import { hasKustomization, relocateToDeclaringField, walkFolder } from "../sourceFolders.ts";
 import { listCommonMetadataEdits } from "./commonMetadata.ts";
-import { createIgnoreMatcher } from "./sourceIgnore.ts";
+import { createIgnoreMatcher, toSourceExclusion } from "./sourceIgnore.ts";
 import { findFluxSourceObject, findLocalFolder, mentionsFlux, openSourceFolder } from "./sources.ts";
 import { substituteVariables } from "./substitution.ts";
 
@@ -81,6 +81,12 @@ export const kustomizationDiscovery: UnitDiscovery = {
       throwRenderErrorAt(spec, "it has no sourceRef and no path", "Add them, or list the file as a patch");
     const source = await findFluxSourceObject(fieldAt(spec, "sourceRef"), deployer?.namespace, workspace);
     const folder = await openSourceFolder(spec, "path", source, workspace);
+    const isGitSource = stringAt(source?.value, "kind") === "GitRepository";
+    const hasKnownSource = isGitSource || stringAt(spec.value, "sourceRef", "name") === "flux-system";
+    const specIgnore = stringAt(source?.value, "spec", "ignore") ?? "";
+    const isIgnored = createIgnoreMatcher(folder.top, specIgnore, pathField, workspace);
+    // An unknown source may have patterns that take a file back in.
+    if (hasKnownSource) workspace.excludeFromSource(toSourceExclusion(folder.top, isIgnored));
     const components = await listComponents(spec, folder, workspace);
     const applySpecOptions = (fields: KustomizationFields): KustomizationFields =>
       new Map([
@@ -91,8 +97,7 @@ export const kustomizationDiscovery: UnitDiscovery = {
         ),
         ...appendToListField(fields, "components", components),
       ]);
-    const listResources = (): Promise<readonly string[]> =>
-      scanManifests(folder, stringAt(source?.value, "spec", "ignore") ?? "", pathField, workspace);
+    const listResources = (): Promise<readonly string[]> => scanManifests(folder, isIgnored, pathField, workspace);
     const builtRendering = await workspace.buildKustomization(folder, {
       declaration: pathField,
       editKustomization: applySpecOptions,
@@ -107,8 +112,6 @@ export const kustomizationDiscovery: UnitDiscovery = {
       workspace,
     );
     const edits = listCommonMetadataEdits(spec);
-    const isGitSource = stringAt(source?.value, "kind") === "GitRepository";
-    const hasKnownSource = isGitSource || stringAt(spec.value, "sourceRef", "name") === "flux-system";
     return {
       rendering: { ...rendering, hasKnownSource, objects: rendering.objects.map((item) => setFields(item, edits)) },
     };
@@ -121,19 +124,28 @@ export const kustomizationDiscovery: UnitDiscovery = {
  */
 async function scanManifests(
   { folder, top }: SourceFolder,
-  specIgnore: string,
+  isIgnored: (file: string) => Promise<boolean>,
   errorLocation: LocatedValue,
   workspace: UnitWorkspace,
 ): Promise<readonly string[]> {
-  const isIgnored = createIgnoreMatcher(top, specIgnore, errorLocation, workspace);
   const isInArtifact = async (file: string): Promise<boolean> =>
     (await workspace.exists(file)) && !(await isIgnored(file));
   const resources: string[] = [];
+  const files: string[] = [];
   await walkFolder(folder, errorLocation, workspace.unsavedTexts, async ({ file, name, type }) => {
+    if (type === "file") files.push(file);
     const isManifest = type === "file" && /\.ya?ml$/.test(name) && (await isInArtifact(file));
     const isResource = isManifest || (type === "folder" && (await hasKustomization(file, isInArtifact)));
     if (isResource) resources.push(`./${name}`);
     return !isResource;
   });
+  // An artifact holds only files, so it lacks a folder whose files are all excluded. Its root always exists.
+  const mayBeMissing = resources.length === 0 && files.length > 0 && folder !== top;
+  if (mayBeMissing && (await Promise.all(files.map(isIgnored))).every(Boolean))
+    throwFailureAt(
+      errorLocation,
+      `every file of ${path.basename(folder)} is excluded by the source's ignore patterns, so Flux does not find the path`,
+      "Correct the patterns in .sourceignore or in the source's ignore",
+    );
   return resources;
 }

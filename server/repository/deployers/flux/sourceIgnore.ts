@@ -2,8 +2,9 @@
 import path from "node:path";
 import type { Glob } from "../../../../shared/manifest/glob.ts";
 import { getOrCompute } from "../../../../shared/util/collections.ts";
-import { listFolderAndAncestors, toSlashes } from "../../../io/files/public.ts";
+import { isWithin, listFolderAndAncestors, type SourceExclusion, toSlashes } from "../../../io/files/public.ts";
 import type { LocatedValue } from "../../render/locatedValues.ts";
+import { RenderError } from "../../render/model.ts";
 import { throwRenderErrorAt } from "../../render/refusals.ts";
 import type { UnitWorkspace } from "../discovery.ts";
 import { parsePathGlob } from "../globs.ts";
@@ -44,7 +45,7 @@ export function createIgnoreMatcher(
       ...(await readOwnRules(folder)),
     ]);
   const defaultRules = parseRules(defaultIgnorePatterns.join("\n"), sourceRoot, errorLocation);
-  const specRules = parseRules(specIgnore, sourceRoot, errorLocation);
+  let specRules: readonly IgnoreRule[] | undefined;
   /** Flux collects the patterns of all folders, so one that lies far from the file also ends the defaults. */
   async function hasRulesElsewhere(): Promise<boolean> {
     const { top, listAllFiles } = workspace.repository;
@@ -54,12 +55,31 @@ export function createIgnoreMatcher(
     return false;
   }
   return async (file) => {
+    specRules ??= parseRules(specIgnore, sourceRoot, errorLocation);
     const rules = [...(await loadRules(path.dirname(file))), ...specRules];
     if (rules.length === 0)
       return defaultRules.some((rule) => ruleMatchesFile(rule, file)) && !(await hasRulesElsewhere());
     if (rules.length > maxIgnoreRules)
       throwRenderErrorAt(errorLocation, `its source has more than ${maxIgnoreRules} ignore patterns`, listingAdvice);
     return rules.findLast((rule) => ruleMatchesFile(rule, file))?.isNegated === false;
+  };
+}
+
+/**
+ * Makes a matcher hold for the files that a kustomization lists. Patterns that are not supported exclude none of them,
+ * so that a unit which scans no folder is still checked.
+ */
+export function toSourceExclusion(sourceRoot: string, isIgnored: (file: string) => Promise<boolean>): SourceExclusion {
+  return {
+    origin: ".sourceignore or the source's ignore patterns",
+    async excludes(file) {
+      // The matcher itself reads `.sourceignore` through the read policy, and must not wait for its own result.
+      if (path.basename(file) === ".sourceignore" || !isWithin(path.dirname(file), sourceRoot)) return false;
+      return isIgnored(file).catch((error: unknown) => {
+        if (error instanceof RenderError) return false;
+        throw error;
+      });
+    },
   };
 }
 

@@ -107,6 +107,35 @@ test.each([
   expect(namesOf(await it.render("ks.yaml"))).toEqual(names);
 });
 
+async function renderListedFiles(more: Record<string, string>, sourceName = "flux-system") {
+  const it = await openCatalog({
+    ...folder,
+    "app/kustomization.yaml": "resources: [a.yaml, old/c.yaml]",
+    ...more,
+    "ks.yaml": flux("apps", "path: app", `sourceRef: {kind: GitRepository, name: ${sourceName}}`),
+  });
+  return it.render("ks.yaml");
+}
+
+test.each([
+  [{ ".sourceignore": "c.yaml" }, "app/old/c.yaml is excluded"],
+  [{ "app/.sourceignore": "old/" }, "app/old/c.yaml is excluded"],
+  [{ "git.yaml": deployerObject("GitRepository", "flux-system", "ignore: old") }, "app/old/c.yaml is excluded"],
+  [{ ".sourceignore": "app/" }, "every file of app is excluded"],
+])("Flux fails on listed files with %j", async (more, message) => {
+  const { rendering } = await renderListedFiles(more);
+  expect(rendering.refusal).toMatchObject({ message: expect.stringContaining(message), failure: {} });
+});
+
+test.each([
+  [{ ".sourceignore": "old/\n!c.yaml" }, "flux-system", ["a", "c"]],
+  [{ ".sourceignore": "*.{md,txt}" }, "flux-system", ["a", "c"]],
+  [{ ".sourceignore": "c.yaml" }, "unknown", ["a", "c"]],
+  [{ ".sourceignore": "kustomization.yaml" }, "flux-system", ["b", "a", "c", "d"]],
+])("Flux builds a kustomization with %j from the source %s", async (more, sourceName, names) => {
+  expect(namesOf(await renderListedFiles(more, sourceName))).toEqual(names);
+});
+
 test.skipIf(process.platform === "win32")("a link out of the repository is not read", async () => {
   const it = await openCatalog({ ...folder, "app.yaml": argo("source: {path: app}") });
   symlinkSync(folderWith().write("outside.yaml", configMap("outside")), path.join(it.root, "app/link.yaml"));
