@@ -190,12 +190,12 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   }
 
   /**
-   * Lists the units that a generator's file no longer generates. A generator's plan has no unit in the base whose
-   * children could be listed instead.
+   * Lists the units that a generator's file generates in the base. A generator's plan has no unit in the base whose
+   * children could be listed instead. A unit that is only renamed counts too, since its old object is deleted.
    */
-  function listUngeneratedUnits({ declaredAt }: ApplyUnit): readonly ApplyUnit[] {
-    return [...changes.droppedIds]
-      .flatMap((id) => base.selections.get(id)?.unit ?? [])
+  function listGeneratedUnits({ declaredAt }: ApplyUnit): readonly ApplyUnit[] {
+    return [...base.selections.values()]
+      .map(({ unit }) => unit)
       .filter(
         (unit) =>
           unit.deployer?.generatedBy !== undefined &&
@@ -255,7 +255,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     );
     if (owners.length === 0) return run;
     const former = head.selections.has(run.unit.id) ? changes.findFormerUnit(run.unit) : undefined;
-    const children = former ? (await findDeployment(base, former)).children : listUngeneratedUnits(run.unit);
+    const children = former ? (await findDeployment(base, former)).children : listGeneratedUnits(run.unit);
     const releasesByFinding = new Map<PlanFinding, UnknownRelease[]>();
     const findings = listFindings([run]);
     for (const planned of owners) {
@@ -301,7 +301,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     if (!mayLose && !hasDoubtfulGenerator && owners.length === 0) return run;
 
     const before = former && (await findDeployment(base, former));
-    const children = before?.children ?? listUngeneratedUnits(unit);
+    const children = before?.children ?? listGeneratedUnits(unit);
     const isPlanned = createPlannedTest(run, runs);
     const deletionsById = new Map<string, PlannedObject>();
     function add(planned: PlannedObject): void {
@@ -326,7 +326,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
         )
           add(planDeletion({ ...cascaded, race: "It is known only from the files of the base" }, owner));
       }
-    for (const child of hasDoubtfulGenerator ? children.filter(isDeletedIfUngenerated) : []) {
+    const ungenerated = hasDoubtfulGenerator ? children.filter(({ id }) => changes.droppedIds.has(id)) : [];
+    for (const child of ungenerated.filter(isDeletedIfUngenerated)) {
       if (run.objects.some(({ object, removal }) => removal !== undefined && isDeletedWith(child, object))) continue;
       for (const loss of await listLossesOf(child))
         add(planDeletion({ ...loss, race: `It stays only if ${child.name} is still generated` }, unit.declaredAt));

@@ -76,6 +76,23 @@ test("an ApplicationSet that applies itself deletes the Applications that it ren
   ]);
 });
 
+function printListedSet(ownName: string, spec: object = {}): Files {
+  const elements = [
+    { name: ownName, path: "platform" },
+    { name: "shop", path: "shop" },
+  ];
+  const template = { metadata: { name: "{{name}}" }, spec: application("", "{{path}}").spec };
+  return printSet("", { generators: [{ list: { elements } }], template, ...spec });
+}
+
+test("renaming only the Application that applies the set may lose the data of all others", async () => {
+  expect(await listLosses(printListedSet("platform"), printListedSet("gitops"))).toEqual([
+    expect.stringContaining("may delete PersistentVolumeClaim shop/data"),
+  ]);
+  const spec = { syncPolicy: { preserveResourcesOnDeletion: true } };
+  expect(await listLosses(printListedSet("platform", spec), printListedSet("gitops", spec))).toEqual([]);
+});
+
 test("it keeps their data with preserveResourcesOnDeletion", async () => {
   const spec = { syncPolicy: { preserveResourcesOnDeletion: true } };
   expect(await listLosses(printSet("", spec), printSet("prod-", spec))).toEqual([]);
