@@ -1,6 +1,6 @@
-/** A HelmRelease is rendered with the values that a secretGenerator takes from a plain file, and none is shown. */
+/** A HelmRelease is rendered with the values of a Secret that the repository has in plain text, and none is shown. */
 import path from "node:path";
-import { expect, inject, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
 import { cli } from "../support/cli.ts";
 import { fluxKustomization, toYaml } from "../support/environments.ts";
@@ -80,6 +80,53 @@ test("an object that shows a changed value is masked, and does not count as unch
   expect(await review({}, { "apps/values.yaml": toYaml({ ...values, password: "planted-two" }) })).toEqual({
     code: 0,
     actions: ["notChecked ConfigMap", "unchanged PersistentVolumeClaim", "update Secret"],
+  });
+});
+
+describe("a Secret that is written out", () => {
+  const writeSecret = (secretValues: object, annotations: object = {}): Readonly<Record<string, string>> => ({
+    "apps/secret.yaml": toYaml({
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "db-values", namespace: "shop", annotations },
+      stringData: { "values.yaml": toYaml({ ...values, ...secretValues }) },
+    }),
+  });
+  const listResources = (...resources: readonly string[]): Readonly<Record<string, string>> => ({
+    "apps/kustomization.yaml": toYaml({ namespace: "shop", resources }),
+  });
+  const named = {
+    ...listResources("db.yaml", "secret.yaml"),
+    ...writeSecret({ claimName: "planted-claim" }),
+    "chart/templates/all.yaml": template.replace("db-data", '{{ .Values.claimName | default "db-data" }}'),
+  };
+
+  test("loses the claim that it renames, and shows neither name", async () => {
+    const { code, actions } = await review(named, writeSecret({ claimName: "planted-other" }));
+    expect([code, actions]).toEqual([1, expect.arrayContaining(["delete PersistentVolumeClaim"])]);
+  });
+
+  test("loses nothing if the claim keeps its name", async () => {
+    const { code, actions } = await review(named, writeSecret({ claimName: "planted-claim", password: "planted-two" }));
+    expect([code, actions]).toEqual([0, expect.not.arrayContaining(["delete PersistentVolumeClaim"])]);
+  });
+
+  test("is read if another Kustomization applies it", async () => {
+    const move = (files: Readonly<Record<string, string>>) => ({ "keys/secret.yaml": files["apps/secret.yaml"] ?? "" });
+    const before = {
+      ...listResources("db.yaml"),
+      ...move(writeSecret({})),
+      "cluster/keys.yaml": toYaml(fluxKustomization("keys", "./keys")),
+    };
+    expect((await review(before, move(writeSecret({ persistence: { enabled: false } })))).code).toBe(1);
+  });
+
+  test.each([
+    ["nothing applies it", ["db.yaml"], {}],
+    ["Flux only creates it", ["db.yaml", "secret.yaml"], { "kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent" }],
+  ])("is not read if %s", async (_, resources, annotations) => {
+    const before = { ...listResources(...resources), ...writeSecret({}, annotations) };
+    expect((await review(before, writeSecret({ persistence: { enabled: false } }, annotations))).code).toBe(0);
   });
 });
 

@@ -19,6 +19,8 @@ import { listWrittenObjects, type WrittenObject } from "./writtenObjects.ts";
  */
 export interface DeployedObject extends ObjectVersion {
   readonly origin: "rendered" | "written" | "template";
+  /** See `RenderedObject.hiddenIdentity`. */
+  readonly hiddenIdentity?: string | undefined;
 }
 
 export interface Deployment {
@@ -44,9 +46,10 @@ export async function findDeployment(tree: UnitTree, declaredUnit: ApplyUnit): P
     return { unit, release, releases: [], objects: [], children: [], outcome: "fails" };
   const isUnbuilt = rendered === undefined || rendering?.refusal !== undefined;
   const outcome = isUnbuilt ? "unbuilt" : listMissingObjects(rendered).length > 0 ? "partial" : "complete";
-  const renderedObjects = (rendering?.objects ?? []).map(({ value, sources }) =>
-    toVersion(value, sources.get("")?.file),
-  );
+  const renderedObjects = (rendering?.objects ?? []).map(({ value, sources, hiddenIdentity }) => ({
+    ...toVersion(value, sources.get("")?.file),
+    hiddenIdentity,
+  }));
   // A unit that is pinned to a tag or commit does not deploy the files of this tree, so they are not read.
   const lacksObjects = (isUnbuilt || (rendering?.leftOut ?? []).length > 0) && !rendered?.isPinned;
   const leftOut = lacksObjects ? selectLeftOut(await listWrittenObjects(tree, unit, isUnbuilt), renderedObjects) : [];

@@ -57,6 +57,8 @@ export interface ObjectVersions {
   readonly missingCauses: readonly GapCause[];
   /** Whether an object that the deployer looks up, such as its source, differs. */
   readonly hasChangedReferences: boolean;
+  /** Whether the head lacks an object whose name is masked. `differences` cannot show that. */
+  readonly lacksHiddenObject: boolean;
 }
 
 /** Undefined if a side has no rendering. `before` is undefined for a new unit. */
@@ -94,8 +96,12 @@ export function pairObjects(sides: Sides, before: BuiltUnit | undefined, after: 
         is?.rendering.objects[index]?.unknownInputs?.length ? "rendered" : "certain",
       );
   const leftOut = is?.rendering.leftOut ?? [];
+  const hiddenIdentities = new Set(is?.rendering.objects.map(({ hiddenIdentity }) => hiddenIdentity));
   return {
     differences,
+    lacksHiddenObject: (was?.rendering.objects ?? []).some(
+      ({ hiddenIdentity }) => hiddenIdentity !== undefined && !hiddenIdentities.has(hiddenIdentity),
+    ),
     findEquality: createEqualityLookup(differences, equalities, sameFiles),
     missingKinds: leftOut.some(({ kinds }) => kinds === undefined) ? "any" : leftOut.flatMap(({ kinds = [] }) => kinds),
     missingCauses: [...(was?.rendering.leftOut ?? []), ...leftOut].flatMap(({ code, kinds }) =>

@@ -157,6 +157,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     if (
       versions === undefined ||
       versions.missingCauses.length > 0 ||
+      versions.lacksHiddenObject ||
       changes.findChangedSetting(unit) === "declaration"
     )
       return true;
@@ -168,8 +169,8 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
     const after = await findDeployment(head, run.unit);
     if (after.outcome === "fails") return [];
     const isStillDeployed = createStillDeployedTest(sides, before, after);
-    const formerIds = listIds(before);
-    const newObjects = after.objects.filter(({ key }) => !formerIds.has(getObjectId(key)));
+    const formerIdentities = new Set(before.objects.map(getIdentity));
+    const newObjects = after.objects.filter((object) => !formerIdentities.has(getIdentity(object)));
     const { source, deployer } = after.unit;
     const config = {
       controller: deployer,
@@ -184,7 +185,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
         const ownFate = judge(object.value, [before.unit.declaredAt.file, object.file]);
         const dataFate = leavesClaimsBehind(object, ownFate, newObjects) ? emptyClaimsFate : ownFate;
         if (!isDeployerObject && !deletionLosesData({ ...pruned, dataFate })) return [];
-        const race = after.outcome === "complete" ? "Its deletion could not be confirmed" : unrenderedPartCondition;
+        const race = explainUncertainDeparture(object, after);
         return { ...pruned, dataFate, key: object.key, race, object };
       });
   }
@@ -227,7 +228,9 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   ): Promise<readonly LosingDeparture[]> {
     const losing: LosingDeparture[] = [];
     for (const departure of await listDepartures(run, before)) {
-      if (isPlanned(departure.key) || (await isTakenOver(departure.key, before.unit))) continue;
+      // A masked key stands for any name, so what the plans say of it may be about another object.
+      const isKeyKnown = departure.object.hiddenIdentity === undefined;
+      if (isKeyKnown && (isPlanned(departure.key) || (await isTakenOver(departure.key, before.unit)))) continue;
       // Deleting a deployer object deletes its objects at once, even those that another unit is about to take over.
       const losses = (await followDeletion(departure.key, before.children)).filter(
         (cascaded) => deletionLosesData(cascaded) && !isPlanned(cascaded.key),
@@ -415,6 +418,16 @@ function isDeletedIfUngenerated({ deployer }: ApplyUnit): boolean {
   return policy !== undefined && policy.notPrunedReason === undefined;
 }
 
+function explainUncertainDeparture({ hiddenIdentity }: DeployedObject, { outcome }: Deployment): string {
+  if (hiddenIdentity !== undefined) return "Its name comes from a Secret, and is not shown";
+  return outcome === "complete" ? "Its deletion could not be confirmed" : unrenderedPartCondition;
+}
+
+/** Unlike the object's ID, this tells objects with masked names apart. */
+function getIdentity({ key, hiddenIdentity = "" }: DeployedObject): string {
+  return `${getObjectId(key)} ${hiddenIdentity}`;
+}
+
 function listIds({ objects }: Deployment): ReadonlySet<string> {
   return new Set(objects.map(({ key }) => getObjectId(key)));
 }
@@ -434,6 +447,7 @@ function createStillDeployedTest(
   after: Deployment,
 ): (object: DeployedObject) => boolean {
   const ids = listIds(after);
+  const identities = new Set(after.objects.map(getIdentity));
   const getTemplateId = (kind: string, file = ""): string => `${kind} ${toWorkingTreePath(revision, file)}`;
   const indexTemplates = (objects: readonly DeployedObject[]) =>
     new Set(objects.map(({ key, file }) => getTemplateId(key.kind, file)));
@@ -443,11 +457,12 @@ function createStillDeployedTest(
     source.kind === "chart" ? `${source.release.namespace} ${source.release.name}` : "";
   const isSameRelease = identifyRelease(before) === identifyRelease(after);
   const isUnreadable = (file: string): boolean => isUnreadableText(head.inputTexts.get(file) ?? "");
-  return ({ key, file, origin }) => {
+  return (object) => {
+    const { key, file, origin } = object;
     // An unrendered template's object names are unknown, so its objects are matched by kind and file.
     const templateId = getTemplateId(key.kind, file);
     if (origin === "template") return isSameRelease && (ids.has(getObjectId(key)) || templateIds.has(templateId));
-    if (ids.has(getObjectId(key)) || (isSameRelease && unrenderedTemplateIds.has(templateId))) return true;
+    if (identities.has(getIdentity(object)) || (isSameRelease && unrenderedTemplateIds.has(templateId))) return true;
     const headFile = file && toWorkingTreePath(revision, file);
     if (headFile === undefined) return after.outcome !== "complete";
     // If the new version of a remote or packaged source was not fully rendered, assume that it still has the object.

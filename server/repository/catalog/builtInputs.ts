@@ -19,6 +19,8 @@ export interface InputRequest {
    * patch file names it.
    */
   readonly written: LocatedValue | undefined;
+  /** Asks for the units of deployers, also if they apply the object as it is written. */
+  readonly mustBeApplied: boolean;
 }
 
 /**
@@ -33,16 +35,16 @@ const maxProviders = 16;
  */
 export function listProviders(
   unit: ApplyUnit,
-  { kind, name, written }: InputRequest,
+  { kind, name, written, mustBeApplied }: InputRequest,
   index: Pick<RepositoryIndex, "findFilesWithObject" | "mayBePatched">,
   finder: UnitFinder,
 ): readonly ApplyUnit[] {
   if (kind !== "ConfigMap" && kind !== "Secret") return [];
   const files = written === undefined ? listProvidingFiles(index, kind, name) : [written.text.file];
   const users = uniqueById(files.flatMap(finder.findAllUnitsUsing)).filter(
-    ({ source }) => source.kind === "kustomization",
+    ({ source, deployer }) => source.kind === "kustomization" && (!mustBeApplied || deployer !== undefined),
   );
-  if (written !== undefined) {
+  if (written !== undefined && !mustBeApplied) {
     const mayBeEdited =
       index.mayBePatched(written.text.file) ||
       users.some(({ declaration }) => hasPatches(declaration?.value)) ||

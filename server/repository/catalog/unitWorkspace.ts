@@ -134,6 +134,44 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     return pickIfAllSameContent(matchingObjects);
   }
 
+  async function findObject(
+    kind: string,
+    name: string,
+    namespace: string | undefined,
+    mustBeApplied: boolean,
+  ): Promise<LocatedValue | undefined> {
+    const hasKindAndName = (object: Value): boolean =>
+      stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
+    const matches = (object: Value): boolean =>
+      hasKindAndName(object) &&
+      (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
+    for (const { rendering } of ancestorUnits) {
+      const builtObject = rendering.objects.find(({ value }) => matches(value));
+      if (builtObject === undefined) continue;
+      recordSourceTexts(builtObject, rendering, texts);
+      return toLocatedValue(builtObject, rendering.files);
+    }
+    const indexedFiles = files.index.findFilesWithObject(kind, name).filter((file) => isWithin(file, repository.top));
+    const candidateFiles = new Set([...(ancestorUnits.length === 0 ? [inputs.file] : []), ...indexedFiles]);
+    // If no object matches the namespace, match by kind and name only: an overlay may change the namespace.
+    const objectLookup = findNearestObject([...candidateFiles], matches).then(
+      (exactMatch) => exactMatch ?? findNearestObject([...candidateFiles], hasKindAndName),
+    );
+    // Ignore a candidate file that cannot be read or parsed: the unit that it belongs to reports the error.
+    const written = await objectLookup.catch((error: unknown) => void toRenderProblem(error));
+    const builtObjects = (await inputs.renderProviders({ kind, name, written, mustBeApplied })).flatMap((rendering) => {
+      const builtObject = rendering.objects.find(({ value }) => matches(value));
+      if (builtObject === undefined) return [];
+      recordSourceTexts(builtObject, rendering, texts);
+      // Also record the provider's kustomizations and patches as inputs, since an edit can make one of them set a
+      // field of this object.
+      for (const [file, text] of rendering.files)
+        if (kustomizationNames.includes(path.basename(file)) || files.index.isFragment(file)) texts.set(file, text);
+      return toLocatedValue(builtObject, rendering.files);
+    });
+    return builtObjects.length === 0 && !mustBeApplied ? written : pickIfAllSameContent(builtObjects);
+  }
+
   function throwIfRefused(rendering: Rendering): Rendering {
     if (rendering.refusal === undefined) return rendering;
     for (const [file, text] of rendering.files) texts.set(file, text);
@@ -180,38 +218,8 @@ export function createUnitWorkspace(record: RenderRecord, inputs: UnitWorkspaceI
     assertReadable: async (target, root, field, isOptional = false) =>
       void (await mayRead(target, { root, gitSource: record.gitSource, isOptional }, field)),
     getFileText: (locatedValue) => texts.get(locatedValue.text.file) ?? "",
-    async findObject(kind, name, namespace) {
-      const hasKindAndName = (object: Value): boolean =>
-        stringAt(object, "kind") === kind && stringAt(object, "metadata", "name") === name;
-      const matches = (object: Value): boolean =>
-        hasKindAndName(object) &&
-        (namespace === undefined || (stringAt(object, "metadata", "namespace") ?? namespace) === namespace);
-      for (const { rendering } of ancestorUnits) {
-        const builtObject = rendering.objects.find(({ value }) => matches(value));
-        if (builtObject === undefined) continue;
-        recordSourceTexts(builtObject, rendering, texts);
-        return toLocatedValue(builtObject, rendering.files);
-      }
-      const indexedFiles = files.index.findFilesWithObject(kind, name).filter((file) => isWithin(file, repository.top));
-      const candidateFiles = new Set([...(ancestorUnits.length === 0 ? [inputs.file] : []), ...indexedFiles]);
-      // If no object matches the namespace, match by kind and name only: an overlay may change the namespace.
-      const objectLookup = findNearestObject([...candidateFiles], matches).then(
-        (exactMatch) => exactMatch ?? findNearestObject([...candidateFiles], hasKindAndName),
-      );
-      // Ignore a candidate file that cannot be read or parsed: the unit that it belongs to reports the error.
-      const written = await objectLookup.catch((error: unknown) => void toRenderProblem(error));
-      const builtObjects = (await inputs.renderProviders({ kind, name, written })).flatMap((rendering) => {
-        const builtObject = rendering.objects.find(({ value }) => matches(value));
-        if (builtObject === undefined) return [];
-        recordSourceTexts(builtObject, rendering, texts);
-        // Also record the provider's kustomizations and patches as inputs, since an edit can make one of them set a
-        // field of this object.
-        for (const [file, text] of rendering.files)
-          if (kustomizationNames.includes(path.basename(file)) || files.index.isFragment(file)) texts.set(file, text);
-        return toLocatedValue(builtObject, rendering.files);
-      });
-      return builtObjects.length === 0 ? written : pickIfAllSameContent(builtObjects);
-    },
+    findObject: (kind, name, namespace) => findObject(kind, name, namespace, false),
+    findAppliedObject: (kind, name, namespace) => findObject(kind, name, namespace, true),
     async resolveRemote(source, declaringField) {
       const resolution =
         (await revisions.resolve(source, signal)) ??

@@ -87,6 +87,8 @@ export interface UnitWorkspace {
    * units that generate or patch it, and then in the repository's files.
    */
   findObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
+  /** Like `findObject`, but only finds a ConfigMap or Secret that a deployer of the unit's cluster applies. */
+  findAppliedObject(kind: string, name: string, namespace: string | undefined): Promise<LocatedValue | undefined>;
   /**
    * Records that the deployer may get other files than those that are rendered, so that no render failure is certain.
    */

@@ -236,6 +236,8 @@ export interface RenderedObject {
   readonly sources: ReadonlyMap<string, FieldSource>;
   /** The inputs that are unknown offline, each with the fields that the real apply may therefore render differently. */
   readonly unknownInputs?: readonly UnknownTemplateInput[];
+  /** A keyed digest of the namespace and name, if one of them is masked, so that a rename is still seen. */
+  readonly hiddenIdentity?: string;
   /**
    * The block of text whose last line break is the one that Helm appends to the document. Helm 4 does not append it if
    * the upgrade has a post-renderer.

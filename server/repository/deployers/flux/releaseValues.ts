@@ -41,7 +41,7 @@ export async function readReleaseValues(
   for (const reference of itemsAt(spec, "valuesFrom")) {
     if (isDeletedOptionalSource(reference.value, workspace)) continue;
     const sources = await readValuesReference(reference, namespace, workspace);
-    const secret = await readGeneratedSecret(reference, namespace, workspace);
+    const secret = await readSecretValues(reference, namespace, workspace);
     if (secret !== undefined) for (const source of sources) secretsByUnknownSource.set(source, secret);
     values.push(...sources);
     const targetPath = stringAt(reference.value, "targetPath");
@@ -63,25 +63,58 @@ export async function readReleaseValues(
 }
 
 /**
- * Reads the values of a Secret that a secretGenerator makes of a plain file. They are located at `reference`, so that
- * no finding or fix points into that file. A Secret that is written out may be a mere example, and is not read.
+ * Reads the values of a Secret that the repository has in plain text. They are located at `reference`, so that no
+ * finding or fix points into the Secret's file.
  */
-async function readGeneratedSecret(
+async function readSecretValues(
   reference: LocatedValue,
   namespace: string | undefined,
   workspace: UnitWorkspace,
 ): Promise<LocatedValue | undefined> {
   const readOption = (key: string): string | undefined => stringAt(reference.value, key) || undefined;
   if (readOption("kind") !== "Secret") return undefined;
-  const secret = await workspace.findObject("Secret", readOption("name") ?? "", namespace);
-  const dataField = fieldAt(secret, "data", readOption("valuesKey") ?? "values.yaml");
-  if (dataField?.text.fileText === undefined) return undefined;
-  const text = Buffer.from(String(dataField.value), "base64").toString("utf8");
-  if (text.includes("ENC[") || isLockedByGitCrypt(text) || isLfsPointer(text)) return undefined;
+  const key = readOption("valuesKey") ?? "values.yaml";
+  const text = await findSecretText(readOption("name") ?? "", namespace, key, workspace);
+  if (text === undefined) return undefined;
   const anchor = { ...reference, text: locateGeneratedText(reference) };
   if (readOption("targetPath") !== undefined) return convertTargetPath(reference, text, anchor);
   const [document] = parseIfValid(() => parseLocatedDocuments(text, anchor.text)) ?? [];
   return isMap(document?.value) ? document : undefined;
+}
+
+/** A Secret that is written out may be a mere example, so it counts only if a deployer keeps it as written. */
+async function findSecretText(
+  name: string,
+  namespace: string | undefined,
+  key: string,
+  workspace: UnitWorkspace,
+): Promise<string | undefined> {
+  const secret = await workspace.findObject("Secret", name, namespace);
+  const text = readPlainText(secret, key);
+  const isGenerated = fieldAt(secret, "data", key)?.text.fileText !== undefined;
+  if (text === undefined || isGenerated) return text;
+  const appliedSecret = await workspace.findAppliedObject("Secret", name, namespace);
+  if (appliedSecret === undefined || mayDifferInCluster(appliedSecret.value)) return undefined;
+  const appliedText = readPlainText(appliedSecret, key);
+  return appliedText?.includes("${") ? undefined : appliedText;
+}
+
+function readPlainText(secret: LocatedValue | undefined, key: string): string | undefined {
+  const encodedText = stringAt(secret?.value, "data", key);
+  if (encodedText?.includes("ENC[")) return undefined;
+  const text =
+    stringAt(secret?.value, "stringData", key) ?? (encodedText && Buffer.from(encodedText, "base64").toString("utf8"));
+  return text === undefined || text.includes("ENC[") || isLockedByGitCrypt(text) || isLfsPointer(text)
+    ? undefined
+    : text;
+}
+
+/** Whether Flux may leave a live Secret as it is, as is usual for a placeholder that somebody fills in by hand. */
+function mayDifferInCluster(secret: Value): boolean {
+  const options = ["kustomize.toolkit.fluxcd.io/ssa", "kustomize.toolkit.fluxcd.io/reconcile"];
+  return ["labels", "annotations"].some((field) =>
+    options.some((option) => valueAt(secret, "metadata", field, option) !== undefined),
+  );
 }
 
 async function readValuesReference(

@@ -1,5 +1,5 @@
 /**
- * Renders a HelmRelease with the values of a generated Secret. Invariant: outside a Secret, the rendering shows no text
+ * Renders a HelmRelease with the values of a Secret. Invariant: outside a Secret, the rendering shows no text
  * of those values that the release does not also show without them.
  */
 
@@ -86,10 +86,14 @@ function maskObject(object: RenderedObject, mask: Mask): RenderedObject {
   if (hiddenPointers.length === 0) return object;
   const input = { name: "a value from a Secret", fields: hiddenPointers, incomplete: incompletePointers };
   const hidden = new Set(hiddenPointers);
+  const identityKeys = ["namespace", "name"];
+  const identity = identityKeys.map((key) => valueAt(object.value, "metadata", key) ?? null);
+  const isIdentityHidden = identityKeys.some((key) => hidden.has(`/metadata/${key}`));
   return {
     ...object,
     value: isSecret ? withEntry(asMap(object.value), "metadata", valueAt(value, "metadata")) : value,
     sources: new Map([...object.sources].filter(([pointer]) => !hidden.has(pointer))),
+    ...(isIdentityHidden && { hiddenIdentity: hashWithProcessKey(Buffer.from(printJson(identity))) }),
     unknownInputs: [...(object.unknownInputs ?? []), input],
   };
 }
