@@ -85,21 +85,27 @@ export function gatherApplierEvidence(
     };
   };
 
+  const lastApplied = readLastAppliedObject(live);
+  const lastAppliedLeaves =
+    lastApplied === undefined ? undefined : normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind));
+  const lastAppliedEntry = entries.find(ownsLastAppliedAnnotation);
+
   const overlaps = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
     const trackingFields = findTrackingFields(fields);
+    // Helm adds its marks itself. Those that a client-side apply has recorded were written in its manifest.
+    const isRecorded = (path: FieldPath): boolean =>
+      entry === lastAppliedEntry && has(lastAppliedLeaves ?? emptySet, path);
     return {
       entry,
       fields,
       trackingFields,
-      hasHelmLabels: trackingFields.some(isHelmTrackingLabel),
+      hasHelmLabels: trackingFields.some((path) => isHelmTrackingLabel(path) && !isRecorded(path)),
       ...measureOverlap(fields),
     };
   });
   const possibleAppliers = overlaps.filter(({ entry }) => mayBeApplier(names, entry));
   const applierOwnedCount = size(unionSharedFields(possibleAppliers));
-  const lastApplied = readLastAppliedObject(live);
-  const lastAppliedEntry = entries.find(ownsLastAppliedAnnotation);
 
   const candidates = possibleAppliers
     .filter(({ entry }) => !isEntryOfOwningController(entry, live.object, manifestObjects))
@@ -111,10 +117,7 @@ export function gatherApplierEvidence(
     manifestLeafCount,
     candidates,
     ownedFraction: divideOrZero(size(unionSharedFields(overlaps)), manifestLeafCount),
-    lastAppliedOverlap:
-      lastApplied === undefined
-        ? undefined
-        : measureOverlap(normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind))),
+    lastAppliedOverlap: lastAppliedLeaves && measureOverlap(lastAppliedLeaves),
     lastAppliedOwner:
       lastAppliedEntry && mayBeApplier(names, lastAppliedEntry) ? lastAppliedEntry.manager : kubectlClientSideManager,
     creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps, possibleAppliers) : undefined,

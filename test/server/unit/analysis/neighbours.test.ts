@@ -1,6 +1,7 @@
 /** Who applies an object whose own managedFields do not say, in the command line and in the editor. */
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runCommandLine } from "../../../../server/cli/run.ts";
+import { cli } from "../../../support/cli.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { startSession } from "../../../support/session.ts";
@@ -118,6 +119,21 @@ describe("an unknown manager that applied other values than the file's", () => {
   ])("is the applier if %s", async (_, others) =>
     expect(await check({ ...taken, ...others })).toEqual({ manager: "tuner", findings: [] }),
   );
+});
+
+test("Helm's marks in a file that kubectl applied do not make it a release", async () => {
+  const annotations = { "meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "shop" };
+  const metadata = { name: "web", namespace: "shop", annotations };
+  const text = JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { level: "info" } });
+  const ownedAnnotations = [...Object.keys(annotations), lastAppliedKey].map((key) => [`f:${key}`, {}]);
+  const fields = { ...dataFields, "f:metadata": { "f:annotations": Object.fromEntries(ownedAnnotations) } };
+  const entries = [entry("kubectl-client-side-apply", "Update", 1, fields)];
+  const { root } = folderWith({
+    "web.yaml": text,
+    "live.json": live("web", { level: "info" }, entries, { ...annotations, [lastAppliedKey]: text }),
+  });
+  const { objects } = JSON.parse((await cli("check -f web.yaml --live live.json -o json", { cwd: root })).stdout);
+  expect(objects).toMatchObject([{ as: { manager: "kubectl-client-side-apply", with: "client-side" } }]);
 });
 
 describe("plain kubectl apply beside another tool", () => {
