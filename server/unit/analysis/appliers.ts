@@ -196,14 +196,17 @@ export function createApplierResolver(sources: SessionSources, placements: Place
           : findUnitApplier(request, applierFromEntries, () => getFolderVoteState(file).vote.get())) ??
         applierFromEntries;
       const vote = detectedApplier.decided ? undefined : getFolderVoteState(file).vote.get();
-      const createdBy = detectedApplier.decided ? undefined : detectedApplier.createdBy;
       // With `--base`, a simulated object has no managedFields if its manifest holds only a name. Nothing then shows
       // its applier, so treat it like an object that is applied for the first time.
       const isBareInBase = answer.state === "live" && isSimulated(answer) && answer.live.managedFields.length === 0;
       const isFirstApply =
-        !detectedApplier.decided && (answer.state === "absent" || createdBy !== undefined || isBareInBase);
+        !detectedApplier.decided &&
+        (answer.state === "absent" ||
+          detectedApplier.createdBy !== undefined ||
+          (detectedApplier.isBare === true && answer.state === "live") ||
+          isBareInBase);
       const applierInFolder = isFirstApply
-        ? inferApplierForFirstApply(vote, createdBy)
+        ? inferApplierForFirstApply(vote, detectedApplier)
         : vote === undefined
           ? detectedApplier
           : inferObjectApplier(file, summary, answer, vote);

@@ -423,6 +423,8 @@ export type Applier =
       readonly isForOtherCluster?: true;
       /** The kubectl command that created the object, if nobody has applied it since: "kubectl create". */
       readonly createdBy?: string;
+      /** The manifest has only a name, so its apply left no trace, and gives the same result with every tool. */
+      readonly isBare?: true;
       /** No tool has left a trace on the object, so `possible` is only a default. */
       readonly hasNoPastApplier?: true;
       /** The tools that may be the applier. A finding is reported only if it holds for all of them. */

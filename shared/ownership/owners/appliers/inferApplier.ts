@@ -170,7 +170,11 @@ function inferFromSoleToolOrFolder(evidence: ApplierEvidence, folderMajority: Ma
   const [firstTool, secondTool] = tools;
   if (firstTool !== undefined && secondTool === undefined) return firstTool;
   if (folderMajority?.isClearMajority) return inferFromFolderMajority(folderMajority);
-  if (manifestLeafCount === 0) return createUndecidedApplier("the file says no more than the object's name", evidence);
+  if (manifestLeafCount === 0)
+    return {
+      ...createUndecidedApplier("the file says no more than the object's name", evidence),
+      ...(tools.length === 0 && { isBare: true }),
+    };
   const ownerReason =
     platformManager === undefined
       ? "no manager set enough of its fields"
@@ -314,8 +318,13 @@ function inferFromFolderMajority(folderMajority: MajorityApplier): Applier {
  * `createdBy` is the command that created the object, if it exists already. Users typically follow such a command with
  * a plain `kubectl apply`.
  */
-export function inferApplierForFirstApply(folderMajority: MajorityApplier | undefined, createdBy?: string): Applier {
+export function inferApplierForFirstApply(
+  folderMajority: MajorityApplier | undefined,
+  { createdBy, isBare }: Pick<Exclude<Applier, DecidedApplier>, "createdBy" | "isBare"> = {},
+): Applier {
   if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
+  if (isBare)
+    return createDecidedApplier(kubectlManager, "server-side", "the file says no more than the object's name");
   if (createdBy !== undefined)
     return createDecidedApplier(
       kubectlClientSideManager,

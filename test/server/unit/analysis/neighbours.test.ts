@@ -1,6 +1,7 @@
 /** Who applies an object whose own managedFields do not say, in the command line and in the editor. */
 import { describe, expect, onTestFinished, test } from "vitest";
 import { runCommandLine } from "../../../../server/cli/run.ts";
+import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { cli } from "../../../support/cli.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
@@ -119,6 +120,23 @@ describe("an unknown manager that applied other values than the file's", () => {
   ])("is the applier if %s", async (_, others) =>
     expect(await check({ ...taken, ...others })).toEqual({ manager: "tuner", findings: [] }),
   );
+});
+
+test.each([
+  ["its only sibling's applier", [manifest("b-yaml")], "ci"],
+  ["kubectl if it is alone", [], "kubectl"],
+])("an object with only a name is unchanged, and has %s", async (_, siblings, manager) => {
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "jobs", namespace: "shop" } };
+  const { root } = folderWith({ "app.yaml": [JSON.stringify(account), ...siblings].join("\n---\n") });
+  const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: false } as const;
+  const toAnswer = (text: string) =>
+    ({ state: "live", object: parseJson(text).value ?? null, source, readAt: 0 }) as const;
+  const cluster = {
+    jobs: toAnswer(JSON.stringify(account)),
+    "b-yaml": toAnswer(live("b-yaml", { level: "info" }, [entry("ci", "Apply", 1)])),
+  };
+  const { objects } = JSON.parse((await cli("check -f app.yaml -o json", { cwd: root, cluster })).stdout);
+  expect(objects[0]).toMatchObject({ as: { manager }, verdict: "unchanged" });
 });
 
 test("Helm's marks in a file that kubectl applied do not make it a release", async () => {
