@@ -1,6 +1,7 @@
 /**
  * Snapshots for tests: a manifest's text and a live object, put together as the session does, without files or cluster.
  */
+
 import type { DeployerConfig } from "../../server/repository/deployers/deployer.ts";
 import { resolveApplyPolicy } from "../../server/repository/deployers/policy.ts";
 import { getResetFields } from "../../shared/apply/resetFields.ts";
@@ -15,6 +16,7 @@ import {
   type LiveLookupResult,
   type Snapshot,
 } from "../../shared/ownership/model/snapshot.ts";
+import { declaredStandings } from "../../shared/ownership/model/standing.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { deducedType } from "../../shared/schema/deduced.ts";
 import type { SchemaType } from "../../shared/schema/model.ts";
@@ -76,7 +78,7 @@ export function applier(manager: string, change: Partial<Applier & { readonly de
     manager,
     with: "server-side",
     force: false,
-    inferred: false,
+    standings: declaredStandings,
     evidence: "by the test",
     ...change,
   };

@@ -339,7 +339,7 @@ function toJsonApplier(applier: Applier): JsonObjectReport["as"] {
     manager: applier.manager,
     with: applier.with,
     force: applier.force,
-    inferred: applier.inferred,
+    inferred: applier.standings.deployer !== "declared",
     evidence: applier.evidence,
   };
 }

@@ -110,7 +110,7 @@ function followsFromUnit(applier: Applier, { unit }: Plan): boolean {
   const { isAssumed, records } = getToolProfile(unit);
   if (!applier.decided || isAssumed) return false;
   if (records !== undefined) return true;
-  return isHelmManager(applier.manager) && applier.with === "server-side" && !applier.isMethodAssumed;
+  return isHelmManager(applier.manager) && applier.with === "server-side";
 }
 
 /** Whether the inferred applier deserves a note. An uneventful client-side apply does not: it is kubectl's default. */
@@ -124,7 +124,7 @@ function dependsOnApplier({ applier, action, findings }: SentObject): boolean {
 function noteInferredManager(subject: string, applier: Applier): StderrNote[] {
   const { evidence } = applier;
   if (applier.decided)
-    return applier.inferred
+    return applier.standings.deployer !== "declared"
       ? [{ label: `applies ${describeApplier(applier)}`, subject, suffix: ` (${evidence})` }]
       : [];
   if (applier.isExempt || !applier.ask)

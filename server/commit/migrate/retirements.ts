@@ -94,7 +94,7 @@ export function planObjectRetirement(
   if (entries.length === 0) {
     const isTakenForApplier =
       managerName !== allManagers &&
-      applier.inferred &&
+      applier.standings.deployer !== "declared" &&
       namedEntries.some(({ manager }) => manager === applier.manager);
     return isTakenForApplier
       ? withoutCommand(

@@ -47,7 +47,7 @@ export function explainDoubt({ name, source, deployer }: ApplyUnit, use: UnitUse
 
 /** Whether the user has said who applies an object for which kubectl is assumed. */
 export function hasKnownManager({ deployer }: ApplyUnit, { applier }: PlannedObject): boolean {
-  return deployer === undefined && applier?.decided === true && !applier.inferred;
+  return deployer === undefined && applier?.decided === true && applier.standings.deployer === "declared";
 }
 
 /**

@@ -4,7 +4,7 @@ import path from "node:path";
 import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { DeploymentChoice, ProposedEntry } from "../../../shared/messages.ts";
-import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getStandings, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -70,10 +70,10 @@ function listSnapshots({ context: { analysis }, file }: SetupScope, build: UnitB
 function findMissingObjects(
   snapshots: readonly Snapshot[],
 ): { readonly namespace: string; readonly snapshots: readonly Snapshot[] } | undefined {
-  const readAssumedNamespace = ({ live }: Snapshot): string | undefined => {
+  const readAssumedNamespace = (snapshot: Snapshot): string | undefined => {
+    const { live } = snapshot;
     const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
-    const isNamed = source?.namespaceFrom === "path" || source?.namespaceFrom === "setting";
-    return source?.namespaceAssumed && !isNamed ? source.namespace : undefined;
+    return getStandings(snapshot).namespace === "declared" ? undefined : source?.namespace;
   };
   const assumed = snapshots.filter((snapshot) => readAssumedNamespace(snapshot) !== undefined);
   const namespace = assumed[0] && readAssumedNamespace(assumed[0]);
@@ -111,7 +111,8 @@ function askForApplier(
     live.state === "live" &&
     chosen.manager !== undefined &&
     (applier.decided
-      ? applier.inferred && live.live.managedFields.some(({ manager }) => manager === chosen.manager)
+      ? applier.standings.deployer !== "declared" &&
+        live.live.managedFields.some(({ manager }) => manager === chosen.manager)
       : !applier.isExempt);
   const doubtful = snapshots.filter((snapshot) => !commands.some((command) => isAssumed(command, snapshot)));
   const rivals = commands.filter((command) => doubtful.some((snapshot) => mayBeRight(command, snapshot)));

@@ -8,7 +8,8 @@ import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunedObject, PrunePolicy } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { Applier, DecidedApplier } from "../../../shared/ownership/model/snapshot.ts";
-import type { MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
+import { evidencedStandings } from "../../../shared/ownership/model/standing.ts";
+import { isAdoptedByHand, type MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
 import {
   type ApplyRequest,
@@ -43,7 +44,7 @@ export function findUnitApplier(
   if (
     recordedApplier.decided &&
     deployer.matchesApplier(recordedApplier) &&
-    !recordedApplier.isMethodAssumed &&
+    !isAdoptedByHand(recordedApplier) &&
     !isOtherRelease
   )
     return recordedApplier;
@@ -55,7 +56,14 @@ export function findUnitApplier(
     controller === undefined
       ? `because it is rendered for the release ${release?.name ?? "that was given"}`
       : `because ${describeController(controller)} applies its ${release === undefined ? "folder" : "chart"}`;
-  return { decided: true, manager, with: method, force: forcesConflicts(manager, method), inferred: true, evidence };
+  return {
+    decided: true,
+    manager,
+    with: method,
+    force: forcesConflicts(manager, method),
+    standings: evidencedStandings,
+    evidence,
+  };
 }
 
 /**
@@ -78,11 +86,14 @@ export function adjustApplierForDeployer(
   const isClientSideRequested =
     method === "helm3" && (isMethodConfigured || request.upgradeFlags?.serverSide === false);
   const isMethodInDoubt = deployerRequest.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
-  const judgedApplier = isMethodInDoubt ? { ...applier, isMethodInDoubt } : applier;
+  const judgedApplier: DecidedApplier = isMethodInDoubt
+    ? { ...applier, standings: { ...applier.standings, method: { guess: "mixed-writes" } } }
+    : applier;
   if (method === applier.with) return isForced ? { ...applier, force: true } : judgedApplier;
   // A server-side apply uses the deployer's fixed field manager name. An inferred name may differ from it, since the
   // deployer's other writes are named after its user agent.
-  const manager = method === "server-side" && applier.inferred ? deployer.manager : applier.manager;
+  const manager =
+    method === "server-side" && applier.standings.deployer !== "declared" ? deployer.manager : applier.manager;
   return { ...judgedApplier, manager, with: method, force: isForced || forcesConflicts(manager, method) };
 }
 

@@ -25,6 +25,7 @@ import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
 import { withDefaults } from "../model/defaults.ts";
 import type { DecidedApplier, LiveLookupResult, LiveObject, Snapshot } from "../model/snapshot.ts";
+import { evidencedStandings } from "../model/standing.ts";
 import { mergeStringDataIntoData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { forcesConflicts, getForceConflictsOption } from "../owners/managers.ts";
@@ -116,7 +117,14 @@ function chooseServerSideApplier({ applier }: Snapshot, { managedFields }: LiveO
     const { evidence, ask } = applier;
     const isAppliedByKubectl = ask && (managedFields.length === 0 || managedFields.some(ownsLastAppliedAnnotation));
     return isAppliedByKubectl
-      ? { decided: true, manager: kubectlManager, with: "server-side", force: false, inferred: true, evidence }
+      ? {
+          decided: true,
+          manager: kubectlManager,
+          with: "server-side",
+          force: false,
+          standings: evidencedStandings,
+          evidence,
+        }
       : undefined;
   }
   return toServerSideApplier(applier);

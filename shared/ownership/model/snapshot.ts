@@ -13,6 +13,7 @@ import type { Severity } from "./finding.ts";
 import type { AppliedRevisions, CommitHistory } from "./history.ts";
 import type { NextStep } from "./nextStep.ts";
 import type { RenderFacts } from "./renderFacts.ts";
+import type { ApplierStandings, Standings } from "./standing.ts";
 
 /** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
 export interface Snapshot {
@@ -379,22 +380,7 @@ export type Applier =
       readonly with: ApplyMethod;
       /** Null unless the apply is server-side, the only method that checks ownership. */
       readonly force: boolean | null;
-      readonly inferred: boolean;
-      /**
-       * Set if the apply method is a guess: Helm's annotations were added to the object by hand, so its managedFields
-       * do not show how Helm applies.
-       */
-      readonly isMethodAssumed?: true;
-      /**
-       * Set if an Update entry under Helm's name may come from an upgrade by Helm 3 or from a patch. The prediction
-       * assumes Helm 3, and is undecided if the entry would conflict otherwise.
-       */
-      readonly isMethodInDoubt?: true;
-      /**
-       * Set if this manager may not be the real applier. None of its values match the file, so it may only have taken
-       * the fields from the real applier. The appliers of neighbouring files are then used to decide.
-       */
-      readonly isInDoubt?: true;
+      readonly standings: ApplierStandings;
       /**
        * The tool that may apply the file instead. Set if a plain file is taken for a chart's output, only because Helm
        * wrote the live object.
@@ -433,6 +419,22 @@ export type Applier =
     };
 
 export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
+
+/** The whole record of what is declared, evidenced or guessed. An undecided applier has no deployer and no method. */
+export function getStandings({
+  applier,
+  live,
+  renderFacts,
+}: Snapshot): Partial<ApplierStandings> & Omit<Standings, keyof ApplierStandings> {
+  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
+  const isNamespaceGuessed =
+    source?.namespaceAssumed === true && source.namespaceFrom !== "path" && source.namespaceFrom !== "setting";
+  return {
+    ...(applier.decided && applier.standings),
+    namespace: isNamespaceGuessed ? { guess: "context" } : "declared",
+    values: renderFacts?.hasGuessedValues ? { guess: "chart-defaults" } : "declared",
+  };
+}
 
 /** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
 export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined {

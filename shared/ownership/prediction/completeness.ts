@@ -94,7 +94,7 @@ export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "part
     const { applier, kind, earlier, object } = snapshot;
     if (!applier.decided) return "complete";
     if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
-    if (!applier.inferred || applier.with !== "server-side") return "complete";
+    if (applier.standings.deployer === "declared" || applier.with !== "server-side") return "complete";
     const isKubectl = applier.manager === kubectlManager || applier.manager === snapshot.kubectlDefaults?.manager;
     const isSentAsWritten = isKubectl || (snapshot.policy?.hasKnownConfig && snapshot.rendered === undefined);
     if (isSentAsWritten && !containsPlaceholder(object)) return "complete";

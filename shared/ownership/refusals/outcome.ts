@@ -8,7 +8,8 @@ import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../manifest/placeholders.ts";
 import { memoize } from "../../util/collections.ts";
 import { getServerAnswer, isAcceptedByServer } from "../model/serverAnswer.ts";
-import type { Snapshot } from "../model/snapshot.ts";
+import { getStandings, type Snapshot } from "../model/snapshot.ts";
+import { findGuess } from "../model/standing.ts";
 import { listSnapshotsPerApplier } from "../owners/appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
 import {
@@ -123,14 +124,15 @@ export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = 
  * caveat, since they occur with nearly any value.
  */
 export function findGuessedValuesCaveat(snapshot: Snapshot): string | undefined {
-  const isRefused = snapshot.renderFacts?.hasGuessedValues === true && computeOutcome(snapshot).verdict === "refused";
+  const isRefused =
+    findGuess(getStandings(snapshot).values) !== undefined && computeOutcome(snapshot).verdict === "refused";
   return isRefused ? guessedValuesCaveat : undefined;
 }
 
 export const guessedValuesCaveat = "it was rendered without the release's own values";
 
 function hasContradictedValues(snapshot: Snapshot): boolean {
-  if (snapshot.renderFacts?.hasGuessedValues !== true) return false;
+  if (findGuess(getStandings(snapshot).values) === undefined) return false;
   return listLedgerRows(snapshot).some((row) => contradictsGuessedValues(snapshot, row));
 }
 
@@ -215,11 +217,11 @@ export const unknownMethodCaveat = "the upgrade fails if Helm 4 last applied the
 /** Whether the method of the last Helm release is in doubt, and the upgrade of a server-side release would fail. */
 function failsIfReleaseIsServerSide(snapshot: Snapshot): boolean {
   const { applier, policy } = snapshot;
-  if (!applier.decided || !applier.isMethodInDoubt) return false;
-  const { isMethodInDoubt, ...certainApplier } = applier;
+  if (!applier.decided || findGuess(applier.standings.method) !== "mixed-writes") return false;
+  const standings = { ...applier.standings, method: "evidenced" } as const;
   const { verdict } = computeOutcome({
     ...snapshot,
-    applier: { ...certainApplier, with: "server-side", force: applier.force ?? false },
+    applier: { ...applier, standings, with: "server-side", force: applier.force ?? false },
     policy: policy && { ...policy, managerAdoption: undefined },
   });
   return verdict === "conflict" || verdict === "refused";

@@ -74,7 +74,8 @@ export function withVerbSet(ownerNames: string): string {
  * user chooses the method each time.
  */
 export function getServerSideFailureVerdict({ applier }: Pick<Snapshot, "applier">): FindingVerdict {
-  const mayBeClientSide = !applier.decided || (applier.inferred && applier.manager === kubectlManager);
+  const mayBeClientSide =
+    !applier.decided || (applier.standings.deployer !== "declared" && applier.manager === kubectlManager);
   return mayBeClientSide ? "failsServerSide" : "fails";
 }
 

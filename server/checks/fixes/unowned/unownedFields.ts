@@ -155,7 +155,8 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
       return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
     // A user who names the applier has said whose fields to keep. Otherwise only a known controller's field goes.
-    if (applier.decided && applier.inferred && !areControllers(snapshot, owners)) return changedFieldReason;
+    if (applier.decided && applier.standings.deployer !== "declared" && !areControllers(snapshot, owners))
+      return changedFieldReason;
   }
   if (isEditedByHand) return changedFieldReason;
   return isOwnedAtomically && path.at(-1)?.kind === "field"

@@ -18,6 +18,7 @@ import { hasServerMetadata } from "../../../../shared/manifest/savedDocuments.ts
 import type { LiveObject, Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
 import { getEntryTime } from "../../../../shared/ownership/owners/appliers/applierEvidence.ts";
+import { needsNeighbours } from "../../../../shared/ownership/owners/appliers/neighbourVotes.ts";
 import { mayApplyManifests, writesWholeObjects } from "../../../../shared/ownership/owners/managers.ts";
 import { isEntryOfApplier, readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import { hasCreatedObject, toBodyFields } from "../../../../shared/ownership/owners/roleEvidence.ts";
@@ -54,8 +55,8 @@ export function findLastAppliedValue(snapshot: Snapshot, path: FieldPath): Value
 export const isApplierKnown: (snapshot: Snapshot) => boolean = memoize((snapshot) => {
   const { applier, live } = snapshot;
   if (!applier.decided) return false;
-  if (!applier.inferred) return true;
-  if (applier.isInDoubt) return false;
+  if (applier.standings.deployer === "declared") return true;
+  if (needsNeighbours(applier)) return false;
   return live.state !== "live" || !isExportedFromCluster(snapshot) || !hasRival(snapshot, live.live);
 });
 

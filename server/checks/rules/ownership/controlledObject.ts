@@ -4,6 +4,7 @@ import { leaves, size } from "../../../../shared/fieldpath/set.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { findControllerReference } from "../../../../shared/ownership/consequences/controllers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 import { isPlatformManager, isUsersOwnManager } from "../../../../shared/ownership/owners/managers.ts";
 import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
 import { listContestedFields, listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
@@ -102,7 +103,7 @@ function listEditedPlatformFields(snapshot: Snapshot): readonly FieldConflict[] 
     manager: "kubectl",
     with: "server-side",
     force: true,
-    inferred: true,
+    standings: evidencedStandings,
     evidence: "",
   } as const;
   const contestedFields = applier.decided

@@ -30,7 +30,8 @@ export const annotationTooLarge: Rule = {
     const isClientSide = applier.with === "client-side";
     // For a new object, no managedFields show how kubectl applies it. Server-side apply is only an assumption, so the
     // user may still apply the object client-side.
-    const isApplyMethodAssumed = live.state === "absent" && applier.inferred && applier.manager === kubectlManager;
+    const isApplyMethodAssumed =
+      live.state === "absent" && applier.standings.deployer !== "declared" && applier.manager === kubectlManager;
     if (!(isClientSide || isApplyMethodAssumed) || findAnnotationSizeError(snapshot) === undefined) return;
     report({
       path: fieldPath("kind"),

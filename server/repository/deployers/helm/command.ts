@@ -64,7 +64,7 @@ function chooseApplyMethod(
   const installMethod = helmMajor === 3 ? "helm3" : "server-side";
   return (
     lastRelease?.method ??
-    // Helm 3 has no conflicts, so assuming it gives no false error. `isMethodInDoubt` prevents a false all-clear.
+    // Helm 3 has no conflicts, so assuming it gives no false error. The other method is tried before an all-clear.
     (releaseMethod === "unknown" ? "helm3" : releaseMethod) ??
     inferredMethod ??
     findLastHelmApplyMethod(live) ??

@@ -6,6 +6,7 @@ import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManifestObject } from "../../../manifest/model.ts";
 import { applyMethods } from "../../../manifest/pathRules.ts";
 import type { Applier, ApplyMethod, DecidedApplier, KubectlDefaults } from "../../model/snapshot.ts";
+import { evidencedStandings } from "../../model/standing.ts";
 import { forcesConflicts, getApplyMethod, isHelmManager } from "../managers.ts";
 import { kubectlClientSideManager } from "../managerTable.ts";
 
@@ -47,9 +48,9 @@ export function chooseApplier(
   const isInferred = explicitManager === undefined && inferredApplier.decided;
   const isSetByComment =
     commentManager !== undefined || (explicitManager === undefined && directives.applyWith !== undefined);
-  const inferredMethod =
-    inferredApplier.decided && inferredApplier.manager === manager ? inferredApplier.with : undefined;
-  const method = configuredMethod ?? inferredMethod ?? getApplyMethod(manager);
+  const sameApplier = inferredApplier.decided && inferredApplier.manager === manager ? inferredApplier : undefined;
+  const method = configuredMethod ?? sameApplier?.with ?? getApplyMethod(manager);
+  const inferredDeployer = inferredApplier.decided ? inferredApplier.standings.deployer : "evidenced";
   const partial = directives.partial ?? configuredApplier.partial;
   return {
     decided: true,
@@ -59,8 +60,10 @@ export function chooseApplier(
       method === "server-side" && configuredApplier.force !== undefined
         ? configuredApplier.force
         : forcesConflicts(manager, method),
-    inferred: explicitManager === undefined,
-    ...(isInferred && inferredApplier.isInDoubt && { isInDoubt: true }),
+    standings: {
+      deployer: explicitManager === undefined ? inferredDeployer : "declared",
+      method: configuredMethod === undefined ? (sameApplier?.standings.method ?? { guess: "usual" }) : "declared",
+    },
     ...(isInferred &&
       isPlainFile &&
       !isHelmOutput &&
@@ -84,18 +87,16 @@ const plainFileApplier: DecidedApplier = {
   manager: kubectlManager,
   with: "server-side",
   force: false,
-  inferred: true,
+  standings: evidencedStandings,
   evidence: "because it is a plain file, which Helm does not apply",
 };
 
-/** It is in doubt, so that the appliers of neighbouring files are still consulted. */
 const defaultServerSideApplier: DecidedApplier = {
   decided: true,
   manager: kubectlManager,
   with: "server-side",
   force: false,
-  inferred: true,
-  isInDoubt: true,
+  standings: { deployer: { guess: "no-trace" }, method: "declared" },
   evidence: "because that is the default of a server-side apply, and the object shows no other deployer",
 };
 

@@ -1,5 +1,7 @@
 /** The majority applier of a folder: the fallback for objects whose managedFields name none. */
-import type { Applier, ApplyMethod } from "../../model/snapshot.ts";
+
+import type { Applier, ApplyMethod, DecidedApplier } from "../../model/snapshot.ts";
+import { findGuess } from "../../model/standing.ts";
 
 /**
  * If at least this fraction of nearby objects have the same applier, that applier is assumed for the remaining objects
@@ -7,13 +9,18 @@ import type { Applier, ApplyMethod } from "../../model/snapshot.ts";
  */
 export const clearMajorityShare = 0.8;
 
+/** Whether the applier follows only from Helm's annotations, added by hand. It then says nothing of others. */
+export function isAdoptedByHand({ standings }: DecidedApplier): boolean {
+  return findGuess(standings.method) === "adopted";
+}
+
 /** Counts the appliers of a folder's objects, as a fallback for objects whose applier cannot be inferred. */
 export function createFolderApplierTally(): FolderApplierTally {
   const talliesByApplier = new Map<string, Pick<MajorityApplier, "manager" | "with" | "agreeing">>();
   let totalVoteCount = 0;
 
   function adjustTally(applier: Applier, delta: number): void {
-    if (!applier.decided || applier.isMethodAssumed) return;
+    if (!applier.decided || isAdoptedByHand(applier)) return;
     const { manager, with: method } = applier;
     const applierKey = `${manager} ${method}`;
     const agreeing = (talliesByApplier.get(applierKey)?.agreeing ?? 0) + delta;

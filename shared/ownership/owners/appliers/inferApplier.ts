@@ -8,6 +8,7 @@ import { difference, type FieldSet, isEmpty, size } from "../../../fieldpath/set
 import { memoize } from "../../../util/collections.ts";
 import { formatCount } from "../../../util/text.ts";
 import type { Applier, ApplyMethod, DecidedApplier, LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { evidencedStandings } from "../../model/standing.ts";
 import { isTrackingLabel } from "../deployers.ts";
 import { findKnownManager, forcesConflicts, getManagerDisplayName } from "../managers.ts";
 import { helmManager, kubectlClientSideManager } from "../managerTable.ts";
@@ -22,7 +23,7 @@ import {
   manifestResemblesLiveObject,
   unionSharedFields,
 } from "./applierEvidence.ts";
-import type { MajorityApplier } from "./folderVotes.ts";
+import { isAdoptedByHand, type MajorityApplier } from "./folderVotes.ts";
 
 /** Infers the applier, as far as the live object's managedFields prove it. */
 export function inferApplier(
@@ -64,7 +65,7 @@ function preferLaterClientSideApply(earlierApplier: Applier, evidence: ApplierEv
     !matchesLastApplied(lastAppliedOverlap)
   )
     return earlierApplier;
-  if (!earlierApplier.decided || earlierApplier.with === "client-side" || earlierApplier.isMethodAssumed)
+  if (!earlierApplier.decided || earlierApplier.with === "client-side" || isAdoptedByHand(earlierApplier))
     return earlierApplier;
   const isDeployment = (candidate: ApplierCandidate): boolean =>
     candidate.hasHelmLabels || (candidate.entry.operation === "Apply" && entryMatchesManifest(candidate));
@@ -130,7 +131,9 @@ function inferApplierFromSharedFields(evidence: ApplierEvidence): Applier | unde
   );
   if (applyCandidate !== undefined) {
     const applier = toApplier(applyCandidate, hasSwitchedToHelm3(applyCandidate, evidence) ? "helm3" : "server-side");
-    return mayHaveTakenFields(applyCandidate, evidence) ? { ...applier, isInDoubt: true } : applier;
+    return mayHaveTakenFields(applyCandidate, evidence)
+      ? { ...applier, standings: { deployer: { guess: "fields-taken" }, method: "evidenced" } }
+      : applier;
   }
   const releaseApplier = inferApplierFromHelmLabels(evidence);
   if (releaseApplier !== undefined) return releaseApplier;
@@ -271,7 +274,10 @@ function inferApplierFromHelmLabels({ trackingLabelEntry, mayBeApplier }: Applie
   if (!hasHelmLabels) return undefined;
   return mayBeApplier(entry)
     ? createReleaseApplier(manager, "helm3")
-    : { ...createReleaseApplier("helm", "server-side"), isMethodAssumed: true };
+    : {
+        ...createReleaseApplier("helm", "server-side"),
+        standings: { deployer: "evidenced", method: { guess: "adopted" } },
+      };
 }
 
 /** Whether Helm 3 upgraded a Helm 4 release, leaving an Update entry next to an older Apply entry of the same name. */
@@ -298,7 +304,7 @@ export function createDecidedApplier(manager: string, method: ApplyMethod, evide
     manager,
     with: method,
     force: forcesConflicts(manager, method),
-    inferred: true,
+    standings: evidencedStandings,
     evidence: `because ${evidence}`,
   };
 }
@@ -323,22 +329,18 @@ export function inferApplierForFirstApply(
   { createdBy, isBare }: Pick<Exclude<Applier, DecidedApplier>, "createdBy" | "isBare"> = {},
 ): Applier {
   if (folderMajority !== undefined) return inferFromFolderMajority(folderMajority);
-  if (isBare)
-    return createDecidedApplier(kubectlManager, "server-side", "the file says no more than the object's name");
-  if (createdBy !== undefined)
-    return createDecidedApplier(
-      kubectlClientSideManager,
-      "client-side",
-      `it was made with ${createdBy}, and nothing has applied it yet`,
-    );
-  return { ...createDecidedApplier("kubectl", "server-side", ""), evidence: defaultEvidence };
-}
-
-const defaultEvidence = "because the object is new, and nothing says otherwise";
-
-/** Whether the applier is only the default, because neither the live object nor nearby objects show who applies it. */
-export function isDefaultApplier({ evidence }: Applier): boolean {
-  return evidence === defaultEvidence;
+  const guess = (manager: string, method: ApplyMethod, evidence: string): DecidedApplier => ({
+    ...createDecidedApplier(manager, method, evidence),
+    standings: { deployer: { guess: "first-apply" }, method: { guess: "usual" } },
+  });
+  if (isBare) return guess(kubectlManager, "server-side", "the file says no more than the object's name");
+  if (createdBy === undefined)
+    return guess(kubectlManager, "server-side", "the object is new, and nothing says otherwise");
+  return guess(
+    kubectlClientSideManager,
+    "client-side",
+    `it was made with ${createdBy}, and nothing has applied it yet`,
+  );
 }
 
 function createUndecidedApplier(

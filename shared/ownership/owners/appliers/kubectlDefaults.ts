@@ -24,7 +24,11 @@ export function applyKubectlDefaults(
   const kubectlApplier = possible[kubectlIndex];
   // As with `--server-side`, an object without a trace of any tool is taken to be kubectl's.
   return kubectlDefaults.isServerSide && kubectlApplier !== undefined && mayBeAppliedByKubectl(applier)
-    ? { ...kubectlApplier, isInDoubt: true, evidence: describeSource(kubectlDefaults) }
+    ? {
+        ...kubectlApplier,
+        standings: { deployer: { guess: "no-trace" }, method: "declared" },
+        evidence: describeSource(kubectlDefaults),
+      }
     : { ...applier, possible };
 }
 
@@ -58,7 +62,8 @@ function adjustApplier(
   );
   if (!adjusted.decided || (adjusted.manager === manager && adjusted.with === method && adjusted.force === force))
     return applier;
-  return { ...adjusted, inferred: applier.inferred, evidence: describeSource(defaults) };
+  const standings = { ...applier.standings, ...(defaults.isServerSide && { method: "declared" as const }) };
+  return { ...adjusted, standings, evidence: describeSource(defaults) };
 }
 
 function describeSource({ file }: KubectlDefaults): string {

@@ -6,7 +6,8 @@
 import { groupBy } from "../../../util/collections.ts";
 import { formatCount } from "../../../util/text.ts";
 import type { Applier, DecidedApplier } from "../../model/snapshot.ts";
-import { clearMajorityShare } from "./folderVotes.ts";
+import { findGuess } from "../../model/standing.ts";
+import { clearMajorityShare, isAdoptedByHand } from "./folderVotes.ts";
 import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
 
 /**
@@ -14,12 +15,14 @@ import { createDecidedApplier, maxPossibleAppliers } from "./inferApplier.ts";
  * consulted.
  */
 export function needsNeighbours(applier: Applier): boolean {
-  return applier.decided ? applier.isInDoubt === true : applier.ask;
+  if (!applier.decided) return applier.ask;
+  const guess = findGuess(applier.standings.deployer);
+  return guess === "no-trace" || guess === "fields-taken";
 }
 
 /** Whether an object's applier is certain enough to count for its neighbours. */
 export function mayVote(applier: Applier): applier is DecidedApplier {
-  return applier.decided && !applier.isMethodAssumed && !applier.isInDoubt;
+  return applier.decided && !isAdoptedByHand(applier) && !needsNeighbours(applier);
 }
 
 /**

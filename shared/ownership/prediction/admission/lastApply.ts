@@ -4,6 +4,7 @@ import type { FieldPath } from "../../../fieldpath/pathElement.ts";
 import { memoize } from "../../../util/collections.ts";
 import type { AdmissionChange } from "../../model/admissionChange.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { declaredStandings } from "../../model/standing.ts";
 import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
 import { findAdmissionChange } from "./changes.ts";
 
@@ -22,6 +23,13 @@ const toRecordedApply = memoize((snapshot: Snapshot): Snapshot | undefined => {
   return {
     ...snapshot,
     object: { ...object, value },
-    applier: { decided: true, manager: entry.manager, with: "client-side", force: null, inferred: false, evidence: "" },
+    applier: {
+      decided: true,
+      manager: entry.manager,
+      with: "client-side",
+      force: null,
+      standings: declaredStandings,
+      evidence: "",
+    },
   };
 });

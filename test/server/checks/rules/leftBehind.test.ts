@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
+import { evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
@@ -43,7 +44,11 @@ data:
     expect(checkSnapshot({ ...snapshot, names: { aliases: {}, us: ["old-*"] } }).map(({ code }) => code)).toEqual([
       "left-behind",
     ]);
-    const inferred = { ...snapshot, applier: applier("ci", { inferred: true }), names: { aliases: {}, us: ["old-*"] } };
+    const inferred = {
+      ...snapshot,
+      applier: applier("ci", { standings: evidencedStandings }),
+      names: { aliases: {}, us: ["old-*"] },
+    };
     expect(checkSnapshot(inferred).map(({ code }) => code)).toEqual(["left-behind"]);
   });
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
+import { evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { applier } from "../../../support/snapshots.ts";
@@ -180,9 +181,11 @@ data:
       const known = readFixture(`//- manifest\nkind: ConfigMap\n${earlier}`).snapshots.map(
         ({ object }) => object.value,
       );
-      return checkSnapshot({ ...snapshot, applier: applier("ci", { inferred: true }), earlier: () => known }).map(
-        ({ verdict }) => verdict,
-      );
+      return checkSnapshot({
+        ...snapshot,
+        applier: applier("ci", { standings: evidencedStandings }),
+        earlier: () => known,
+      }).map(({ verdict }) => verdict);
     });
 
   test("a conditional note if no known version of the file had the field", () =>

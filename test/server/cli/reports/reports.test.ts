@@ -10,6 +10,7 @@ import type { ObjectFinding, PlanFinding } from "../../../../server/unit/types/f
 import type { Plan } from "../../../../server/unit/types/plan.ts";
 import type { PlannedObject } from "../../../../server/unit/types/plannedObject.ts";
 import type { Applier, LiveLookupResult } from "../../../../shared/ownership/model/snapshot.ts";
+import { declaredStandings, evidencedStandings } from "../../../../shared/ownership/model/standing.ts";
 
 const text = "# 😀\nspec: {replicas: 2}\napiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 const object = { apiVersion: "apps/v1", kind: "Deployment", namespace: "shop", name: "web" };
@@ -18,7 +19,7 @@ const decided: Applier = {
   manager: "team-cd",
   with: "server-side",
   force: false,
-  inferred: true,
+  standings: evidencedStandings,
   evidence: "because it set 12 of this file's 13 fields in the cluster",
 };
 const undecided: Applier = {
@@ -220,7 +221,7 @@ describe("jsonReport", () => {
       certainty: { kind: "serverDecides", reason: "admission" },
       dataLoss: false,
     };
-    const { decided: _, ...as } = decided;
+    const as = { manager: "team-cd", with: "server-side", force: false, inferred: true, evidence: decided.evidence };
     expect(JSON.parse(JSON.stringify(buildJsonReport(file)))).toEqual({
       findings: [finding, { ...finding, severity: "hint", code: "some-hint" }],
       objects: [
@@ -270,7 +271,7 @@ describe("notes", () => {
         "applies server-side as team-cd, with force: Deployment shop/web (because it set 12 of this file's 13 fields in the cluster)",
       ],
     ],
-    ["nothing for a configured manager", { objects: [report({ ...decided, inferred: false }, live)] }, []],
+    ["nothing for a configured manager", { objects: [report({ ...decided, standings: declaredStandings }, live)] }, []],
     ["no manager for an absent object", { objects: [report(decided, { state: "absent", source: cluster })] }, []],
     [
       "a request to name an unknown manager",

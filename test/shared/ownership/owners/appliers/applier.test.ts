@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { Applier } from "../../../../../shared/ownership/model/snapshot.ts";
+import { evidencedStandings } from "../../../../../shared/ownership/model/standing.ts";
 import { type ConfiguredApplier, chooseApplier } from "../../../../../shared/ownership/owners/appliers/applier.ts";
 import { createFolderApplierTally } from "../../../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { applier } from "../../../../support/snapshots.ts";
@@ -11,6 +12,7 @@ const auto: ConfiguredApplier = {
   partial: undefined,
   configSourceText: "as configured",
 };
+const namedManager = { deployer: "declared", method: { guess: "usual" } } as const;
 const unknown: Applier = {
   decided: false,
   ask: true,
@@ -19,13 +21,13 @@ const unknown: Applier = {
 };
 const flux = applier("kustomize-controller", {
   force: true,
-  inferred: true,
+  standings: evidencedStandings,
   evidence: "because it set 4 of this file's 4 fields in the cluster",
 });
 const helm = applier("helm", {
   with: "helm3",
   force: null,
-  inferred: true,
+  standings: evidencedStandings,
   evidence: "because it set 4 of this file's 4 fields in the cluster",
 });
 
@@ -35,12 +37,12 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   [
     "the comment wins",
     [{ manager: "a" }, { ...auto, manager: "b" }, flux],
-    { manager: "a", with: "server-side", force: false, inferred: false },
+    { manager: "a", with: "server-side", force: false, standings: namedManager },
   ],
   [
     "configuration wins over inference",
     [{}, { ...auto, manager: "b" }, flux],
-    { manager: "b", force: false, inferred: false, evidence: "as configured" },
+    { manager: "b", force: false, standings: namedManager, evidence: "as configured" },
   ],
   [
     "a configured apply method",
@@ -60,7 +62,7 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   ],
   [
     "client-side kubectl apply has a default manager name",
-    [{}, { ...auto, with: "client-side" }, applier("kubectl", { inferred: true })],
+    [{}, { ...auto, with: "client-side" }, applier("kubectl", { standings: evidencedStandings })],
     { manager: "kubectl-client-side-apply", with: "client-side" },
   ],
   [
@@ -80,12 +82,12 @@ test.each<[string, Parameters<typeof chooseApplier>, Partial<Applier>]>([
   [
     "partial is configured for a named manager",
     [{ manager: "a" }, { ...auto, partial: true }, unknown],
-    { inferred: false, partial: true },
+    { standings: namedManager, partial: true },
   ],
   [
     "complete is configured for an inferred manager",
     [{}, { ...auto, partial: false }, flux],
-    { inferred: true, partial: false },
+    { standings: evidencedStandings, partial: false },
   ],
   ["force has no meaning client-side", [{}, { ...auto, force: true }, helm], { force: null }],
   [

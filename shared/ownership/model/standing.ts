@@ -1,0 +1,44 @@
+/** How firmly it is known who deploys an object, by which method, into which namespace and with which values. */
+
+/** `declared`: the user has said it. `evidenced`: the cluster or the repository shows it. A guess names its cause. */
+export type Standing<Guess extends string> = "declared" | "evidenced" | { readonly guess: Guess };
+
+export type DeployerGuess =
+  /** Neither the object nor its folder shows a tool, because nothing has applied the object yet. */
+  | "first-apply"
+  /** A server-side apply is declared, and no tool has left a trace on the object. */
+  | "no-trace"
+  /** None of the manager's values is the file's, so it may only have taken the fields from the real deployer. */
+  | "fields-taken"
+  /** The tool wrote the object, but deploys from a chart or a program, and not from files like this one. */
+  | "other-input"
+  /** The command line has kubectl's `--server-side`, and the object shows another manager. */
+  | "kubectl-flag";
+
+export type MethodGuess =
+  /** It is the usual method of that manager. */
+  | "usual"
+  /** Helm's annotations were added by hand, so the managedFields do not show how Helm applies. */
+  | "adopted"
+  /** An Update entry under Helm's name may come from an upgrade by Helm 3, which is assumed, or from a patch. */
+  | "mixed-writes";
+
+export interface Standings {
+  readonly deployer: Standing<DeployerGuess>;
+  readonly method: Standing<MethodGuess>;
+  /** `context`: it is the default of kubectl's context. */
+  readonly namespace: Standing<"context">;
+  /** `chart-defaults`: the chart was rendered without the release's own values. */
+  readonly values: Standing<"chart-defaults">;
+}
+
+/** The part of the record that is settled together with the applier. */
+export type ApplierStandings = Pick<Standings, "deployer" | "method">;
+
+export const declaredStandings: ApplierStandings = { deployer: "declared", method: "declared" };
+export const evidencedStandings: ApplierStandings = { deployer: "evidenced", method: "evidenced" };
+
+/** Undefined unless the standing is a guess. */
+export function findGuess<Guess extends string>(standing: Standing<Guess>): Guess | undefined {
+  return typeof standing === "string" ? undefined : standing.guess;
+}
