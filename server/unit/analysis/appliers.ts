@@ -16,6 +16,7 @@ import {
   createFolderApplierTally,
   type MajorityApplier,
 } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
+import { judgeUnclaimedApplier, withAlternative } from "../../../shared/ownership/owners/appliers/guesses.ts";
 import { inferApplier, inferApplierForFirstApply } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { applyKubectlDefaults } from "../../../shared/ownership/owners/appliers/kubectlDefaults.ts";
 import {
@@ -214,14 +215,14 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         ? inferFromNeighbours(applierInFolder, neighbourAppliersByUri.get(file.uri) ?? [])
         : applierInFolder;
       const directives = { ...file.head, ...summary.directives };
-      const isPlainFile =
-        file.path !== undefined &&
-        file.rendered === undefined &&
+      const chosenApplier = chooseApplier(directives, file.applier, inferredApplier);
+      const isUnclaimed =
+        isUsersOwnManifest(file) &&
         deployer === undefined &&
-        config.lastRelease === undefined;
-      const isHelmOutput = isPlainFile && hasMarksOfHelmTemplate(manifest, yamlDocument.text);
-      const chosenApplier = chooseApplier(directives, file.applier, inferredApplier, { isPlainFile, isHelmOutput });
-      const applier = applyKubectlDefaults(directives, file.applier, chosenApplier);
+        config.lastRelease === undefined &&
+        !hasMarksOfHelmTemplate(manifest, yamlDocument.text);
+      const judgedApplier = isUnclaimed ? judgeUnclaimedApplier(chosenApplier, file.applier) : chosenApplier;
+      const applier = withAlternative(applyKubectlDefaults(directives, file.applier, judgedApplier), file.applier);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;
       return adjustApplierForDeployer(applier, request, isMethodConfigured);
     },
@@ -257,6 +258,12 @@ export function createApplierResolver(sources: SessionSources, placements: Place
       neighbourReader.clear();
     },
   };
+}
+
+/** Whether the file is a manifest on disk or the output of an overlay. Standard input may come from any tool. */
+function isUsersOwnManifest({ path, rendered, unit }: OpenFile): boolean {
+  if (rendered === undefined) return path !== undefined;
+  return unit?.source.kind === "kustomization" && unit.deployer === undefined;
 }
 
 /** Whether neighbours are needed to infer the applier. A simulated object says nothing about the real deployer. */

@@ -13,6 +13,7 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
 import { unknownMembershipCaveat } from "../../../shared/ownership/owners/releaseOwnership.ts";
+import { alternativeCondition, tryAlternative } from "../../../shared/ownership/prediction/alternativeTrial.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { measureChangeExtent } from "../../../shared/ownership/prediction/fields/changedFields.ts";
@@ -208,7 +209,21 @@ function listCaveats(
       reason: `its lists may conflict: no schema found for ${object.kind}`,
       nextStep: "Provide its CustomResourceDefinition",
     });
-  return [...caveats, ...describeUnreadSecret(snapshot)];
+  return [...caveats, ...describeDecisiveGuess(snapshot), ...describeUnreadSecret(snapshot)];
+}
+
+/** A caveat keeps every summary from an all-clear, also if the finding about the guess is suppressed. */
+function describeDecisiveGuess(snapshot: Snapshot): readonly NotCheckedReason[] {
+  const harm = tryAlternative(snapshot);
+  if (harm === undefined) return [];
+  const effect = harm.kind === "fails" ? "the apply fails" : "the apply overwrites another manager's value";
+  return [
+    {
+      cause: "unknown-applier",
+      reason: `${effect} ${alternativeCondition}`,
+      nextStep: "Name the field manager that applies it",
+    },
+  ];
 }
 
 function describeUnreadSecret({ replacedSecret, object }: Snapshot): readonly NotCheckedReason[] {

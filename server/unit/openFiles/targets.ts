@@ -134,6 +134,7 @@ export function createTargetResolver(
           ? `by .field-ownership.yaml, path ${rules?.managerPath ?? ""}`
           : "as configured",
         isManagerFromFlag: isFromCliFlags && manager !== "auto",
+        isMethodFromFlag: isFromCliFlags && method !== "auto",
         kubectlDefaults: kubectlDefaults.get(),
       };
     },

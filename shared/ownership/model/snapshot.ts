@@ -381,10 +381,7 @@ export type Applier =
       /** Null unless the apply is server-side, the only method that checks ownership. */
       readonly force: boolean | null;
       readonly standings: ApplierStandings;
-      /**
-       * The tool that may apply the file instead. Set if a plain file is taken for a chart's output, only because Helm
-       * wrote the live object.
-       */
+      /** For a guessed deployer, the likeliest other one. A pass is tried with it too. */
       readonly alternative?: DecidedApplier;
       /** Whether the manager applies more fields than this file contains, if configured. */
       readonly partial?: boolean;

@@ -64,12 +64,14 @@ export type ForceConflictsOption =
  * tool applied client-side under this name. `reconciles-own-kinds`: the manager also writes to the custom resources
  * that configure it. `used-by-jobs`: scripts in the cluster write with this hand tool too. `used-by-pipelines`: so do
  * deployment scripts, to set the image of each release. `names-any-operator`: many unrelated programs have this name.
+ * `deploys-from-code`: the tool's usual input is a program, and not a manifest.
  *
  * Each of the other traits identifies a platform component whose writes the user can opt out of.
  */
 export type ManagerTrait =
   | "only-adds-keys"
   | "used-to-apply"
+  | "deploys-from-code"
   | "used-by-jobs"
   | "used-by-pipelines"
   | "names-any-operator"
@@ -133,6 +135,7 @@ const restore = { kind: "nobody", displayName: 'a restore by "*"', restoresBacku
 const terraform = {
   kind: "release",
   displayName: "Terraform",
+  traits: ["deploys-from-code"],
   forceConflictsOption: { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" },
 } as const;
 export const helmForceFlags: readonly string[] = ["--server-side=true", "--force-conflicts"];
@@ -235,6 +238,7 @@ const deployers: readonly ManagerProfile[] = [
       kind: "release",
       displayName: "Pulumi",
       tool: "pulumi",
+      traits: ["deploys-from-code"],
       forceConflictsOption: { tool: "pulumi", text: 'pulumi.com/patchForce: "true"' },
     },
     "pulumi-*",

@@ -30,8 +30,8 @@ test("a file with both marks of helm template is Helm's, and one with only the c
   expect((await check(changed, { comment })).stdout).toContain("[who-applies]");
 });
 
-test("it is only a note in a file with Helm's label", async () => {
-  expect((await check(labelled)).stdout).toContain("information: Apply will fail if kubectl applies this file");
+test("Helm's label alone does not decide it, since an export has it too", async () => {
+  expect((await check(labelled)).stdout).toContain("warning: Apply will fail if kubectl applies this file");
 });
 
 test("a new field cannot conflict, and gets no finding", async () => {

@@ -1,7 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { isLabelledAsHelms } from "../../../../shared/manifest/helmMetadata.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
+import { alternativeCondition, tryAlternative } from "../../../../shared/ownership/prediction/alternativeTrial.ts";
 import { describeLikelyApplier, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -10,9 +10,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * It is not known which tool applies this file, so only the conflicts that every likely tool would meet are reported.
  * Neither the live object nor the repository's other files [show the tool](../who-applies.md).
  *
- * A plain file whose object Helm made is checked as the output of `helm template`. If it changes a field that Helm
- * set, `kubectl apply --server-side` would conflict, which is a warning. It is only a note if the file has Helm's label,
- * and is not reported if the file also has the `# Source:` comment of `helm template`.
+ * If the tool is [only a guess](../who-applies.md#a-guess-is-tested), an apply that passes is also tried as
+ * `kubectl apply --server-side`. If that would fail, or overwrite a value by force, this is a warning.
  *
  * What to do: click the status bar and choose the tool, or write a comment `# field-manager: NAME` at the top of the
  * document.
@@ -20,9 +19,9 @@ import type { Rule, RuleFinding } from "../rule.ts";
 export const whoApplies: Rule = {
   code: "who-applies",
   severity: "information",
-  check(snapshot, { conflicts }, report) {
+  check(snapshot, _prediction, report) {
     const { applier, live } = snapshot;
-    if (conflicts.length === 0) reportConflictOfAlternative(snapshot, report);
+    reportHarmOfAlternative(snapshot, report);
     if (applier.decided || !applier.ask || live.state !== "live" || live.stale !== undefined) return;
     const candidateManagers = applier.candidates.map(({ manager }) => manager);
     const candidateDescriptions = applier.candidates.map(describeLikelyApplier);
@@ -37,27 +36,29 @@ export const whoApplies: Rule = {
   },
 };
 
-/** Helm never conflicts with itself, so a change that passes as Helm's may fail as kubectl's. */
-function reportConflictOfAlternative(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
-  const { applier, object } = snapshot;
-  if (!applier.decided || applier.alternative === undefined) return;
-  const alternative = { ...snapshot, applier: applier.alternative, policy: undefined };
-  const conflicts = predict(alternative).conflicts.filter(({ managers }) =>
-    managers.some(({ manager }) => manager === applier.manager),
-  );
-  const [first] = conflicts;
-  if (first === undefined) return;
+/** A manager never conflicts with itself, so a change that passes as the guessed one may fail as another. */
+function reportHarmOfAlternative(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
+  const { applier } = snapshot;
+  const harm = tryAlternative(snapshot);
+  if (harm === undefined || !applier.decided) return;
+  const managers = [...new Set(harm.fields.flatMap((field) => field.managers))];
+  const ownerNames = formatList([...new Set(managers.map((owner) => getManagerDisplayName(owner, snapshot.names)))], 2);
   const fieldNames = formatList(
-    conflicts.map(({ path }) => formatShortFieldPath(path)),
+    harm.fields.map(({ path }) => formatShortFieldPath(path)),
     2,
   );
+  const statement: Pick<RuleFinding, "verdict" | "detail"> =
+    harm.kind === "fails"
+      ? { verdict: "failsIf", detail: `${alternativeCondition}: ${ownerNames} set ${fieldNames}` }
+      : {
+          verdict: "possiblyChanges",
+          detail: `overwrite ${fieldNames}, which ${ownerNames} set, ${alternativeCondition}`,
+        };
   report({
     path: fieldPath("kind"),
-    severity: isLabelledAsHelms(object.value) ? "information" : "warning",
-    verdict: "failsIf",
-    detail: `if kubectl applies this file with --server-side: Helm set ${fieldNames}`,
-    advice:
-      'It was checked as the output of helm template. Say who applies it, with the comment "# field-manager: kubectl" or "# field-manager: helm"',
-    managers: first.managers,
+    severity: "warning",
+    ...statement,
+    advice: `Say who applies it, with the comment "# field-manager: kubectl" or "# field-manager: ${applier.manager}"`,
+    managers,
   });
 }

@@ -6,16 +6,8 @@ import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManifestObject } from "../../../manifest/model.ts";
 import { applyMethods } from "../../../manifest/pathRules.ts";
 import type { Applier, ApplyMethod, DecidedApplier, KubectlDefaults } from "../../model/snapshot.ts";
-import { evidencedStandings } from "../../model/standing.ts";
-import { forcesConflicts, getApplyMethod, isHelmManager } from "../managers.ts";
+import { forcesConflicts, getApplyMethod } from "../managers.ts";
 import { kubectlClientSideManager } from "../managerTable.ts";
-
-interface ManifestOrigin {
-  /** The manifest is a file on disk, which no chart or deployer renders. */
-  readonly isPlainFile?: boolean;
-  /** The file has the marks of `helm template`. */
-  readonly isHelmOutput?: boolean;
-}
 
 /**
  * Chooses the applier (field manager and apply method) that every prediction uses. This is cheap, so callers only need
@@ -25,18 +17,12 @@ export function chooseApplier(
   directives: ManifestObject["directives"],
   configuredApplier: ConfiguredApplier,
   recordedApplier: Applier,
-  { isPlainFile, isHelmOutput }: ManifestOrigin = {},
 ): Applier {
   const commentManager = directives.manager;
   const explicitManager = commentManager ?? configuredApplier.manager;
   const configuredMethod = applyMethods.find((method) => method === directives.applyWith) ?? configuredApplier.with;
-  // Helm applies only charts. If a plain file is to be applied server-side, assume kubectl, and treat Helm as the
-  // object's former deployer.
-  const leavesHelm =
-    isPlainFile && configuredMethod === "server-side" && recordedApplier.decided && isHelm(recordedApplier);
-  const assumedApplier = leavesHelm
-    ? plainFileApplier
-    : configuredMethod === "server-side" && mayBeAppliedByKubectl(recordedApplier)
+  const assumedApplier =
+    configuredMethod === "server-side" && mayBeAppliedByKubectl(recordedApplier)
       ? defaultServerSideApplier
       : recordedApplier;
   const inferredApplier = explicitManager === undefined ? assumedApplier : recordedApplier;
@@ -64,11 +50,6 @@ export function chooseApplier(
       deployer: explicitManager === undefined ? inferredDeployer : "declared",
       method: configuredMethod === undefined ? (sameApplier?.standings.method ?? { guess: "usual" }) : "declared",
     },
-    ...(isInferred &&
-      isPlainFile &&
-      !isHelmOutput &&
-      configuredMethod === undefined &&
-      isHelm(inferredApplier) && { alternative: plainFileApplier }),
     ...(partial !== undefined && { partial }),
     evidence: isInferred
       ? inferredApplier.evidence
@@ -77,19 +58,6 @@ export function chooseApplier(
         : configuredApplier.configSourceText,
   };
 }
-
-function isHelm({ manager, with: method }: DecidedApplier): boolean {
-  return method === "helm3" || isHelmManager(manager);
-}
-
-const plainFileApplier: DecidedApplier = {
-  decided: true,
-  manager: kubectlManager,
-  with: "server-side",
-  force: false,
-  standings: evidencedStandings,
-  evidence: "because it is a plain file, which Helm does not apply",
-};
 
 const defaultServerSideApplier: DecidedApplier = {
   decided: true,
@@ -138,5 +106,7 @@ export interface ConfiguredApplier {
   readonly configSourceText: string;
   /** Whether `manager` comes from `--field-manager`, which may describe the user's own `kubectl apply`. */
   readonly isManagerFromFlag?: boolean;
+  /** Whether `with` comes from a flag such as `--server-side`. */
+  readonly isMethodFromFlag?: boolean;
   readonly kubectlDefaults?: KubectlDefaults | undefined;
 }

@@ -39,8 +39,11 @@ export function inferFromNeighbours(ownApplier: Applier, neighbours: readonly Ap
   const [favourite] = likelyAppliers;
   if (favourite === undefined) return ownApplier;
   const isClear = (groups[0]?.length ?? 0) / voters.length >= clearMajorityShare;
-  if (ownApplier.decided)
-    return isClear && !voters.some(({ manager }) => manager === ownApplier.manager) ? favourite : ownApplier;
+  if (ownApplier.decided) {
+    const isConfirmed = voters.some(({ manager }) => manager === ownApplier.manager);
+    if (isConfirmed) return { ...ownApplier, standings: { ...ownApplier.standings, deployer: "evidenced" } };
+    return isClear ? favourite : ownApplier;
+  }
   if (!ownApplier.hasNoPastApplier) {
     const isPossible =
       ownApplier.possible?.some((applier) => getApplierKey(applier) === getApplierKey(favourite)) === true;

@@ -114,12 +114,11 @@ describe("an unknown manager that applied other values than the file's", () => {
   test("is not the applier if another applies the other files", async () =>
     expect(await check({ ...taken, ...neighbour("b.yaml", "ci") })).toEqual({ manager: "ci", findings: conflict }));
 
-  test.each<[string, Tree]>([
-    ["there is no other file", {}],
-    ["it applies another file too", neighbour("b.yaml", "tuner")],
-  ])("is the applier if %s", async (_, others) =>
-    expect(await check({ ...taken, ...others })).toEqual({ manager: "tuner", findings: [] }),
-  );
+  test("is the applier if it applies another file too", async () =>
+    expect(await check({ ...taken, ...neighbour("b.yaml", "tuner") })).toEqual({ manager: "tuner", findings: [] }));
+
+  test("stays a guess if there is no other file", async () =>
+    expect(await check(taken)).toEqual({ manager: "tuner", findings: ["warning who-applies"] }));
 });
 
 test.each([

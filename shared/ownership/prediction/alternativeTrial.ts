@@ -1,0 +1,37 @@
+/** Tries a pass as a guessed applier with the likeliest alternative, to see whether the guess decides. */
+
+import { fieldSetFromPaths, hasAtOrBelow } from "../../fieldpath/set.ts";
+import { memoize } from "../../util/collections.ts";
+import type { Snapshot } from "../model/snapshot.ts";
+import { findGuess } from "../model/standing.ts";
+import { listOverwrittenFields } from "./contestedFields.ts";
+import { type FieldConflict, predict } from "./predict.ts";
+
+/** What only the alternative does. */
+export interface AlternativeHarm {
+  readonly kind: "fails" | "overwrites";
+  readonly fields: readonly [FieldConflict, ...FieldConflict[]];
+}
+
+export const alternativeCondition = "if kubectl applies this file with --server-side";
+
+/**
+ * Undefined if the guess changes nothing. Only an object that has an alternative and would change costs a second
+ * prediction. Memoized.
+ */
+export const tryAlternative: (snapshot: Snapshot) => AlternativeHarm | undefined = memoize((snapshot) => {
+  const { applier, live } = snapshot;
+  if (!applier.decided || applier.alternative === undefined || live.state !== "live") return undefined;
+  if (live.stale !== undefined || ["unchanged", "conflict", "refused"].includes(predict(snapshot).verdict))
+    return undefined;
+  const alternative = { ...snapshot, applier: applier.alternative, policy: undefined };
+  const isForced = applier.alternative.force === true;
+  // Force on the guessed deployer's own values carries out the user's edit. It undoes something only if they may be a
+  // stranger's.
+  if (isForced && findGuess(applier.standings.deployer) !== "fields-taken") return undefined;
+  const contestedFields = isForced ? listOverwrittenFields(alternative) : predict(alternative).conflicts;
+  // A field that the guessed applier takes from somebody else is contested with either tool, and has its own finding.
+  const contestedAnyway = fieldSetFromPaths(listOverwrittenFields(snapshot).map(({ path }) => path));
+  const [first, ...others] = contestedFields.filter(({ path }) => !hasAtOrBelow(contestedAnyway, path));
+  return first && { kind: isForced ? "overwrites" : "fails", fields: [first, ...others] };
+});
