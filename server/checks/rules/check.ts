@@ -72,10 +72,17 @@ export const listDrafts: (snapshot: Snapshot) => readonly UnadvisedDraft[] = mem
 /** The findings of these rules, and those for the rows and the failure that they leave unreported. */
 export function listDraftsOfRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): readonly UnadvisedDraft[] {
   if (snapshot.document.kind !== "objects") return [];
+  const findingsPerApplier = listSnapshotsPerApplier(snapshot).map((candidate) =>
+    accountForRows(candidate, rulesToRun),
+  );
   const findingsByField = new Map([
-    ...findFindingsForEveryManager(snapshot, rulesToRun),
+    ...findFindingsForEveryManager(findingsPerApplier),
     ...accountForRows(snapshot, rulesToRun),
   ]);
+  for (const [key, loss] of listPossibleLosses(findingsPerApplier)) {
+    const { dataLoss, severity } = findingsByField.get(key) ?? {};
+    if (!dataLoss && severity !== "error") findingsByField.set(key, loss);
+  }
   const findings = [...findingsByField.values()];
   return [...findings, ...reportUnexplainedFailure(snapshot, findings)]
     .map((draft) => deferIfPaused(snapshot, draft))
@@ -123,17 +130,34 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
 
 /** If the field manager is undecided, returns the findings that all candidate managers have in common. */
 function findFindingsForEveryManager(
-  snapshot: Snapshot,
-  rulesToRun: readonly Rule[],
+  findingsPerApplier: readonly ReadonlyMap<string, UnadvisedDraft>[],
 ): readonly (readonly [string, UnadvisedDraft])[] {
-  const [firstApplierFindings = [], ...otherApplierFindings] = listSnapshotsPerApplier(snapshot).map(
-    (applierSnapshot) => accountForRows(applierSnapshot, rulesToRun),
-  );
+  const [firstApplierFindings = [], ...otherApplierFindings] = findingsPerApplier;
   return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
     otherApplierFindings.every(
       (otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict,
     ),
   );
+}
+
+/** A loss of data counts even if only one candidate manager causes it, so that the gate does not pass on a guess. */
+function listPossibleLosses(
+  findingsPerApplier: readonly ReadonlyMap<string, UnadvisedDraft>[],
+): readonly (readonly [string, UnadvisedDraft])[] {
+  return findingsPerApplier
+    .flatMap((findings) => [...findings])
+    .flatMap(([key, draft]) => {
+      const { applier } = draft.origin.snapshot;
+      if (!applier.decided || (draft.verdict !== "losesData" && draft.verdict !== "mayLoseData")) return [];
+      const loss: UnadvisedDraft = {
+        ...draft,
+        severity: draft.severity === "error" ? "warning" : draft.severity,
+        verdict: "mayLoseData",
+        detail: `${draft.detail} (if "${applier.manager}" applies it)`,
+        briefDetail: undefined,
+      };
+      return [[key, loss] as const];
+    });
 }
 
 /** Runs the rules, and adds a finding for each row that matters and that they neither report nor were told to ignore. */

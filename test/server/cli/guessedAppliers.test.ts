@@ -33,6 +33,29 @@ test.each(["Terraform", "pulumi-kubernetes-1a2b"])(
   },
 );
 
+test("the gate does not pass a loss that only one of the likely tools causes", async () => {
+  const metadata = `metadata:
+  name: web
+  namespace: shop
+  annotations:
+    kustomize.toolkit.fluxcd.io/force: enabled`;
+  const { root } = setUp(
+    `kind: PersistentVolumeClaim\n${metadata}\nspec:\n  storageClassName: fast\n  accessModes: [ReadWriteOnce]\n  resources: {requests: {storage: 1Gi}}\n`,
+    `${metadata} # @provisioner=Update
+  labels:
+    team: a # @kustomize-controller
+    zone: b # @ops
+spec:
+  storageClassName: slow # @provisioner=Update
+  accessModes: [ReadWriteOnce] # @provisioner=Update
+  resources: {requests: {storage: 1Gi}} # @provisioner=Update
+`,
+  );
+  const { stdout, code } = await cli("check -f web.yaml --live live.json --fail-on data-loss", { cwd: root });
+  expect(stdout).toMatch(/Data loss: Apply may .*\(if "kustomize-controller" applies it\)/);
+  expect(code).toBe(1);
+});
+
 test("a field that the guessed deployer overwrites keeps its one warning", async () => {
   const { stdout } = await check("kubectl-create=Update");
   expect(stdout).toContain("[takes-over]");
