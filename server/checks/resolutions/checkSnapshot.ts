@@ -42,7 +42,7 @@ function adviseOnFinding(
 }
 
 const requestsByInput: Readonly<Record<NonNullable<RowFinding["missingInput"]>, string>> = {
-  applier: "Name the tool that applies this file to get the fixes",
+  applier: "Name the tool that applies this file to get all fixes",
   completeness: "If not, set partial: true in .field-ownership.yaml",
   release: "Pass --read-release to find out",
 };

@@ -15,6 +15,7 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { CommitHistory } from "../../../shared/ownership/model/history.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { listSnapshotsPerApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { hasManagerTrait } from "../../../shared/ownership/owners/managers.ts";
 import { classifyManager, isManualEdit } from "../../../shared/ownership/owners/roles.ts";
 import { mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
@@ -36,7 +37,7 @@ import { findDisputeSubject } from "./disputeSubject.ts";
 import { findFlippingField } from "./flippingField.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
 
-/** The dispute that `checkSnapshot` has found behind a finding. Undefined while the field manager is undecided. */
+/** The dispute that `checkSnapshot` has found behind a finding. */
 export function findDispute(
   snapshot: Snapshot,
   { path, isDisputed }: Pick<Finding, "path" | "isDisputed">,
@@ -46,12 +47,24 @@ export function findDispute(
 
 /** The dispute over a field, whether or not a finding reports it. Memoized. */
 export function findDisputeAt(snapshot: Snapshot, path: FieldPath): Dispute | undefined {
-  if (!snapshot.applier.decided) return undefined;
   const disputes = getOrCompute(getDisputeCache(snapshot), snapshot.committed?.(), () => new Map());
   return getOrCompute(disputes, printPath(path), () => {
+    if (!snapshot.applier.decided) return [findDisputeOfEveryApplier(snapshot, path)];
     const subject = findDisputeSubject(snapshot, path);
     return [subject && createDispute({ snapshot, ...subject })];
   })[0];
+}
+
+/**
+ * The two values of a field that every likely tool contests do not depend on the tool. The dispute is that of a tool
+ * which overwrites the field, since its resolutions need no force.
+ */
+function findDisputeOfEveryApplier(snapshot: Snapshot, path: FieldPath): Dispute | undefined {
+  const disputes = listSnapshotsPerApplier(snapshot).map((candidate) => findDisputeOfField(candidate, path));
+  const overwrite = disputes.includes(undefined)
+    ? undefined
+    : disputes.find((dispute) => dispute?.kind === "overwrite");
+  return overwrite && { ...overwrite, isApplierOpen: true };
 }
 
 /** The dispute over a field whose value the apply would conflict on or overwrite. */

@@ -79,7 +79,9 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
     if (editsChartValue(intent) && isHelmReleaseMetadata(snapshot, field.path)) return { proposals: [] };
     if (hasUnpassedPatch(snapshot, field.path))
       return { proposals: intent === "take-theirs" ? [{ intent, options: [{ kind: "post-renderer" }] }] : [] };
-    const proposals = (proposersByKind[kind][intent]?.(dispute) ?? []).map((steps) => ({ ...steps, intent }));
+    const proposals = (proposersByKind[kind][intent]?.(dispute) ?? [])
+      .map((steps) => ({ ...steps, intent }))
+      .filter((proposal) => !dispute.isApplierOpen || isSameForEveryTool(proposal));
     if (snapshot.renderFacts?.unpassedPatches && proposals.some(({ options }) => options?.includes(force)))
       return {
         proposals: [],
@@ -88,6 +90,11 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
     const refusals = proposals.map((proposal) => findProposalRefusal(dispute, proposal));
     return { proposals: proposals.filter((_, index) => refusals[index] === undefined), refusal: refusals[0] };
   });
+}
+
+/** Whether a proposal only writes values. What a removal, a command or an option does depends on the tool. */
+function isSameForEveryTool({ writes, leaving, liveChange, options }: Proposal): boolean {
+  return writes !== undefined && (leaving ?? liveChange ?? options) === undefined;
 }
 
 function editsChartValue(intent: Intent): boolean {

@@ -29,7 +29,7 @@ import { getSnapshot } from "./unitObjects.ts";
  * "renamed": the object has a generated name that changed with its content. "given-up": a choice takes the object out of
  * its release, and leaves it in the cluster.
  */
-type EditedSnapshot = Snapshot | "renamed" | "given-up";
+export type EditedSnapshot = Snapshot | "renamed" | "given-up";
 
 export interface EditedObjects {
   /** The snapshot after the edits, for each object that the edits affect. */

@@ -18,7 +18,7 @@ import { holdsPrivateValue } from "../../../../shared/ownership/prediction/value
 import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import type { ApplyOption, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type { ApplyOption, Dispute, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import {
   causesNewFailure,
   describeOption,
@@ -42,7 +42,7 @@ import type { DryRunReport, PlannedObject } from "../../types/plannedObject.ts";
 import type { PlanOptions } from "../../types/planOptions.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import { createFailedDryRunReport } from "../sendDryRun.ts";
-import type { EditedObjects } from "./editedObjects.ts";
+import type { EditedObjects, EditedSnapshot } from "./editedObjects.ts";
 import { readEditedObjects } from "./editedObjects.ts";
 import { addPostRendererSteps } from "./postRendererSteps.ts";
 import { nameReachedObjects } from "./reachedObjects.ts";
@@ -218,6 +218,12 @@ function isAcceptedWithoutError(snapshot: Snapshot): boolean {
   return ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict) && !hasError(snapshot);
 }
 
+/** An edit leaves an undecided applier undecided, so it is tried with the candidate that its dispute was made for. */
+function keepCandidateApplier(edited: EditedSnapshot, dispute: Dispute | undefined): EditedSnapshot {
+  if (!dispute?.isApplierOpen || typeof edited === "string" || edited.applier.decided) return edited;
+  return { ...edited, applier: dispute.snapshot.applier, policy: dispute.snapshot.policy };
+}
+
 /** Undefined for an object that is not compared with a live one, such as a hook. */
 function tryObject(
   object: UnitObject,
@@ -232,7 +238,7 @@ function tryObject(
   const snapshot = choices[0]?.dispute.snapshot ?? getSnapshot(object);
   if (snapshot === undefined) return undefined;
   const key = readLiveKey(object, snapshot);
-  const editedSnapshot = edited.snapshots.get(object) ?? snapshot;
+  const editedSnapshot = keepCandidateApplier(edited.snapshots.get(object) ?? snapshot, choices[0]?.dispute);
   const ownCommands = planCommands(
     snapshot,
     choices.flatMap(({ proposal }) => proposal.liveChange ?? []),

@@ -259,7 +259,7 @@ kind: ConfigMap
 ^^^^ information who-applies 💡
 data:
   mode: fast
-  ^^^^ warning apply-conflict
+  ^^^^ warning apply-conflict 💡
 //- live
 data:
   mode: slow       # @kubectl-edit=Update

@@ -10,7 +10,7 @@ data:
   a: one
   b: two
   c: three
-  ^ warning apply-conflict Apply will fail with --server-side, or else overwrite another manager's value: data.c was changed
+  ^ warning apply-conflict 💡 Apply will fail with --server-side, or else overwrite another manager's value: data.c was changed
 //- live
 data:
   a: one         # @provisioner=Update
@@ -43,7 +43,7 @@ kind: ConfigMap
 data:
   a: one
   b: two
-  ^ warning apply-conflict
+  ^ warning apply-conflict 💡
 //- live
 data:
   a: one         # @gkebackup=Update
@@ -124,7 +124,7 @@ kind: ConfigMap
 data:
   a: one
   b: edited
-  ^ warning apply-conflict
+  ^ warning apply-conflict 💡
 //- live
 data:
   a: one         # @${manager}

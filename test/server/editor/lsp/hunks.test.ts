@@ -17,19 +17,25 @@ interface History {
   readonly file?: Manifest;
   /** The fields that the edit by hand owns. */
   readonly fieldsV1: object;
+  /** Neither the configuration nor the live object shows who applies the file. */
+  readonly isApplierUnknown?: boolean;
 }
 
 interface Manifest {
   readonly apiVersion: string;
   readonly kind: string;
+  readonly metadata?: object;
   readonly [key: string]: unknown;
 }
 
 const metadata = { name: "web", namespace: "shop", labels: { app: "web" } };
-const print = (manifest: Manifest): string => stringify({ ...manifest, metadata });
+const print = (manifest: Manifest): string => stringify({ ...manifest, metadata: manifest.metadata ?? metadata });
 
 /** Git is read in the background, so this waits for a lens that has `awaitedLabel`. */
-async function show({ applied, live, file = applied, fieldsV1 }: History, awaitedLabel = "Keep mine") {
+async function show(
+  { applied, live, file = applied, fieldsV1, isApplierUnknown }: History,
+  awaitedLabel = "Keep mine",
+) {
   const createEntry = (manager: string, operation: string, time: string, fields: object) => ({
     manager,
     operation,
@@ -42,13 +48,17 @@ async function show({ applied, live, file = applied, fieldsV1 }: History, awaite
   onTestFinished(() => void vi.unstubAllEnvs());
   const { root, write } = repositoryWith({
     "web.yaml": print(applied),
-    ".field-ownership.yaml": "paths:\n- {path: web.yaml, manager: team-cd}\n",
+    ...(!isApplierUnknown && { ".field-ownership.yaml": "paths:\n- {path: web.yaml, manager: team-cd}\n" }),
   });
   const managedFields = [
     createEntry("team-cd", "Apply", "2024-01-02T00:00:00Z", { "f:metadata": { "f:labels": { "f:app": {} } } }),
     createEntry("kubectl-edit", "Update", "2024-01-03T00:00:00Z", fieldsV1),
-  ];
-  write("live/web.json", JSON.stringify({ ...live, metadata: { ...metadata, managedFields } }));
+  ].filter(({ manager }) => !isApplierUnknown || manager !== "team-cd");
+  const creationTimestamp = "2024-01-02T00:00:00Z";
+  write(
+    "live/web.json",
+    JSON.stringify({ ...live, metadata: { ...(live.metadata ?? metadata), creationTimestamp, managedFields } }),
+  );
   const uri = pathToFileURL(write("web.yaml", print(file))).href;
   const settings = { live: { files: ["live/**"] }, cluster: { connect: "off" } };
   const editor = await startWire({ connected: [], settings, folderUri: pathToFileURL(root).href });
@@ -59,7 +69,7 @@ async function show({ applied, live, file = applied, fieldsV1 }: History, awaite
     (found) => found.some(({ command }) => command?.title.includes(awaitedLabel)),
   );
   const diagnostics = await editor.diagnostics(uri);
-  const [conflict] = diagnostics;
+  const conflict = diagnostics.find(({ code }) => code !== "who-applies");
   const { start } = conflict?.range ?? { start: { line: 0, character: 0 } };
   const fixes = await editor.fixes(uri, { start, end: start }, diagnostics);
   return {
@@ -155,6 +165,20 @@ test("two edits of one text are named by their lines, and merge", async () => {
     "Keep mine: overwrite line 2 of data.app.properties…",
     "Take theirs: drop your edit of data.app.properties",
   ]);
+});
+
+test("an unknown applier holds back neither the two values nor the edits that every tool shares", async () => {
+  // The deployer would still own a label, so its entry can vanish only from an object without one.
+  const create = (size: number, sample: string): Manifest => ({
+    ...createSettings(size, sample),
+    metadata: { name: "web", namespace: "shop" },
+  });
+  const versions = { applied: create(10, "0.05"), live: create(40, "0.05"), file: create(10, "0.10") };
+  const history = { ...editedPool, ...versions, isApplierUnknown: true };
+  const { lens, hover, click } = await show(history, "Merge");
+  expect(lens).toEqual(["$(warning) May conflict with kubectl edit", "Take theirs…", "Merge", "Compare"]);
+  expect(hover).toContain("theirs  db.pool.size=40");
+  expect(await click("Merge")).toEqual([print(create(40, "0.10"))]);
 });
 
 test("Take theirs names the line of a text that only they edited", async () => {
