@@ -90,16 +90,19 @@ test("a command that the live object contradicts is not proposed", async () => {
 
 describe("a chart's only release", () => {
   test("is never judged by defaults that it contradicts, and gets the values file that matches", async () => {
-    const { helm, check, open } = setUp({
+    const { repository, helm, check, open } = setUp({
       ...createReplicatedChart("asked-shop"),
       "asked-shop/values-dev.yaml": "replicas: 2\n",
       "asked-shop/values-prod.yaml": 'replicas: 3\ntag: "2.0"\n',
     });
     await helm("install portal asked-shop -f asked-shop/values-prod.yaml -n asked-shop --create-namespace");
-    const { stdout } = await check("-R -f . --verbose");
+    const { stdout } = await check("-f asked-shop/templates --verbose");
     expect(stdout).toContain("it was rendered without the release's own values");
     expect(stdout).not.toMatch(/to update|no findings|replicas|0\.1/);
+    // An uncommitted config puts the release into the background plan, which the accepted entry must outdate.
+    repository.write(".field-ownership.yaml", "paths:\n- path: docs/*\n  namespace: docs\n");
     const edited = await open("asked-shop/templates/app.yaml");
+    await edited.viewWith("without the release's own values");
     await edited.expectLens("These values do not match release portal. values-prod.yaml does");
     expect(await edited.getSquiggles("asked-shop/templates/app.yaml")).toEqual([]);
     expect(await edited.accept()).toContain("values: asked-shop/values-prod.yaml");

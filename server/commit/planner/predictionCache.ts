@@ -1,7 +1,7 @@
 /** Keeps the predictions of a run, so that the next one renders only the units that an edit reaches. */
 import path from "node:path";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { isWithin } from "../../io/files/public.ts";
+import { isWithin, projectConfigName } from "../../io/files/public.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import type { PredictedUnit, PredictionCache } from "../../unit/types/public.ts";
 import { listUnitPaths } from "../changes/changedInputs.ts";
@@ -25,7 +25,10 @@ export function createPredictionCache(): PredictionCache {
     },
     invalidate(files) {
       const changedFiles = new Set(files);
+      // A new entry of the project config changes a unit that has read nothing of that file so far.
+      const isConfigChanged = files.some((file) => path.basename(file) === projectConfigName);
       const readsChange = ({ texts, unit }: PredictedUnit): boolean =>
+        isConfigChanged ||
         texts.files.some((file) => changedFiles.has(file)) ||
         listUnitPaths(unit, path.dirname(unit.declaredAt.file)).some((target) =>
           files.some((file) => isWithin(file, target)),
