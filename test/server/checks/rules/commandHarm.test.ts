@@ -18,6 +18,7 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/checks/rules/retirement/retirementText.ts": "it names migrate, which only prints a preview",
   "server/checks/fixes/forcedApply.ts": "afterCommand",
   "server/cli/audit/nextCommands.ts": "it names commands of this tool, which never write to the cluster",
+  "server/cli/resolve/finalCommand.ts": "it is the user's deploy command, which resolve has simulated with its options",
   "server/cli/resolve/openFields.ts": "it quotes a flag of resolve",
   "server/cli/resolve/recipeSteps.ts": "it names resolve, which never writes to the cluster",
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
@@ -25,6 +26,7 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/commit/migrate/scripts.ts": "it names a script of such files",
   "server/unit/builds/fixes/neededFlags.ts": "it quotes flags with which the upgrade was simulated",
   "server/unit/queries/resolutions/helmLine.ts": "it is the upgrade whose consequences the review has simulated",
+  "shared/deployCommand/printCommand.ts": "it only quotes the words of the user's own command",
 };
 
 test("every file that composes a command line gives it a model", () => {
