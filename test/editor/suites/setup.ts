@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import {
   agreeToConnect,
-  chooseInMenu,
   hover,
   open,
   readFromDisk,
@@ -11,6 +10,7 @@ import {
   row,
   squiggles,
   statusItem,
+  typeInMenu,
 } from "./editor.ts";
 import { click, picture, press, shows, type } from "./page.ts";
 import { clickLens, lens } from "./preview.ts";
@@ -71,7 +71,8 @@ export const run: () => Promise<void> = suite({
 
   "a pasted command is kept without its password": async () => {
     await open("wiki/values.yaml");
-    await chooseInMenu("not checked: choose the values", "Paste the deploy command");
+    await click(statusItem, "not checked: choose the values");
+    await typeInMenu("Paste the deploy command");
     await shows(".quick-input-widget", "How is this file deployed?");
     await type("helm upgrade docs wiki --set tag=5 --set admin.password=hunter2");
     await press("Enter");
