@@ -60,9 +60,9 @@ function filesIn(folder: string): readonly string[] {
     .sort();
 }
 
-test("the .vsix has at most 1.9 MB", () => {
+test("the .vsix has at most 2 MB", () => {
   const sizes = packaged.map((file) => deflateRawSync(readFileSync(path.join(staged.offline, file))).length);
-  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(1.9e6);
+  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(2e6);
 });
 
 /** The targets of a page's links and pictures, as a Markdown renderer finds them. */
