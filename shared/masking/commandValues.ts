@@ -4,6 +4,9 @@ import { encodeUtf8 } from "../util/encoding.ts";
 import { minSecretLength } from "./storedValues.ts";
 import { describeHiddenValue } from "./tokens.ts";
 
+/** These are no secret under any name. */
+const harmlessTexts: readonly string[] = ["", "true", "false", "null"];
+
 /** Whether the name of a chart value, such as `auth.rootPassword`, suggests a secret. */
 export function isSecretValueName(name: string): boolean {
   return /pass|pwd|secret|token|credential|key|cert|salt|auth|licen[cs]e|dsn|private/i.test(name);
@@ -14,14 +17,14 @@ export function isSecretValueName(name: string): boolean {
  * secret, or if the release has it outside a Secret anyway. `publicTexts` are the scalars of those objects.
  */
 export function mustHideSetValue(name: string, text: string, publicTexts: readonly string[]): boolean {
-  if (["", "true", "false", "null"].includes(text)) return false;
+  if (harmlessTexts.includes(text)) return false;
   if (isSecretValueName(name) || hideLogin(text) !== text) return true;
   return text.length >= minSecretLength && !publicTexts.some((publicText) => publicText.includes(text));
 }
 
 /** Whether the value of a `--set` flag must not be stored in a file: by its name, the keys inside it, or its looks. */
 export function looksSecret(name: string, text: string): boolean {
-  if (["", "true", "false", "null"].includes(text)) return false;
+  if (harmlessTexts.includes(text)) return false;
   // JSON has keys of its own, and a list's item may be named by a value, as in `env[0].name=DB_PASSWORD`.
   const hasKeys = /[{=]/.test(text) || name.includes("[");
   const isRandom = (word: string): boolean => word.length >= minTokenLength && /\d/.test(word) && /[a-z]/i.test(word);

@@ -7,6 +7,7 @@ import type { GivenFlag, HelmFields } from "../../../shared/deployCommand/comman
 import { listFlagsWithEffect, readHelmFields } from "../../../shared/deployCommand/fields.ts";
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { findPostRendererFolder } from "../../io/files/public.ts";
+import { splitDottedKeys } from "../../repository/render/public.ts";
 import type { ChartFlags, ReleaseOptions } from "./arguments.ts";
 import { type CliFlag, type ParsedFlags, UsageError } from "./flags.ts";
 
@@ -104,7 +105,7 @@ function toReleaseOptions({ skipsCrds, skipsHooks, skipsSchemaValidation, setVal
     ...(skipsSchemaValidation && { skipSchemaValidation: true }),
     fileValuePaths: setValues
       .flatMap(({ flag, assignments }) => (flag === "set-file" ? assignments.text.split(",") : []))
-      .map((entry) => (entry.split(/[=[]/, 1)[0] ?? "").split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."))),
+      .map((entry) => splitDottedKeys(entry.split(/[=[]/, 1)[0] ?? "")),
   };
 }
 

@@ -2,9 +2,11 @@
  * Converts the Helm values in a deployer's object, such as a HelmRelease or Application, into values and flags for
  * rendering.
  */
+
 import { isMap, type Value } from "../../../shared/fieldpath/value.ts";
 import type { RemoteSource } from "../../io/remoteSources/public.ts";
 import type { Release, RemoteChart, ValuesSource } from "../render/helm/release.ts";
+import { splitDottedKeys } from "../render/helm/valueFlags.ts";
 import {
   assembleLocatedMap,
   type LocatedValue,
@@ -70,7 +72,7 @@ export function isSopsEncrypted(text: string): boolean {
 /** The keys of a `--set` name, up to its first list index. */
 export function parseSetFlagKeys(name: string): readonly string[] {
   const [dottedKeys = ""] = name.split("[", 1);
-  return dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
+  return splitDottedKeys(dottedKeys);
 }
 
 /** Helm's limit on the nesting depth of a `--set` name. */

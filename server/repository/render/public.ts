@@ -17,7 +17,7 @@ export { plansHooks } from "./helm/hooks.ts";
 export { type LookupRequest, unservedApiAnswer } from "./helm/lookups.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
-export { type FlagAssignment, findFlagAssignment, listFlagAssignments } from "./helm/valueFlags.ts";
+export { type FlagAssignment, findFlagAssignment, listFlagAssignments, splitDottedKeys } from "./helm/valueFlags.ts";
 export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";
 export { createSharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
 export {

@@ -3,7 +3,7 @@
 import { isOn } from "../../../../shared/deployCommand/fields.ts";
 import { parseStoredFlags } from "../../../../shared/deployCommand/storedFlags.ts";
 import type { ConfiguredRelease } from "../../../io/files/public.ts";
-import type { Release } from "../../render/public.ts";
+import { type Release, splitDottedKeys } from "../../render/public.ts";
 
 type ConfiguredOptions = Pick<
   Release,
@@ -39,5 +39,5 @@ function toUnknownValues(keys: readonly string[]): Release["values"] {
     nextStep: "Check the whole command in a terminal, with its values",
   };
   if (keys.includes("*")) return [source];
-  return [{ ...source, paths: keys.map((key) => key.split(/(?<!\\)\./).map((part) => part.replaceAll("\\.", "."))) }];
+  return [{ ...source, paths: keys.map(splitDottedKeys) }];
 }

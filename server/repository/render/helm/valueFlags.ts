@@ -34,7 +34,7 @@ export function listFlagAssignments(flags: readonly string[]): readonly FlagAssi
     return (isLiteral ? [argument] : argument.split(/(?<!\\),(?=[^,={}"]{1,999}=)/)).flatMap((assignment) => {
       const [dottedKeys = ""] = assignment.split(/[=[]/, 1);
       if (!assignment.includes("=")) return [];
-      const keys = dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
+      const keys = splitDottedKeys(dottedKeys);
       const written = assignment.slice(assignment.indexOf("=") + 1);
       const text = isLiteral || flag === "--set-json" ? written : written.replace(/\\(.)/g, "$1");
       return {
@@ -99,4 +99,9 @@ function chooseFlag(value: Value, givenFlag: string | undefined): Pick<FlagAssig
 /** The form in which `Release.flags` holds a flag. */
 export function joinValueFlag({ flag, assignment }: ValueFlag): string {
   return `${flag}=${assignment}`;
+}
+
+/** Splits a key such as `a.b\.c` as Helm does: an escaped dot belongs to its part. */
+export function splitDottedKeys(dottedKeys: string): readonly string[] {
+  return dottedKeys.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
 }

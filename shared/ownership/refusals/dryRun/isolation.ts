@@ -9,7 +9,12 @@ import { chartDigestInputName, kubePatchInputName } from "../../model/renderFact
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
 import { predict, predictWithoutDeployerSteps } from "../../prediction/predict.ts";
-import { findDeployerVersionCaveat, findPendingCrdCaveat, getFinalApplyOutcome } from "../outcome.ts";
+import {
+  findDeployerVersionCaveat,
+  findPendingCrdCaveat,
+  getFinalApplyOutcome,
+  guessedValuesCaveat,
+} from "../outcome.ts";
 
 /** Says in a clause why the real apply may get another answer. Undefined if the dry run's answer holds. */
 export function findDoubtAboutAnswer(snapshot: Snapshot, outcome: DryRunOutcome): string | undefined {
@@ -62,7 +67,7 @@ function findDoubtAboutRefusal(snapshot: Snapshot, { code, origin, message }: Dr
 
 function findGuessInRequest(snapshot: Snapshot, { origin }: DryRunRefusal): string | undefined {
   const { renderFacts, policy, applier, released } = snapshot;
-  if (renderFacts?.hasGuessedValues) return "it was rendered without the release's own values";
+  if (renderFacts?.hasGuessedValues) return guessedValuesCaveat;
   // These two only complete a version number.
   const input = renderFacts?.unknownInputs?.find(
     ({ name }) => name !== chartDigestInputName && name !== kubePatchInputName,
