@@ -14,11 +14,6 @@ export function isLabelledAsHelms(object: Value): boolean {
   return stringAt(object, "metadata", "labels", managedByLabel) === "Helm";
 }
 
-/** Static manifests that a project generates from its chart often keep the label or the comment, but rarely both. */
-export function hasMarksOfHelmTemplate(object: Value, documentText: string): boolean {
-  return isLabelledAsHelms(object) && /^# Source: /m.test(documentText);
-}
-
 export function readReleaseAnnotations(object: Value | undefined): HelmRelease | undefined {
   const name = stringAt(object, "metadata", "annotations", releaseNameAnnotation);
   const namespace = stringAt(object, "metadata", "annotations", releaseNamespaceAnnotation);

@@ -4,7 +4,7 @@
  * files of the repository. Only an object's own evidence votes, so there is no circular dependency.
  */
 
-import { hasMarksOfHelmTemplate, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
+import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import {
   type Applier,
   getUpToDateLiveObject,
@@ -216,11 +216,7 @@ export function createApplierResolver(sources: SessionSources, placements: Place
         : applierInFolder;
       const directives = { ...file.head, ...summary.directives };
       const chosenApplier = chooseApplier(directives, file.applier, inferredApplier);
-      const isUnclaimed =
-        isUsersOwnManifest(file) &&
-        deployer === undefined &&
-        config.lastRelease === undefined &&
-        !hasMarksOfHelmTemplate(manifest, yamlDocument.text);
+      const isUnclaimed = isUsersOwnManifest(file) && deployer === undefined && config.lastRelease === undefined;
       const judgedApplier = isUnclaimed ? judgeUnclaimedApplier(chosenApplier, file.applier) : chosenApplier;
       const applier = withAlternative(applyKubectlDefaults(directives, file.applier, judgedApplier), file.applier);
       const isMethodConfigured = directives.applyWith !== undefined || file.applier.with !== undefined;

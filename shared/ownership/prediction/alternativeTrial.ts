@@ -2,6 +2,7 @@
 
 import { fieldSetFromPaths, hasAtOrBelow } from "../../fieldpath/set.ts";
 import { memoize } from "../../util/collections.ts";
+import { findNotationDifferences } from "../model/compareValues.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { findGuess } from "../model/standing.ts";
 import { listOverwrittenFields } from "./contestedFields.ts";
@@ -11,30 +12,32 @@ import { type FieldConflict, predict } from "./predict.ts";
 export interface AlternativeHarm {
   readonly kind: "fails" | "overwrites";
   readonly fields: readonly [FieldConflict, ...FieldConflict[]];
+  /** Whether each of these fields has the live value in another notation, or without its defaults. */
+  readonly isOnlyNotation: boolean;
 }
 
 export const alternativeCondition = "if kubectl applies this file with --server-side";
 
-/**
- * Undefined if the guess changes nothing. Only an object that has an alternative and would change costs a second
- * prediction. Memoized.
- */
+/** Undefined if the guess changes nothing. Only a pass that has an alternative costs a second prediction. Memoized. */
 export const tryAlternative: (snapshot: Snapshot) => AlternativeHarm | undefined = memoize((snapshot) => {
   const { applier, live } = snapshot;
   if (!applier.decided || applier.alternative === undefined || live.state !== "live") return undefined;
-  if (live.stale !== undefined || ["unchanged", "conflict", "refused"].includes(predict(snapshot).verdict))
-    return undefined;
+  if (live.stale !== undefined || ["conflict", "refused"].includes(predict(snapshot).verdict)) return undefined;
   const alternative = { ...snapshot, applier: applier.alternative, policy: undefined };
   const isForced = applier.alternative.force === true;
+  const isSameValue = ({ path, live: liveValue = null, sent = null }: FieldConflict): boolean =>
+    findNotationDifferences(snapshot, path, liveValue, sent) !== undefined;
   // Force on the guessed deployer's own values carries out the user's edit, unless they may be a stranger's.
   const mayUndo = ({ managers }: FieldConflict): boolean =>
     findGuess(applier.standings.deployer) === "fields-taken" ||
     managers.some(({ manager }) => manager !== applier.manager);
   const contestedFields = isForced
-    ? listOverwrittenFields(alternative).filter(mayUndo)
+    ? listOverwrittenFields(alternative).filter((field) => mayUndo(field) && !isSameValue(field))
     : predict(alternative).conflicts;
   // A field that the guessed applier takes from somebody else is contested with either tool, and has its own finding.
   const contestedAnyway = fieldSetFromPaths(listOverwrittenFields(snapshot).map(({ path }) => path));
   const [first, ...others] = contestedFields.filter(({ path }) => !hasAtOrBelow(contestedAnyway, path));
-  return first && { kind: isForced ? "overwrites" : "fails", fields: [first, ...others] };
+  if (first === undefined) return undefined;
+  const fields = [first, ...others] as const;
+  return { kind: isForced ? "overwrites" : "fails", fields, isOnlyNotation: fields.every(isSameValue) };
 });

@@ -8,8 +8,8 @@ import { setUp } from "../../support/resolve.ts";
 const live = "data:\n  a: old # @helm\n  b: x # @helm\n";
 const changed = "kind: ConfigMap\ndata:\n  a: new\n  b: x\n";
 
-function check(manifest: string, { flags = "", comment = "" } = {}) {
-  const { root, text } = setUp(manifest, live);
+function check(manifest: string, { flags = "", comment = "", liveText = live } = {}) {
+  const { root, text } = setUp(manifest, liveText);
   writeFileSync(path.join(root, "web.yaml"), comment + text);
   return cli(`check -f web.yaml --live live.json${flags}`, { cwd: root });
 }
@@ -25,13 +25,25 @@ test("a change that would conflict as kubectl's is no all-clear", async () => {
 const labelled = `${changed}metadata:\n  name: web\n  namespace: shop\n  labels: {app.kubernetes.io/managed-by: Helm}\n`;
 const comment = "---\n# Source: shop/templates/settings.yaml\n";
 
-test("a file with both marks of helm template is Helm's, and one with only the comment may not be", async () => {
-  expect((await check(labelled, { comment })).stdout).toContain("no findings");
-  expect((await check(changed, { comment })).stdout).toContain("[who-applies]");
+test("the label and the comment of helm template do not decide it, since kubectl may apply that output", async () => {
+  const { stdout } = await check(labelled, { comment });
+  expect(stdout).toContain("warning: Apply will fail if kubectl applies this file");
+  expect(stdout).not.toContain("no findings");
 });
 
-test("Helm's label alone does not decide it, since an export has it too", async () => {
-  expect((await check(labelled)).stdout).toContain("warning: Apply will fail if kubectl applies this file");
+test("a rendered file that has the live values has no finding", async () => {
+  const { stdout } = await check("kind: ConfigMap\ndata:\n  a: old\n  b: x\n", { comment });
+  expect(stdout).toContain("1 unchanged; no findings");
+});
+
+test("a conflict over a notation is a condition of the verdict, and no warning", async () => {
+  const { stdout, code } = await check("kind: ResourceQuota\nspec:\n  hard:\n    cpu: 0.5\n", {
+    comment,
+    liveText: "spec:\n  hard:\n    cpu: 500m # @helm\n",
+  });
+  expect(stdout).toContain("the apply fails if kubectl applies this file with --server-side");
+  expect(stdout).not.toMatch(/warning|no findings/);
+  expect(code).toBe(0);
 });
 
 test("a new field cannot conflict, and gets no finding", async () => {

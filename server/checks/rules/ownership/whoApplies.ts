@@ -11,7 +11,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * Neither the live object nor the repository's other files [show the tool](../who-applies.md).
  *
  * If the tool is [only a guess](../who-applies.md#a-guess-is-tested), an apply that passes is also tried as
- * `kubectl apply --server-side`. If that would fail, or overwrite a value by force, this is a warning.
+ * `kubectl apply --server-side`. If that would fail, or overwrite a value by force, this is a warning. It is a hint
+ * if the conflict is only about the notation of a value, such as `0.5` for `500m`.
  *
  * What to do: click the status bar and choose the tool, or write a comment `# field-manager: NAME` at the top of the
  * document.
@@ -56,7 +57,8 @@ function reportHarmOfAlternative(snapshot: Snapshot, report: (finding: RuleFindi
         };
   report({
     path: fieldPath("kind"),
-    severity: "warning",
+    // Most objects of a rendered folder have such a field. The verdict names the condition once for all of them.
+    severity: harm.isOnlyNotation ? "hint" : "warning",
     ...statement,
     advice: `Say who applies it, with the comment "# field-manager: kubectl" or "# field-manager: ${applier.manager}"`,
     managers,
