@@ -128,13 +128,14 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
   );
 }
 
-/** Undefined unless the live controller object names a commit. */
+/** Undefined unless the live controller object names a revision that it has applied. */
 export function findAppliedRevisions({ controller, liveController }: DeployerConfig): AppliedRevisions | undefined {
   const revisions =
     liveController === undefined ? undefined : findDeployer({ controller })?.readAppliedRevisions?.(liveController);
+  if (revisions === undefined || revisions.commitIds.length === 0) return undefined;
   // Keep only Git commit ids. A revision may also be a chart version or an image digest.
-  const commitIds = [...new Set(revisions?.commitIds)].filter((id) => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(id));
-  return revisions === undefined || commitIds.length === 0 ? undefined : { ...revisions, commitIds };
+  const commitIds = [...new Set(revisions.commitIds)].filter((id) => /^(?:[\da-f]{40}|[\da-f]{64})$/.test(id));
+  return { ...revisions, commitIds };
 }
 
 /** Returns the key for reading a controller object from the cluster; undefined if its namespace is unknown. */

@@ -16,10 +16,10 @@ import {
 } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
 import {
   findHistoryRequest,
+  findUnappliedBase,
   readRecordedManifest,
   wasInFiles,
 } from "../../../shared/ownership/prediction/history/fieldBase.ts";
-import { hasNeverApplied } from "../../../shared/ownership/prediction/history/lastWrite.ts";
 import { contradictsGuessedValues, isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
@@ -76,8 +76,9 @@ function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: Led
       holders[0] === findAppliersManagedFieldsEntry(snapshot) &&
       wasInFiles(snapshot, path, theirs)
     );
+  if (findUnappliedBase(snapshot, path) !== undefined) return true;
   const [opened] = snapshot.earlier?.() ?? [];
-  return hasNeverApplied(snapshot) || (opened !== undefined && readStoredValue(snapshot, opened, path) === null);
+  return opened !== undefined && readStoredValue(snapshot, opened, path) === null;
 }
 
 /**

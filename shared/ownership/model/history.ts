@@ -53,6 +53,7 @@ export interface CommitHistory {
 export interface AppliedRevisions {
   /** "Flux", "Argo CD" */
   readonly tool: string;
+  /** Empty if the revisions are no Git commits. */
   readonly commitIds: readonly string[];
 }
 

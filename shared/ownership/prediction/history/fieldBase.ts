@@ -2,7 +2,8 @@
  * Finds a field's base: the value that this deployer last applied. The evidence, best first:
  * 1. The deployer's own record: Helm's release, or the last-applied annotation. A colleague's apply rewrites that
  *    record, so Git overrules it where it holds a value that no commit had.
- * 2. managedFields: a value that the deployer still shares with another manager, or still owns as the file had it.
+ * 2. managedFields: a value that the deployer still shares with another manager, or still owns as the file had it, or
+ *    no value if the deployer has never applied the object.
  * 3. The commit that Flux or Argo CD last applied, if the clone has it.
  * 4. The newest commit before the deployer's last write, or a former deployer's. A commit that contradicts the fields
  *    that the deployer still owns is skipped.
@@ -41,7 +42,7 @@ import { getManagerRole } from "../../owners/roles.ts";
 import { type AppliedCommits, findAppliedCommits, listCommitsSinceLastWrite, nameCommit } from "./appliedCommits.ts";
 import { listKnownValues, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
-import { findLastWrite, isSentAsWritten } from "./lastWrite.ts";
+import { findLastWrite, hasNeverApplied, isSentAsWritten } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { isStoredAs } from "./threeWayMerge.ts";
 
@@ -70,7 +71,8 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
   const isRecordValid =
     recorded !== undefined && (shared === undefined || isSameValue(snapshot, path, recorded.value, shared.value));
   const proven = isRecordValid ? recorded : shared;
-  if (proven === undefined) return findOwnedBase(snapshot, path) ?? findCommittedBase(snapshot, path);
+  if (proven === undefined)
+    return findOwnedBase(snapshot, path) ?? findUnappliedBase(snapshot, path) ?? findCommittedBase(snapshot, path);
   if (snapshot.failedRevision !== undefined && isOnlyAppliers(snapshot, path))
     return findOwnedBase(snapshot, path) ?? { kind: "unproven", candidates: [proven.value] };
   return findBaseBehindRecord(snapshot, path, proven) ?? proven;
@@ -189,6 +191,15 @@ function findOwnedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefi
   const value = readLiveValue(snapshot, path);
   if (value === null || !wasInFiles(snapshot, path, value)) return undefined;
   return { kind: "proven", value, manifest: getUpToDateLiveObject(snapshot.live) ?? null, evidence: "managedFields" };
+}
+
+/**
+ * The base of a field that is missing from an object which the deployer has never applied. A field that the object has
+ * keeps an unproven base, since its creator may have used an earlier version of the file.
+ */
+export function findUnappliedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
+  if (!hasNeverApplied(snapshot) || readLiveValue(snapshot, path) !== null) return undefined;
+  return { kind: "proven", value: null, manifest: null, evidence: "managedFields" };
 }
 
 /** Whether Git has all commits since before the last write, and no known version of the files had this value. */

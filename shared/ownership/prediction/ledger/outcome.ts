@@ -11,7 +11,6 @@ import type { Snapshot } from "../../model/snapshot.ts";
 import type { ProvenBase } from "../history/fieldBase.ts";
 import { findFieldBase, findRemoval } from "../history/fieldBase.ts";
 import { listIgnoredParts, weighIgnoredEdit } from "../history/ignoredEdits.ts";
-import { hasNeverApplied } from "../history/lastWrite.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { hasOnlyOwnChanges, isEditedByUser } from "../history/mergeBase.ts";
 import { findMergeKeys } from "../history/threeWayMerge.ts";
@@ -70,7 +69,6 @@ function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
 function judgeChange(snapshot: Snapshot, row: LedgerRow): RowOutcome {
   const { path, written, mine, theirs, result } = row;
   if (written === undefined && isAddedByDeployer(snapshot, path)) return "unattributed";
-  if (theirs === undefined && hasNeverApplied(snapshot)) return "arrives";
   const base = findFieldBase(snapshot, path);
   if (base.kind === "unproven")
     return hasOnlyOwnChanges(snapshot, { path, live: theirs, sent: result }) ? "arrives" : "unattributed";

@@ -511,23 +511,25 @@ test.each([
 });
 
 describe("an annotation that Flux adds to an object without its entry", () => {
-  async function checkBeside(liveText: string) {
+  const kustomization = {
+    apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+    kind: "Kustomization",
+    metadata: { name: "app", namespace: "flux-system" },
+    spec: { interval: "10m", path: "./app", prune: true, sourceRef: { kind: "GitRepository", name: "flux-system" } },
+  };
+
+  async function checkBeside(liveText: string, toAppliedRevision?: (commitId: string) => string) {
     const repository = createRepository(liveText);
     const metadata = { name: "reader", namespace: "shop", annotations: { tier: "front" } };
-    repository.commit(-minute, {
+    const commitId = repository.commit(-minute, {
       "app/role.yaml": stringify({ ...createRole("pods secrets"), metadata }),
-      "sync.yaml": stringify({
-        apiVersion: "kustomize.toolkit.fluxcd.io/v1",
-        kind: "Kustomization",
-        metadata: { name: "app", namespace: "flux-system" },
-        spec: {
-          interval: "10m",
-          path: "./app",
-          prune: true,
-          sourceRef: { kind: "GitRepository", name: "flux-system" },
-        },
-      }),
+      "sync.yaml": stringify(kustomization),
     });
+    if (toAppliedRevision !== undefined) {
+      const status = { lastAppliedRevision: toAppliedRevision(commitId) };
+      const liveMetadata = { ...kustomization.metadata, uid: "2" };
+      repository.save({ "live/sync.yaml": stringify({ ...kustomization, metadata: liveMetadata, status }) });
+    }
     const { stdout } = await cli("check -f app/role.yaml --live live", { cwd: repository.root });
     expect(stdout).toContain("1 to update");
     return stdout;
@@ -542,6 +544,15 @@ describe("an annotation that Flux adds to an object without its entry", () => {
 
   test("has no finding if the object is as another manager created it", async () =>
     expect(await checkBeside(printLiveRole("pods secrets", [creation]))).not.toContain("removed in the cluster"));
+
+  test.each([
+    ["a commit", (commitId: string) => `main@sha1:${commitId}`],
+    ["an artifact", () => "1.2.0"],
+  ])("is reported for an object that was created anew after Flux applied %s", async (_, toRevision) =>
+    expect(await checkBeside(printLiveRole("pods secrets", [creation]), toRevision)).toContain(
+      "removed in the cluster",
+    ),
+  );
 
   test.each([
     ["was written since", [handEdit], {}],
