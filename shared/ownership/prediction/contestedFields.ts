@@ -65,9 +65,8 @@ function findOverwrittenByPatch(snapshot: Snapshot): readonly FieldConflict[] {
     if (path === undefined) continue;
     const liveValue = valueAtPath(live.live.object, path, kind.type);
     const storedValue = valueAtPath(result.object, path, kind.type);
-    // An empty string is not stored, but still overwrites the live value.
-    const sentValue =
-      storedValue === undefined ? (valueAtPath(object.value, path, kind.type) ?? undefined) : storedValue;
+    // An empty string or list is not stored as such, but still overwrites the live value.
+    const sentValue = storedValue ?? valueAtPath(object.value, path, kind.type) ?? storedValue;
     if (maySendLiveValue(snapshot, path, liveValue, managers)) continue;
     if (liveValue === undefined || sentValue === undefined) continue;
     const lastApplied = valueAtPath(snapshot.released ?? readLastAppliedObject(live.live), path, kind.type);

@@ -1,5 +1,7 @@
-import { describe, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
+import { readFixture } from "../../../support/fixture.ts";
 
 describe("replaced by force", () => {
   test("a list: the removed items are named", () =>
@@ -140,3 +142,19 @@ properties:
         x-kubernetes-list-map-keys: [name]
         items: {type: object, required: [name], properties: {name: {type: string}, mode: {type: string}}}
 `));
+
+test("an empty list that a patch sends is the file's value, though the server stores null", () => {
+  const { snapshots } = readFixture(`
+//- manifest with=client-side
+kind: ClusterRole
+metadata: { name: reports }
+rules: []
+//- live
+metadata: { name: reports }
+rules:                 # @clusterrole-aggregation-controller
+  - verbs: [get]
+    apiGroups: [""]
+    resources: [pods]
+`);
+  expect(snapshots.flatMap(listOverwrittenFields).map(({ sent }) => sent)).toEqual([[]]);
+});
