@@ -184,5 +184,5 @@ function nameOrigin(snapshot: Snapshot, leftover: Leftover): string {
   if (ownsLastAppliedAnnotation(owner) && getManagerTool(owner.manager) === "kubectl") return "a client-side apply";
   if (role === "deployer") return nameFormerDeployer(snapshot, owner);
   if (name === "Helm") return "an older release";
-  return name.startsWith('"') ? `older writes as ${owner.manager}` : `an older ${name.replace(/^the /, "run of the ")}`;
+  return name.startsWith('"') ? `older writes as ${owner.manager}` : `older writes by ${name}`;
 }

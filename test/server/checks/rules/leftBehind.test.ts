@@ -28,6 +28,19 @@ data:
   c: x       # @helm=Update
 `));
 
+  test("an Update entry of a tool whose name has an article", () =>
+    checkDiagnostics(`
+//- manifest manager=flux
+kind: ConfigMap
+data:
+^^^^ warning left-behind 💡 left over from older writes by the flux command
+  a: x
+//- live age=3h
+data:
+  a: x       # @flux
+  b: x       # @flux=Update
+`));
+
   test("a manager listed under us in the project config", () => {
     const [snapshot] = readFixture(`
 //- manifest
