@@ -2,11 +2,11 @@
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { printPath } from "../../fieldpath/printPath.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../../manifest/placeholders.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { includesKnownInjector } from "../owners/managers.ts";
+import { isCaBundle } from "./fields/injectedCertificates.ts";
 
 /**
  * Whether a placeholder may well stand for the value that these managers hold. A certificate that a chart generates
@@ -19,6 +19,6 @@ export function maySendLiveValue(
   managers: readonly ManagedFieldsEntry[],
 ): boolean {
   const isMadeByChart = renderFacts?.unknownInputs !== undefined && object.substituted !== true;
-  if (includesKnownInjector(managers) && isMadeByChart && printPath(path).endsWith(".caBundle")) return false;
+  if (includesKnownInjector(managers) && isMadeByChart && isCaBundle(object.kind, path)) return false;
   return mayResolveToLiveValue(object, path, kind.type, liveValue);
 }

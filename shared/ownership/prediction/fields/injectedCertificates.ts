@@ -36,7 +36,7 @@ const pemHeader = "-----BEGIN CERTIFICATE-----";
 /** A value of up to this length is a dummy, because every real certificate is longer. */
 export const maxDummyCertificateLength = 40;
 
-function isCaBundle(kind: string, path: FieldPath): boolean {
+export function isCaBundle(kind: string, path: FieldPath): boolean {
   if (webhookKinds.includes(kind)) return equalPaths(path.slice(2), webhookBundlePath);
   const bundleNames = bundleNamesByKind.get(kind);
   return bundleNames !== undefined && equalPaths(path, fieldPath(...bundleNames));
