@@ -11,6 +11,7 @@ import { findContestedField, listContestedFields } from "../../../shared/ownersh
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { isValidEdit } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
+import { memoize } from "../../../shared/util/collections.ts";
 import type { Dispute } from "./model.ts";
 import { withLiveValue } from "./writeLiveValue.ts";
 
@@ -37,11 +38,16 @@ export function listCoupledWrites(
   return partners.map(({ path, live = null }) => ({ path, value: live }));
 }
 
+/** The writes that the disputed field's live value needs. Memoized for the proposal and for its recommendation. */
+export const listPartnersOfLiveValue: (dispute: Dispute) => readonly FieldValueWrite[] = memoize((dispute) => {
+  const { path, live } = dispute.field;
+  return live === undefined ? [] : listCoupledWrites(dispute, "take-theirs", { path, value: live });
+});
+
 /** Whether the live value is valid only beside a live value of another field that the user has edited. */
 export function excludesOwnEdit(dispute: Dispute): boolean {
-  const { snapshot, field } = dispute;
-  if (field.live === undefined) return false;
-  return listCoupledWrites(dispute, "take-theirs", { path: field.path, value: field.live }).some(({ path }) => {
+  const { snapshot } = dispute;
+  return listPartnersOfLiveValue(dispute).some(({ path }) => {
     const partner = findContestedField(snapshot, path)?.conflict;
     return partner !== undefined && hasOwnChange(snapshot, partner);
   });

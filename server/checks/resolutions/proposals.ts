@@ -49,7 +49,7 @@ import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { findChangedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
-import { listCoupledWrites } from "./coupledFields.ts";
+import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
 import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
@@ -227,11 +227,10 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   if (isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || equalValues(live, sent)) return [];
-  return [withCoupledWrites(dispute, "take-theirs", { path, value: live })];
+  return [withCoupledWrites({ path, value: live }, listPartnersOfLiveValue(dispute))];
 }
 
-function withCoupledWrites(dispute: Dispute, intent: "take-theirs" | "merge", write: FieldValueWrite): Steps {
-  const partners = listCoupledWrites(dispute, intent, write);
+function withCoupledWrites(write: FieldValueWrite, partners: readonly FieldValueWrite[]): Steps {
   return { writes: [write, ...partners], ...(partners.length > 0 && { coupled: partners.map(({ path }) => path) }) };
 }
 
@@ -255,7 +254,8 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   // server's defaults.
   const addsNothing = dispute.respellings.length === 0 && isStoredAs(snapshot, path, sent, merged);
   if (addsNothing || equalValues(merged, live)) return [];
-  const steps = withCoupledWrites(dispute, "merge", { path, value: merged });
+  const write = { path, value: merged };
+  const steps = withCoupledWrites(write, listCoupledWrites(dispute, "merge", write));
   return [kind === "conflict" ? { ...steps, options: [force] } : steps];
 }
 

@@ -25,7 +25,8 @@ import {
   type KubectlObjectTarget,
   toKubectlObjectTarget,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
-import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { identifyPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { ReversiblePatch } from "./patches.ts";
 import { planHarmlessStep, planRemovalByApply } from "./planRetirement.ts";
@@ -33,11 +34,19 @@ import { maxCommandLength } from "./retirementText.ts";
 
 /**
  * Plans one command for the excluded fields of the manifest at or below `paths`. Undefined if none leaves the apply
- * free to set them.
+ * free to set them. Memoized, since a proposal and its commands ask for the same fields.
  */
 export function planFieldExchange(snapshot: Snapshot, paths: readonly FieldPath[]): AdvisedCommand | undefined {
   const pairs = listPairsAt(snapshot, paths);
-  const target = pairs.length === 0 || isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
+  if (pairs.length === 0) return undefined;
+  const pathIds = JSON.stringify(paths.map(identifyPath));
+  return getOrCompute(getCommandsByPaths(snapshot), pathIds, () => [planCommand(snapshot, pairs)])[0];
+}
+
+const getCommandsByPaths = memoize((_: Snapshot) => new Map<string, readonly (AdvisedCommand | undefined)[]>());
+
+function planCommand(snapshot: Snapshot, pairs: readonly ExclusiveFieldPair[]): AdvisedCommand | undefined {
+  const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return undefined;
   const toCommand = (purpose: string, patch: ReversiblePatch | undefined): AdvisedCommand | undefined => {
     const after = patch && simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
