@@ -11,6 +11,10 @@ export function isBase64SchemaField(typeName: string | undefined, field: string)
   );
 }
 
+export function hasBase64Fields(typeName: string | undefined): boolean {
+  return [...base64FieldNames].some((field) => isBase64SchemaField(typeName, field));
+}
+
 const base64FieldsWithType: ReadonlySet<string> = new Set([
   "api.core.ConfigMap binaryData",
   "api.core.Secret data",

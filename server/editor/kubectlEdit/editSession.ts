@@ -115,8 +115,8 @@ export function withKubectlEdits(session: Session, context: QueryContext): Sessi
     const buildHover = (details?: OriginDetails): Hover | undefined =>
       buildLiveObjectHover(state.snapshot, state.snapshot.live.live, offset - start, details);
     const traced = buildHover()?.traced;
-    const deadline = AbortSignal.timeout(hoverWaitMs);
-    const hover = buildHover(traced && opened && (await findOriginDetails(context, opened, traced, deadline)));
+    const getDeadline = (): AbortSignal => AbortSignal.timeout(hoverWaitMs);
+    const hover = buildHover(traced && opened && (await findOriginDetails(context, opened, traced, getDeadline)));
     return (
       hover && { markdown: hover.markdown, actions: hover.actions, range: shiftRange(hover.range, start), ...noLinks }
     );

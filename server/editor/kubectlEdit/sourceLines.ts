@@ -25,7 +25,7 @@ export function createSourceLineFinder(context: QueryContext, onFound: () => voi
     // One search at a time lets the later ones use the first one's rendering.
     lastSearch = lastSearch
       .then(async () => {
-        const details = await findOriginDetails(context, object, field, AbortSignal.timeout(searchTimeoutMs));
+        const details = await findOriginDetails(context, object, field, () => AbortSignal.timeout(searchTimeoutMs));
         labelsByField.set(id, details?.sourceLine?.label);
         onFound();
       })

@@ -79,16 +79,18 @@ export async function findHover(
   const { version } = file;
   const { object } = position;
   const { role, target } = object.file;
-  const deadline = AbortSignal.timeout(hoverWaitMs);
+  // Most hovers wait for nothing, and a timer for each would fire among the next keystrokes.
+  let deadline: AbortSignal | undefined;
+  const getDeadline = (): AbortSignal => (deadline ??= AbortSignal.timeout(hoverWaitMs));
   if (isComparedWithLive(object.summary, role) && live.answer(target, object.summary.key).state === "pending")
-    await raceAbort(live.fetch(target, object.summary.key, true), deadline);
+    await raceAbort(live.fetch(target, object.summary.key, true), getDeadline());
   const isOutdated = (): boolean => openFiles.get(uri) !== file || file.version !== version;
   if (isOutdated()) return undefined;
   const releaseName = isRenderedPosition(position) ? position.releaseName : undefined;
   const request = { releaseName, describeVerdict: () => describeVerdictOf(context, file, object, findStanding) };
   const problem = findUnitProblem(builds.listUnits(file));
   const plainHover = buildObjectHover(context, object, position.offset, request, problem);
-  const details = plainHover?.traced && (await findOriginDetails(context, object, plainHover.traced, deadline));
+  const details = plainHover?.traced && (await findOriginDetails(context, object, plainHover.traced, getDeadline));
   if (isOutdated()) return undefined;
   const hover = details
     ? buildObjectHover(context, object, position.offset, { ...request, ...details }, problem)

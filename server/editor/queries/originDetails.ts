@@ -23,15 +23,16 @@ import { renderWorkspaceRelease } from "./releaseSources.ts";
 /** Limits the builds for one hover, where each cluster has a Kustomization or Application of the same name. */
 const maxNamesakes = 4;
 
-/** Returns what is known when `deadline` aborts. The work goes on, so a later hover finds it done. */
+/** Returns what is known when the deadline aborts. The work goes on, so a later hover finds it done. */
 export async function findOriginDetails(
   context: QueryContext,
   object: LocatedObject,
   { origin, path }: TracedField,
-  deadline: AbortSignal,
+  getDeadline: () => AbortSignal,
 ): Promise<OriginDetails | undefined> {
   const { source } = origin;
   if (source === undefined || source.isGuess) return undefined;
+  const deadline = getDeadline();
   const { file } = object;
   const snapshot = context.analysis.getSnapshot(object);
   const findSourceObject = snapshot && (await readSourceObjects(context, file.target, snapshot, deadline));

@@ -22,6 +22,7 @@ import {
   isTraced,
 } from "../../../../shared/ownership/wording/originText.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { describeDiscardedSecretKeys } from "../removals/replacedSecret.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -84,6 +85,7 @@ function reportPlatformFields(snapshot: Snapshot, report: (finding: RuleFinding)
       entry.subresource === "" &&
       (isPlatformManager(entry.manager) || readPlatformOrigin(live.live, entry) !== undefined),
   );
+  if (entries.length === 0 || countLeadInFields(live.live, entries) <= 0) return;
   const origins = entries
     .map((entry) => findValueOrigin(context, entry))
     .filter((origin) => isPlatform(snapshot, origin));
@@ -111,6 +113,15 @@ function isPlatform({ applier, names }: Snapshot, { kind, entry: { manager } }: 
   return !isUsers && (kind === "k3sAddon" || isPlatformManager(manager));
 }
 
+/** How many more fields these entries own than all others together. */
+function countLeadInFields(live: LiveObject, entries: readonly ManagedFieldsEntry[]): number {
+  return live.managedFields
+    .filter(({ subresource }) => subresource === "")
+    .reduce((lead, entry) => lead + (entries.includes(entry) ? 1 : -1) * countFields(entry), 0);
+}
+
+const countFields = memoize(({ fields }: ManagedFieldsEntry): number => size(leaves(fields)));
+
 const maxFilledInFields = 4;
 
 /**
@@ -124,17 +135,14 @@ function listEditedPlatformFields(
 ): readonly { readonly path: FieldPath; readonly origins: readonly ValueOrigin[] }[] {
   if (origins.length === 0) return [];
   const { object, applier } = snapshot;
-  const isPlatformEntry = (entry: ManagedFieldsEntry): boolean => origins.some((origin) => origin.entry === entry);
+  const platformEntries = origins.map(({ entry }) => entry);
   const appliersEntry = findAppliersManagedFieldsEntry(snapshot);
-  const hasOwnEntry = appliersEntry !== undefined && !isPlatformEntry(appliersEntry);
+  const hasOwnEntry = appliersEntry !== undefined && !platformEntries.includes(appliersEntry);
   // A custom resource that the user has applied is the operator's input, however much the operator writes back.
   if (!isBuiltInKind(object) && hasOwnEntry) return [];
-  const platformLead = live.managedFields
-    .filter(({ subresource }) => subresource === "")
-    .reduce((lead, entry) => lead + (isPlatformEntry(entry) ? 1 : -1) * size(leaves(entry.fields)), 0);
   // On a small object, an operator can own more fields than the applier just by filling in a few. So if the applier has
   // a managedFields entry, the platform's lead over all other managers together must exceed `maxFilledInFields` fields.
-  if (platformLead <= (hasOwnEntry ? maxFilledInFields : 0)) return [];
+  if (countLeadInFields(live, platformEntries) <= (hasOwnEntry ? maxFilledInFields : 0)) return [];
   // If the applier is unknown, assume a forced kubectl apply: which values differ does not depend on the tool.
   const forcingApplier = {
     decided: true,

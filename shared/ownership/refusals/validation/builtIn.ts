@@ -8,11 +8,13 @@ import { parseJson } from "../../../fieldpath/json.ts";
 import { quoteAsGo } from "../../../fieldpath/printPath.ts";
 import { isMap, type ValueMap } from "../../../fieldpath/value.ts";
 import { isInvalidBase64 } from "../../../masking/tokens.ts";
-import { isBase64SchemaField } from "../../../schema/base64Fields.ts";
+import { hasBase64Fields, isBase64SchemaField } from "../../../schema/base64Fields.ts";
+import type { SchemaType } from "../../../schema/model.ts";
+import { getOrCompute } from "../../../util/collections.ts";
 import { getRuleTextsByField, recordedValidationRules } from "../../model/recordedValidation.ts";
 import { conditionalValidatorsByStruct } from "./conditionalFields.ts";
-import { unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
-import { validateFieldFormats } from "./formats.ts";
+import { exclusionRulesByStruct, unionFieldsByStruct, validateMutuallyExclusiveFields } from "./exclusions.ts";
+import { formatChecksByStruct, validateFieldFormats } from "./formats.ts";
 import { validateMetadataKeys } from "./keys.ts";
 import {
   createFieldError,
@@ -21,21 +23,29 @@ import {
   getUnversionedGoStructName,
   type InvalidField,
   requireAnyOf,
+  type StructValidator,
   type ValidatorsByStruct,
 } from "./model.ts";
 import { otherKindValidators, validateLabels } from "./otherKinds.ts";
 import { workloadValidators } from "./workloads.ts";
 
-/** Validates a built-in struct, except for required fields. */
-export function* validateBuiltInStruct(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {
-  yield* validateEnums(node, value);
-  yield* validateBase64(node, value);
-  yield* validateFieldFormats(node, value);
-  yield* validateMutuallyExclusiveFields(node, value);
-  const structName = getUnversionedGoStructName(node.type);
-  for (const validator of validatorsByStruct.get(structName) ?? []) yield* validator(node, value);
-  for (const validator of conditionalValidatorsByStruct.get(structName) ?? []) yield* validator(node, value);
+/** The checks of a built-in struct, except for required fields. Cached, since most structs have few or none. */
+export function listValidatorsOfStruct(type: SchemaType): readonly StructValidator[] {
+  return getOrCompute(validatorsByTypeName, type.type.named, () => {
+    const structName = getUnversionedGoStructName(type);
+    const hasEnums = Object.keys(getRuleTextsByField(recordedValidationRules.allowed, type)).length > 0;
+    return [
+      ...(hasEnums ? [validateEnums] : []),
+      ...(hasBase64Fields(type.type.named) ? [validateBase64] : []),
+      ...(formatChecksByStruct.has(structName) ? [validateFieldFormats] : []),
+      ...(exclusionRulesByStruct.has(structName) ? [validateMutuallyExclusiveFields] : []),
+      ...(validatorsByStruct.get(structName) ?? []),
+      ...(conditionalValidatorsByStruct.get(structName) ?? []),
+    ];
+  });
 }
+
+const validatorsByTypeName = new Map<string | undefined, readonly StructValidator[]>();
 
 /** Reports unsupported enum values in a built-in kind. */
 function* validateEnums(node: FieldUnderValidation, value: ValueMap): Iterable<InvalidField> {

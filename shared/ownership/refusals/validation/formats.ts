@@ -92,7 +92,7 @@ const checkUrlPath = createTextFormatCheck("path", 'a path that starts with "/"'
 
 const counts = (...keys: readonly string[]) => Object.fromEntries(keys.map((key) => [key, checkNonNegativeNumber]));
 
-const formatChecksByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCheck>>> = new Map(
+export const formatChecksByStruct: ReadonlyMap<string, Readonly<Record<string, FormatCheck>>> = new Map(
   Object.entries({
     "api.core.Container": { name: checkDnsLabel },
     "api.core.PodSpec": { serviceAccountName: checkSubdomain },

@@ -26,7 +26,7 @@ import {
 } from "../../prediction/predict.ts";
 import { selectTypedPart } from "../../prediction/schemaProblems.ts";
 import { getSentObject } from "../../prediction/sentObject.ts";
-import { validateBuiltInStruct, validateMetadata } from "./builtIn.ts";
+import { listValidatorsOfStruct, validateMetadata } from "./builtIn.ts";
 import { validateObjectName } from "./formats.ts";
 import {
   createChildField,
@@ -241,7 +241,7 @@ function collectInvalidFields(node: FieldUnderValidation, isCustomKind: boolean,
   if (isList(value))
     for (const item of listItemsToValidate(node, value)) collectInvalidFields(item, isCustomKind, found);
   if (!isMap(value)) return;
-  if (!isCustomKind) appendAll(found, validateBuiltInStruct(node, value));
+  if (!isCustomKind) for (const validate of listValidatorsOfStruct(type)) appendAll(found, validate(node, value));
   for (const [field, serverError] of isCustomKind ? listFieldsRequiredByCrd(type) : listRequiredFields(type)) {
     // If the live object lacks the field too, the field is evidently not required in this case, so it is not reported.
     // In a built-in kind, a value of 0 counts as missing.
