@@ -4,7 +4,7 @@
  * Invariant: the evidence is used in a fixed order. First, the applier's entries get the role `own`. Second, the user's
  * `roles` setting applies. Third, a tool that is identified by its name gets that tool's role, whichever fields it
  * owns, since a person or a manifest can write any field. Any other entry is judged by the fields that it owns, then by
- * what its name suggests, and last by a guess. A generic name such as `manager` does not identify a Helm installer.
+ * what its name suggests, and last by a guess.
  *
  * `managerTable.ts` has every known name with its source, and `managers.ts` looks names up. `roleEvidence.ts` judges
  * the other managers by their fields, and `server/unit/analysis/evidentControllers.ts` shares its findings between
@@ -171,8 +171,7 @@ function isIdentified(entry: ManagerEntry): boolean {
 }
 
 function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
-  if (isFormerHelmInstaller(context, entry)) return { role: "deployer", text: "installed the object with Helm" };
-  if (isIdentified(entry)) return { role: findRoleOfTool(entry, readLiveObject(context)) };
+  if (isIdentified(entry)) return judgeKnownTool(context, entry);
   const fullEntry = toFullEntry(entry);
   const typicalKind = isBackupTool(entry.manager) && !isRestore(fullEntry) ? "program" : getTypicalKind(entry);
   // An anonymous entry, such as `before-first-apply` or that of a backup restore, may hold any manager's fields.
@@ -204,10 +203,10 @@ function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
  * Whether an operator only installed the object with Helm's library, and the file's applier has written since. Until
  * then, or if the operator also reconciles the object, it is a controller.
  */
-function isFormerHelmInstaller(context: RoleContext, entry: ManagerEntry): boolean {
+function hasOnlyInstalledWithHelm(context: RoleContext, entry: ManagerEntry): boolean {
   const { applier, names } = context;
-  const { manager, time } = entry;
-  if (!hasManagerTrait(manager, "names-any-operator") || applier === undefined || time === undefined) return false;
+  const { time } = entry;
+  if (applier === undefined || time === undefined) return false;
   const fullEntry = toFullEntry(entry);
   const live = readLiveObject(context);
   if (!hasInstalledWithHelm(fullEntry, live) || findControllerEvidence(fullEntry, live) !== undefined) return false;
@@ -229,21 +228,25 @@ function wasSeenRewriting({ live, ownershipChanges }: RoleContext, { manager }: 
   return changes.some(({ between }) => between.some((other) => other.manager === manager));
 }
 
-function findRoleOfTool(entry: ManagerEntry, live: LiveObject | undefined): ConfigurableRole {
+/** A known tool has its typical role, unless the table says that its name has several uses, and the entry shows which. */
+function judgeKnownTool(context: RoleContext, entry: ManagerEntry): Judgement {
   const { manager, subresource } = entry;
   const typicalRole = rolesByKind[getTypicalKind(entry)];
-  if (subresource !== "") return subresource === "status" && typicalRole !== "hand" ? "controller" : typicalRole;
+  if (subresource !== "")
+    return { role: subresource === "status" && typicalRole !== "hand" ? "controller" : typicalRole };
+  if (hasManagerTrait(manager, "names-any-operator") && hasOnlyInstalledWithHelm(context, entry))
+    return { role: "deployer", text: "installed the object with Helm" };
   // Old versions of kubectl used one manager name for `apply` and `create`, and `kubectl rollout undo` still uses it.
   // Such an entry is a deployer's only if it shows an apply or the object's creation.
   if (
     hasManagerTrait(manager, "used-to-apply") &&
-    (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), live))
+    (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), readLiveObject(context)))
   )
-    return "deployer";
+    return { role: "deployer" };
   // Creating an object from a file counts as deploying it. `kubectl replace` does not count, because its entry owns
   // only the fields that it changed, like that of a manual edit.
-  if (writesWholeObjects(manager) && manager !== kubectlReplaceManager) return "deployer";
-  return typicalRole === "deployer" && isReconcilingItsOwnKind(entry) ? "controller" : typicalRole;
+  if (writesWholeObjects(manager) && manager !== kubectlReplaceManager) return { role: "deployer" };
+  return { role: typicalRole === "deployer" && isReconcilingItsOwnKind(entry) ? "controller" : typicalRole };
 }
 
 /**
