@@ -29,6 +29,8 @@ export interface FieldOffers {
   readonly isEditByHand: boolean;
   /** Whether the file has all of their changes, so that only a forced apply is left. */
   readonly isMerged: boolean;
+  /** The unit that deploys this Helm release now, such as "Application shop". No choice lasts against it. Sanitized. */
+  readonly adopterName?: string | undefined;
   /**
    * What the apply does to the field if it succeeds, such as "overwrite a change by kubectl edit". The text completes
    * "Apply will …" or "Apply won't …".

@@ -89,7 +89,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined,
   };
   const adoption = recommended === undefined ? findAdoption(dispute) : undefined;
-  if (adoption?.isCertain)
+  if (adoption?.certainAdopter !== undefined)
     return { ...adoption.text, adviceWithoutForce: undefined, removalResult: undefined, command: undefined, ...origin };
   if (dispute.kind === "extra") return { ...adviseOnExtraFields(dispute, proposals), ...origin };
   if (harmlessForce !== undefined && recommended === "keep-mine")

@@ -6,6 +6,7 @@ import { type FieldOffers, type Intent, labelIntent, type Offer } from "../../..
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { describeReversion } from "../../../shared/ownership/wording/reversion.ts";
 import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
+import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { droppedEditWords, getIntentWords } from "./intentWords.ts";
@@ -59,11 +60,13 @@ export function describeContestedField(
   }
   const { managers, owners } = getDisputeWords(dispute);
   const others = truncate(toSanitizedLine(managers ?? owners), maxNameLength);
+  const adopter = findAdoption(dispute)?.certainAdopter;
   return {
     id: identifyDispute(dispute),
     others,
     isEditByHand: dispute.habit === "hand",
     isMerged: findHarmlessForce(dispute) === "includesTheirs",
+    adopterName: adopter && truncate(toSanitizedLine(adopter.name), maxNameLength),
     applyEffect: describeApplyEffect(dispute, others),
     reversion: isDrift(dispute) ? describeReversion(dispute.snapshot, dispute.field.path) : undefined,
     offers,

@@ -98,6 +98,9 @@ function listOpenCommands(
     command: reviewCommand,
     arguments: [scope],
   };
+  const { adopterName } = finding.contested;
+  if (findings.every(({ contested }) => contested.adopterName !== undefined))
+    return [{ ...heading, title: escapeTitle(`${adopterName} deploys this now: commit, and do not upgrade`) }];
   if (findings.length > 1) return [heading, toSharedCommand(uri, findings)];
   const choices = selectLensChoices(finding, listChoices(finding, fields)).map((offer) => ({
     command: toChoiceCommand(uri, finding, offer),

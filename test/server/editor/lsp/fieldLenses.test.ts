@@ -9,6 +9,7 @@ import { placeRows } from "../../../../server/editor/lsp/lensRows.ts";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { acceptReviewRequest, compareFieldRequest } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
+import { createAdoptedRelease } from "../../../support/adoptedRelease.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
 import { requestReview } from "../../../support/review.ts";
@@ -118,6 +119,20 @@ test("a field of a packed chart is named in its lens, and has no live value besi
     /^Conflict with kubectl edit · replicas of Deployment web \| Keep mine…/,
   );
   expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([]);
+});
+
+test("a field of a release that Argo CD has adopted has the plan of the command line, and no choices", async () => {
+  vi.stubEnv("PATH", [pathWithHelm(), process.env.PATH].join(path.delimiter));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const workspace = await startWorkspace({
+    ...createAdoptedRelease("web", true),
+    ".field-ownership.yaml": "paths:\n- {path: prod.yaml, release: web, namespace: shop, chart: ./web}\n",
+    "prod.yaml": '{"dns": "None"}\n',
+  });
+  const uri = await workspace.open("web/templates/web.yaml");
+  expect((await waitForRow(workspace, uri, "Application web deploys")).at(-1)).toBe(
+    "Application web deploys this now: commit, and do not upgrade",
+  );
 });
 
 test("only the hover offers to leave a field to an edit by hand, and its tooltips explain the choices", async () => {
