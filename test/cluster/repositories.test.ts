@@ -121,6 +121,20 @@ describe.each(names)("%s", (name) => {
     expect([...said].map((one) => JSON.parse(one))).toEqual(it.expected.leftOut);
   });
 
+  // Only there is the deployer a guess, since Helm applies no rendered files.
+  if (name === "helm")
+    test("kubectl conflicts on exactly the files whose verdict names that condition", async () => {
+      const { first, programs } = it;
+      const namespacesByFile = new Map(first.objects.map(({ file, object }) => [file, object.namespace ?? "default"]));
+      const conflictingFiles: string[] = [];
+      for (const [file, namespace] of namespacesByFile) {
+        const args = ["apply", "--server-side", "--dry-run=server", "-n", namespace, "-f", file];
+        if ((await programs.run("kubectl", args)).stderr.includes("Apply failed")) conflictingFiles.push(file);
+      }
+      const conditionalFiles = first.leftOut.filter(({ cause }) => cause === "unknown-applier").map(({ file }) => file);
+      expect(conflictingFiles.toSorted()).toEqual(conditionalFiles.toSorted());
+    });
+
   test("unsaved edits give the expected diagnostics", async () => {
     const { editor, expected, folder, compared } = it;
     for (const edit of expected.inFiles) await editor.change(edit.file, (text) => edited(text, edit));

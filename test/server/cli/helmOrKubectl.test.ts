@@ -36,13 +36,13 @@ test("a rendered file that has the live values has no finding", async () => {
   expect(stdout).toContain("1 unchanged; no findings");
 });
 
-test("a conflict over a notation is a condition of the verdict, and no warning", async () => {
+test("a conflict over a notation is a condition of the verdict, and no finding", async () => {
   const { stdout, code } = await check("kind: ResourceQuota\nspec:\n  hard:\n    cpu: 0.5\n", {
     comment,
     liveText: "spec:\n  hard:\n    cpu: 500m # @helm\n",
   });
   expect(stdout).toContain("the apply fails if kubectl applies this file with --server-side");
-  expect(stdout).not.toMatch(/warning|no findings/);
+  expect(stdout).not.toMatch(/who-applies|no findings/);
   expect(code).toBe(0);
 });
 

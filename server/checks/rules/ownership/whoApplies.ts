@@ -2,6 +2,7 @@ import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { alternativeCondition, tryAlternative } from "../../../../shared/ownership/prediction/alternativeTrial.ts";
+import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
 import { describeLikelyApplier, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -11,8 +12,8 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * Neither the live object nor the repository's other files [show the tool](../who-applies.md).
  *
  * If the tool is [only a guess](../who-applies.md#a-guess-is-tested), an apply that passes is also tried as
- * `kubectl apply --server-side`. If that would fail, or overwrite a value by force, this is a warning. It is a hint
- * if the conflict is only about the notation of a value, such as `0.5` for `500m`.
+ * `kubectl apply --server-side`. If that would fail, or overwrite a value by force, this is a warning. If the conflict
+ * is only about the notation of a value, such as `0.5` for `500m`, the object is only reported as not checked.
  *
  * What to do: click the status bar and choose the tool, or write a comment `# field-manager: NAME` at the top of the
  * document.
@@ -41,7 +42,10 @@ export const whoApplies: Rule = {
 function reportHarmOfAlternative(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
   const { applier } = snapshot;
   const harm = tryAlternative(snapshot);
-  if (harm === undefined || !applier.decided) return;
+  // Many objects of an untouched rendered folder differ in notation. The verdict names the condition for all of them.
+  if (harm === undefined || harm.isOnlyNotation || !applier.decided) return;
+  // An apply that the server refuses is no pass, and has its own finding.
+  if (listRefusedFields(snapshot).length > 0) return;
   const managers = [...new Set(harm.fields.flatMap((field) => field.managers))];
   const ownerNames = formatList([...new Set(managers.map((owner) => getManagerDisplayName(owner, snapshot.names)))], 2);
   const fieldNames = formatList(
@@ -57,8 +61,7 @@ function reportHarmOfAlternative(snapshot: Snapshot, report: (finding: RuleFindi
         };
   report({
     path: fieldPath("kind"),
-    // Most objects of a rendered folder have such a field. The verdict names the condition once for all of them.
-    severity: harm.isOnlyNotation ? "hint" : "warning",
+    severity: "warning",
     ...statement,
     advice: `Say who applies it, with the comment "# field-manager: kubectl" or "# field-manager: ${applier.manager}"`,
     managers,
