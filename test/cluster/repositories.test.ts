@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
+import { alternativeCondition } from "../../shared/ownership/prediction/alternativeTrial.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import type { ClusterObject } from "./connect.ts";
 import { define } from "./play.ts";
@@ -124,15 +125,16 @@ describe.each(names)("%s", (name) => {
   // Only there is the deployer a guess, since Helm applies no rendered files.
   if (name === "helm")
     test("kubectl conflicts on exactly the files whose verdict names that condition", async () => {
-      const { first, programs } = it;
-      const namespacesByFile = new Map(first.objects.map(({ file, object }) => [file, object.namespace ?? "default"]));
+      const { first, programs, compared } = it;
       const conflictingFiles: string[] = [];
-      for (const [file, namespace] of namespacesByFile) {
+      for (const file of compared) {
+        const namespace = file.startsWith("rendered/staging/") ? "blog-staging" : "blog";
         const args = ["apply", "--server-side", "--dry-run=server", "-n", namespace, "-f", file];
         if ((await programs.run("kubectl", args)).stderr.includes("Apply failed")) conflictingFiles.push(file);
       }
-      const conditionalFiles = first.leftOut.filter(({ cause }) => cause === "unknown-applier").map(({ file }) => file);
-      expect(conflictingFiles.toSorted()).toEqual(conditionalFiles.toSorted());
+      const conditional = first.leftOut.filter(({ reason }) => reason.endsWith(alternativeCondition));
+      expect(conflictingFiles).not.toEqual([]);
+      expect(conflictingFiles.toSorted()).toEqual(conditional.map(({ file }) => file).toSorted());
     });
 
   test("unsaved edits give the expected diagnostics", async () => {
