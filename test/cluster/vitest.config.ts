@@ -7,9 +7,10 @@ import { SlowFirstSequencer } from "../support/slowFirst.ts";
 const all = ["test/cluster/**/*.test.ts"];
 
 /**
- * These count the requests of the whole server or depend on timeouts, so no other test of the server runs beside them.
+ * These count the requests of the whole server, list all its kinds or depend on timeouts, so no other test of the server
+ * runs beside them.
  */
-const exclusive = ["test/cluster/{faults,liveObjects}.test.ts"];
+const exclusive = ["test/cluster/{faults,liveObjects,schemas}.test.ts"];
 
 /**
  * These learn the tables of shared/schema, which change only with the server's version. They take minutes, and run on
