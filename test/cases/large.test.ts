@@ -195,9 +195,11 @@ describe("C39: a file of many documents", () => {
     };
     await open();
     const before = held();
-    // One file takes some 2.7 MB while it is open.
-    for (let turn = 0; turn < 2; turn++) await open();
-    expect(held() - before).toBeLessThan(3_000_000);
+    // One file takes some 2.7 MB while it is open. A single reading of the heap can be off by 4 MB on a busy machine,
+    // and a leak grows with each turn, so the limit is on the growth per turn.
+    const turnCount = 6;
+    for (let turn = 0; turn < turnCount; turn++) await open();
+    expect((held() - before) / turnCount).toBeLessThan(1_000_000);
   });
 });
 
