@@ -10,7 +10,7 @@ import { hasChildren, isCollection, isMap, isTruthy, valueAt } from "../../../sh
 import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
-import { findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
+import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
 import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
@@ -253,10 +253,8 @@ function orderIntentsByHabit(dispute: Dispute): readonly Intent[] {
  * Whether the file's value and the live value are equivalent and differ only in notation, like `1Gi` and `1024Mi`. 80
  * and "80" are not equivalent: in a port, one is a number and the other a name.
  */
-export function sendsLiveValue({ snapshot, field: { path, live, sent } }: Dispute): boolean {
-  const causes =
-    live === undefined || sent === undefined ? undefined : findNotationDifferences(snapshot, path, live, sent);
-  return causes !== undefined && !causes.includes("numberOrText");
+export function sendsLiveValue({ snapshot, field }: Dispute): boolean {
+  return differsOnlyInNotation(snapshot, field);
 }
 
 function holdsOwnItems({ snapshot, field }: Dispute): boolean {

@@ -42,6 +42,20 @@ export function findNotationDifferences(
   return causesWithDefaults && ["defaults", ...causesWithDefaults];
 }
 
+/** Whether the sent value is the live one in another notation. A number and its text may mean different things. */
+export function differsOnlyInNotation(
+  context: DefaultsContext,
+  {
+    path,
+    live,
+    sent,
+  }: { readonly path: FieldPath; readonly live: Value | undefined; readonly sent: Value | undefined },
+): boolean {
+  const causes =
+    live === undefined || sent === undefined ? undefined : findNotationDifferences(context, path, live, sent);
+  return causes !== undefined && !causes.includes("numberOrText");
+}
+
 /** The reason that two equivalent values are not literally equal. */
 export type NotationDifference = "numberOrText" | "amount" | "duration" | "bytes" | "defaults";
 

@@ -2,7 +2,7 @@
 
 import { fieldSetFromPaths, hasAtOrBelow } from "../../fieldpath/set.ts";
 import { memoize } from "../../util/collections.ts";
-import { findNotationDifferences } from "../model/compareValues.ts";
+import { differsOnlyInNotation } from "../model/compareValues.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { findGuess } from "../model/standing.ts";
 import { listOverwrittenFields } from "./contestedFields.ts";
@@ -25,8 +25,7 @@ export const tryAlternative: (snapshot: Snapshot) => AlternativeHarm | undefined
   if (live.stale !== undefined || ["conflict", "refused"].includes(predict(snapshot).verdict)) return undefined;
   const alternative = { ...snapshot, applier: applier.alternative, policy: undefined };
   const isForced = applier.alternative.force === true;
-  const isSameValue = ({ path, live: liveValue = null, sent = null }: FieldConflict): boolean =>
-    findNotationDifferences(snapshot, path, liveValue, sent) !== undefined;
+  const isSameValue = (field: FieldConflict): boolean => differsOnlyInNotation(snapshot, field);
   // Force on the guessed deployer's own values carries out the user's edit, unless they may be a stranger's.
   const mayUndo = ({ managers }: FieldConflict): boolean =>
     findGuess(applier.standings.deployer) === "fields-taken" ||

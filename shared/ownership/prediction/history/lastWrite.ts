@@ -93,7 +93,7 @@ function listTrackingMetadata(snapshot: Snapshot): readonly Pick<HelmReleaseMeta
 /**
  * Whether the live object is as another manager created it, without this deployer's marks. None of the file's fields
  * can then have been removed from it. Any later write, such as a replace, may have erased the marks along with them. If
- * the deployer has a record of an apply, the object may have been deleted and created anew.
+ * the deployer has a record of an apply, the object may have been deleted and recreated.
  */
 export const hasNeverApplied: (snapshot: Snapshot) => boolean = memoize((snapshot) => {
   const { live, appliedRevisions, isInLastRelease } = snapshot;

@@ -548,7 +548,7 @@ describe("an annotation that Flux adds to an object without its entry", () => {
   test.each([
     ["a commit", (commitId: string) => `main@sha1:${commitId}`],
     ["an artifact", () => "1.2.0"],
-  ])("is reported for an object that was created anew after Flux applied %s", async (_, toRevision) =>
+  ])("is reported for an object that was recreated after Flux applied %s", async (_, toRevision) =>
     expect(await checkBeside(printLiveRole("pods secrets", [creation]), toRevision)).toContain(
       "removed in the cluster",
     ),
