@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import type { JsonReport } from "../../server/cli/reports/jsonReport.ts";
-import { alternativeCondition } from "../../shared/ownership/prediction/alternativeTrial.ts";
+import { alternativeCondition } from "../../shared/ownership/refusals/alternativeTrial.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import type { ClusterObject } from "./connect.ts";
 import { define } from "./play.ts";

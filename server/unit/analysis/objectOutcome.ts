@@ -13,7 +13,6 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
 import { unknownMembershipCaveat } from "../../../shared/ownership/owners/releaseOwnership.ts";
-import { alternativeCondition, tryAlternative } from "../../../shared/ownership/prediction/alternativeTrial.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { measureChangeExtent } from "../../../shared/ownership/prediction/fields/changedFields.ts";
@@ -29,6 +28,7 @@ import {
   listFieldsHelm3MayRemove,
   unknownLastReleaseCaveat,
 } from "../../../shared/ownership/prediction/unreadRelease.ts";
+import { alternativeCondition, tryAlternative } from "../../../shared/ownership/refusals/alternativeTrial.ts";
 import { unknownRemovalCaveat } from "../../../shared/ownership/refusals/excludedFields.ts";
 import {
   type FinalApplyOutcome,

@@ -56,6 +56,25 @@ spec:
   expect(code).toBe(1);
 });
 
+function checkService(type: string) {
+  const { root } = setUp(
+    `kind: Service\nspec:\n  type: ${type}\n  ports:\n    - port: 80\n      targetPort: 8080\n`,
+    `spec:\n  ports:\n    - port: 80 # @Terraform\n      protocol: TCP # @Terraform\n      targetPort: "8080" # @Terraform\n`,
+  );
+  return cli("check -f web.yaml --live live.json", { cwd: root });
+}
+
+test("a number in place of its text is a changed value, and no mere notation", async () => {
+  const { stdout } = await checkService("ClusterIP");
+  expect(stdout).toContain("warning: Apply will fail if kubectl applies this file with --server-side");
+});
+
+test("an apply that the server refuses gets no condition", async () => {
+  const { stdout, code } = await checkService("Bogus");
+  expect([code, stdout]).toEqual([1, expect.stringContaining("[invalid-field]")]);
+  expect(stdout).not.toContain("if kubectl applies");
+});
+
 test("a field that the guessed deployer overwrites keeps its one warning", async () => {
   const { stdout } = await check("kubectl-create=Update");
   expect(stdout).toContain("[takes-over]");

@@ -1,8 +1,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
-import { alternativeCondition, tryAlternative } from "../../../../shared/ownership/prediction/alternativeTrial.ts";
-import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
+import { alternativeCondition, tryAlternative } from "../../../../shared/ownership/refusals/alternativeTrial.ts";
 import { describeLikelyApplier, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -44,8 +43,6 @@ function reportHarmOfAlternative(snapshot: Snapshot, report: (finding: RuleFindi
   const harm = tryAlternative(snapshot);
   // Many objects of an untouched rendered folder differ in notation. The verdict names the condition for all of them.
   if (harm === undefined || harm.isOnlyNotation || !applier.decided) return;
-  // An apply that the server refuses is no pass, and has its own finding.
-  if (listRefusedFields(snapshot).length > 0) return;
   const managers = [...new Set(harm.fields.flatMap((field) => field.managers))];
   const ownerNames = formatList([...new Set(managers.map((owner) => getManagerDisplayName(owner, snapshot.names)))], 2);
   const fieldNames = formatList(

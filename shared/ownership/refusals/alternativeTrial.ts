@@ -5,8 +5,9 @@ import { memoize } from "../../util/collections.ts";
 import { differsOnlyInNotation } from "../model/compareValues.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { findGuess } from "../model/standing.ts";
-import { listOverwrittenFields } from "./contestedFields.ts";
-import { type FieldConflict, predict } from "./predict.ts";
+import { listOverwrittenFields } from "../prediction/contestedFields.ts";
+import { type FieldConflict, predict } from "../prediction/predict.ts";
+import { getFinalApplyOutcome } from "./outcome.ts";
 
 /** What only the alternative does. */
 export interface AlternativeHarm {
@@ -22,7 +23,9 @@ export const alternativeCondition = "if kubectl applies this file with --server-
 export const tryAlternative: (snapshot: Snapshot) => AlternativeHarm | undefined = memoize((snapshot) => {
   const { applier, live } = snapshot;
   if (!applier.decided || applier.alternative === undefined || live.state !== "live") return undefined;
-  if (live.stale !== undefined || ["conflict", "refused"].includes(predict(snapshot).verdict)) return undefined;
+  if (live.stale !== undefined) return undefined;
+  // An apply that fails is no pass, and has its own finding.
+  if (["conflict", "refused"].includes(getFinalApplyOutcome(snapshot).verdict)) return undefined;
   const alternative = { ...snapshot, applier: applier.alternative, policy: undefined };
   const isForced = applier.alternative.force === true;
   const isSameValue = (field: FieldConflict): boolean => differsOnlyInNotation(snapshot, field);
