@@ -70,6 +70,7 @@ import {
 import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
 import { formatHoverLinks, formatQuestion } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
+import { migrateFiles } from "./migration.ts";
 import { handleNavigation } from "./navigation.ts";
 import { listHoverCommands } from "./offers.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
@@ -256,8 +257,8 @@ export function registerHandlers(
   handleRequest(context, migrationRequest, requestFailed, (session, params) =>
     session.migrationAt(params.uri, getOffset(params)),
   );
-  handleRequest(context, migrateFilesRequest, requestFailed, async (session, params, token) =>
-    (await import("./migration.ts")).migrateFiles(session, params, toAbortSignal(token), log),
+  handleRequest(context, migrateFilesRequest, requestFailed, (session, params, token) =>
+    migrateFiles(session, params, toAbortSignal(token), log),
   );
   handleRequest(context, helmReleasesRequest, [], (session, { uri }) => session.listHelmReleases(uri));
   handleRequest(context, readReleaseRequest, requestFailed.problem, async (session, params) => {

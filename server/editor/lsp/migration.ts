@@ -1,4 +1,4 @@
-/** Plans the migration of many files to server-side apply for the editor, as diffs and a script. Loaded on demand. */
+/** Plans the migration of many files to server-side apply for the editor, as diffs and a script. */
 
 import path from "node:path";
 import { maxFileBytes, mebibyte } from "../../../shared/inputLimits.ts";

@@ -9,7 +9,7 @@ import type { CancellationToken, Location, TextDocumentPositionParams } from "vs
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { countLevelsToCommonFolder, findMatchingFiles, readTextFile } from "../../io/files/public.ts";
-import type { WrittenLink } from "../../unit/queries/public.ts";
+import { listWrittenLinks, mayBeSameTarget, type WrittenLink } from "../../unit/queries/public.ts";
 import { toFilePath } from "./editorSettings.ts";
 import type { LspHandlerContext } from "./feature.ts";
 import { toProtocolRange } from "./protocol.ts";
@@ -27,7 +27,6 @@ export function handleNavigation(
     isWanted: (link: WrittenLink, origin: WrittenLink) => boolean,
     token: CancellationToken,
   ): Promise<Location[]> {
-    const { listWrittenLinks, mayBeSameTarget } = await import("../../unit/queries/writtenLinks.ts");
     const text = documents.get(uri)?.getText() ?? "";
     const offset = documents.get(uri)?.offsetAt(position) ?? 0;
     const ownFile = toFilePath(uri) ?? uri;

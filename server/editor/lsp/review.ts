@@ -15,6 +15,7 @@ import {
   reviewRequest,
 } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import { takeFingerprint } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
@@ -118,7 +119,6 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     // An untitled document has no folder in which to write a patch file, so the patch stays inline in the command.
     if (file === undefined) return { ...review, steps: listReviewSteps(removal, commands) };
     const folder = listRoots().find((root) => isWithin(file, root)) ?? path.dirname(file);
-    const { writeCommandFiles } = await import("../../commit/migrate/public.ts");
     const written = await writeCommandFiles(commands, folder, review.commandFolder === undefined ? folder : ".");
     if ("problem" in written) return { problem: toSanitizedLine(`No file was changed: ${written.problem}`) };
     return { ...review, steps: listReviewSteps(removal, written.commands) };

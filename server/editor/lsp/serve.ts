@@ -1,6 +1,6 @@
 /**
- * Runs the language server on a connection. `initialize` is answered before heavy modules load; messages received
- * meanwhile are queued in order.
+ * Runs the language server on a connection. `initialize` is answered at once, and messages that arrive before the
+ * session is open are queued in order.
  */
 
 import {
@@ -14,6 +14,7 @@ import type { Cluster, Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { SessionOptions } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
+import { openSession } from "../session/openSession.ts";
 import { type ClientAbilities, readClientAbilities } from "./abilities.ts";
 import {
   listWorkspaceRoots,
@@ -69,7 +70,7 @@ export function runLanguageServer(connection: Connection, ports: ServerDependenc
   });
 }
 
-/** Loads the session after the response to `initialize` has been dispatched. */
+/** Opens the session once the editor has sent its settings. */
 async function startSession(
   connection: Connection,
   client: ClientAbilities,
@@ -81,8 +82,6 @@ async function startSession(
   const settingsPromise = whenInitialized.then(() =>
     client.supportsConfiguration ? requestInitialSettings(connection, workspaceFolders, log) : undefined,
   );
-  await new Promise((resolve) => setImmediate(resolve));
-  const { openSession } = await import("../session/openSession.ts");
   const { trusted = false, connected, contexts, settings: initialSettings } = client.options;
   // Load folder settings before any cluster request, since a folder may target a different cluster than the window.
   const roots = listWorkspaceRoots(workspaceFolders);

@@ -42,4 +42,4 @@ export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCl
 export { describeOpenChoices } from "./unowned/unitRemoval.ts";
 export { getUnownedFields } from "./unowned.ts";
 export { parseRequestBody } from "./writes.ts";
-export { listWrittenLinks, type WrittenLink } from "./writtenLinks.ts";
+export { listWrittenLinks, mayBeSameTarget, type WrittenLink } from "./writtenLinks.ts";
