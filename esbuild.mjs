@@ -43,7 +43,8 @@ function optionsOf([name, entry]) {
     platform: "node",
     format: "cjs",
     target: "node20",
-    // `import()` becomes `require`, because the standalone executable cannot run it.
+    // `import()` becomes `require`, because the standalone executable cannot run it. Each module that it reaches is
+    // wrapped in a function and parsed twice, so it pays only for a small part that is slow to load, such as TLS.
     supported: { "dynamic-import": false },
     // ES modules before UMD: UMD's `require` by parameter cannot be bundled.
     mainFields: ["module", "main"],
