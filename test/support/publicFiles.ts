@@ -28,7 +28,6 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "openFiles/public.ts",
     "plan/public.ts",
     "queries/public.ts",
-    "queries/writtenLinks.ts",
     "session/podPolicyReads.ts",
     "session/session.ts",
     "types/public.ts",
