@@ -104,7 +104,8 @@ function blocksRequests({ snapshot, field }: Dispute, intent: Intent): boolean {
 
 function doesDamage(dispute: Dispute, intent: Intent): boolean {
   const { snapshot, kind, field } = dispute;
-  if (intent === "leave" || intent === "take-theirs" || kind === "extra" || sendsLiveValue(dispute)) return false;
+  if (intent === "leave" || intent === "take-theirs" || kind === "extra" || differsOnlyInNotation(snapshot, field))
+    return false;
   return isSecretData(snapshot, field.path) || describeForceDamage(snapshot, field) !== undefined;
 }
 
@@ -126,7 +127,7 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (harmlessForce === "ownEntry") return ["keep-mine", "take-over"];
   if (harmlessForce === "sameValue")
     return mayRestoreSpelling(dispute) ? ["take-theirs", "keep-mine"] : ["keep-mine", "take-theirs"];
-  if (sendsLiveValue(dispute))
+  if (differsOnlyInNotation(snapshot, field))
     return habit === "rewrites" && !hasChildren(field.sent) ? ["leave", "take-theirs"] : ["take-theirs"];
   // Applying a chart's CRDs by hand is how they are upgraded. It is no move to another tool, so nothing is taken over.
   const mayBeUpgrade = authorship.changedBy === "me" || authorship.changedBy === "unknown";
@@ -189,7 +190,7 @@ export const findHarmlessForce: (dispute: Dispute) => HarmlessForce | undefined 
 
 function findReasonToForce(dispute: Dispute): HarmlessForce | undefined {
   const { snapshot, field, authorship } = dispute;
-  if (sendsLiveValue(dispute)) return "sameValue";
+  if (differsOnlyInNotation(snapshot, field)) return "sameValue";
   if (dispute.respellings.length > 0) return undefined;
   if (includesTheirChanges(snapshot, field)) return "includesTheirs";
   const isOwnValue = authorship.changedBy === "me" || authorship.changedBy === "unknown";
@@ -247,14 +248,6 @@ function orderIntentsByHabit(dispute: Dispute): readonly Intent[] {
     return ["leave", "keep-mine", "take-theirs"];
   if (authorship.hasOwnEdit || habit === "hand") return ["merge", "keep-mine", "take-theirs", "leave"];
   return ["merge", "take-theirs", "leave", "keep-mine"];
-}
-
-/**
- * Whether the file's value and the live value are equivalent and differ only in notation, like `1Gi` and `1024Mi`. 80
- * and "80" are not equivalent: in a port, one is a number and the other a name.
- */
-export function sendsLiveValue({ snapshot, field }: Dispute): boolean {
-  return differsOnlyInNotation(snapshot, field);
 }
 
 function holdsOwnItems({ snapshot, field }: Dispute): boolean {

@@ -5,6 +5,7 @@
 
 import { isCollection } from "../../../shared/fieldpath/value.ts";
 import { type Intent, labelIntent } from "../../../shared/intents.ts";
+import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { dropsOwnEdit, onlyAddsTo } from "./dispute.ts";
@@ -18,7 +19,6 @@ import {
   mayDropOwnEdit,
   mayWidenAccess,
   recommendIntent,
-  sendsLiveValue,
 } from "./recommendation.ts";
 
 /** A recommended proposal that only edits the file, which then still creates a working object on an empty cluster. */
@@ -29,14 +29,15 @@ export interface SafeProposal extends Proposal {
 
 /** The safe proposals remove an injected field or autoscaled replicas, or use the live spelling of an equal value. */
 export function findSafeProposal(dispute: Dispute): SafeProposal | undefined {
+  const { snapshot, field } = dispute;
   const intent = findRecommendation(dispute);
   const [proposal] = intent === undefined ? [] : listProposals(dispute, intent);
   if (proposal === undefined || (proposal.liveChange ?? proposal.options) !== undefined) return undefined;
   if (proposal.leaving !== "removal") {
-    const isRespelling = intent === "take-theirs" && proposal.writes?.length === 1 && sendsLiveValue(dispute);
+    const isRespelling =
+      intent === "take-theirs" && proposal.writes?.length === 1 && differsOnlyInNotation(snapshot, field);
     return isRespelling && !isSpecificToLiveObject(dispute) ? { ...proposal, isSafeOnSave: true } : undefined;
   }
-  const { snapshot, field } = dispute;
   const { path, managers } = field;
   // The next apply would reset a field whose owner keeps changing, if the file's applier owns it at the moment.
   if (findContestedField(snapshot, path) === undefined && findFlippingField(snapshot, path) !== undefined)

@@ -42,7 +42,10 @@ export function findNotationDifferences(
   return causesWithDefaults && ["defaults", ...causesWithDefaults];
 }
 
-/** Whether the sent value is the live one in another notation. A number and its text may mean different things. */
+/**
+ * Whether the sent value is the live one in another notation, like `1Gi` and `1024Mi`. 80 and "80" are not: in a port,
+ * one is a number and the other a name.
+ */
 export function differsOnlyInNotation(
   context: DefaultsContext,
   {
