@@ -12,7 +12,7 @@ import { listMarkdownCommands } from "./markdown.ts";
 import { listShellCommands, type ShellCommand } from "./shell.ts";
 import { listWorkflowCommands } from "./workflow.ts";
 
-export interface FoundCommand {
+export interface FoundCommand extends Pick<ShellCommand, "isConditional"> {
   readonly command: DeployCommand;
   /** The Makefile, script, workflow or Markdown file. Undefined for a pasted command. */
   readonly file: string | undefined;
@@ -88,14 +88,18 @@ function readCommands(
   file: string | undefined,
   startFolders: readonly string[],
 ): readonly FoundCommand[] {
-  const shellCommands = listCommands(text).map(({ words, folder }) => ({ words: dropWrappers(words), folder }));
+  const shellCommands = listCommands(text).map(dropWrappers);
   const repositories = new Map(shellCommands.flatMap(({ words }) => readRepositoryAddition(words)));
-  const deployCommands = shellCommands.flatMap(({ words, folder }) => {
+  const deployCommands = shellCommands.flatMap(({ words, readEnvironment, ...place }) => {
     const command = parseDeployCommand(words);
-    return command === undefined ? [] : { command, folder };
+    if (command === undefined) return [];
+    const inherited = command.action === "apply" ? undefined : readEnvironment("HELM_NAMESPACE");
+    const namespace = command.namespace ?? (inherited?.text === "" ? undefined : inherited);
+    return { command: { ...command, namespace }, ...place };
   });
-  return deployCommands.slice(0, maxCommandsPerFile).map(({ command, folder }) => ({
+  return deployCommands.slice(0, maxCommandsPerFile).map(({ command, folder, isConditional }) => ({
     command,
+    isConditional,
     file,
     folders: startFolders.map((start) => path.join(start, folder)),
     repositories,
@@ -104,10 +108,19 @@ function readCommands(
 
 const wrapperPrograms: readonly string[] = ["sudo", "env", "exec", "command", "microk8s", "k3s"];
 
-/** Drops the programs that only start the next word, with the variables that they set. */
-function dropWrappers(words: readonly Word[]): readonly Word[] {
+/** Drops the programs that only start the next word. The variables that they set join the environment. */
+function dropWrappers(command: ShellCommand): ShellCommand {
+  const { words } = command;
   const start = words.findIndex(({ text }) => !wrapperPrograms.includes(text) && !/^\w{1,99}=/.test(text));
-  return words.slice(Math.max(start, 0));
+  if (start <= 0) return command;
+  return {
+    ...command,
+    words: words.slice(start),
+    readEnvironment(name) {
+      const word = words.slice(0, start).findLast(({ text }) => text.startsWith(`${name}=`));
+      return word === undefined ? command.readEnvironment(name) : { ...word, text: word.text.slice(name.length + 1) };
+    },
+  };
 }
 
 function readRepositoryAddition(words: readonly Word[]): readonly (readonly [name: string, address: string])[] {

@@ -87,6 +87,49 @@ jobs:
   });
 });
 
+describe("a flag that is set under a condition", () => {
+  const force = "EXTRA=--force-conflicts";
+  const upgrade = "helm upgrade web chart";
+  const recipe = `deploy:\n\t${upgrade} $(EXTRA)\n`;
+
+  test.each([
+    ["Makefile", `ifdef FORCE\n${force}\nendif\n${recipe}`],
+    ["Makefile", `ifeq ($(A),1)\nelse ifeq ($(A),2)\n\t${force}\nendif\n${recipe}`],
+    ["Makefile", `force: ${force}\nforce: deploy\n${recipe}`],
+    ["up.sh", `if [ -n "$FORCE" ]; then ${force}; fi\n${upgrade} $EXTRA`],
+    ["up.sh", `if x; then ${force}; else ${upgrade} $EXTRA; fi`],
+    ["up.sh", `[ -n "$FORCE" ] && ${force}\n${upgrade} $EXTRA`],
+    ["up.sh", `case $1 in -f) ${force};; esac\n${upgrade} $EXTRA`],
+    ["up.sh", `force() { ${force}; }\n${upgrade} $EXTRA`],
+    ["up.sh", `${force}\nx || unset EXTRA\n${upgrade} $EXTRA`],
+    [".gitlab-ci.yml", `a:\n  rules: [{if: x, variables: {EXTRA: --force-conflicts}}]\n  script: ${upgrade} $EXTRA`],
+  ])("is unknown in %s: %j", async (name, text) =>
+    expect(await resolve(text, name)).toMatchObject({ helmFlags: [], unknownValues: ["*"] }),
+  );
+
+  test.each([
+    ["Makefile", `ifdef A\nendif\n${force}\n${recipe}`],
+    ["Makefile", `deploy: ${force}\n${recipe}`],
+    ["up.sh", `main() { ${force}; ${upgrade} $EXTRA; }`],
+  ])("is known where the command shares it in %s: %j", async (name, text) =>
+    expect(await resolve(text, name)).toMatchObject({ helmFlags: ["--force-conflicts"], unknownValues: [] }),
+  );
+});
+
+test.each([
+  ["up.sh", "export HELM_NAMESPACE=live\nhelm upgrade web chart", "live"],
+  ["up.sh", "HELM_NAMESPACE=live\nexport HELM_NAMESPACE\nhelm upgrade web chart", "live"],
+  ["up.sh", "HELM_NAMESPACE=live helm upgrade web chart", "live"],
+  ["up.sh", "env HELM_NAMESPACE=live helm upgrade web chart", "live"],
+  ["up.sh", "export HELM_NAMESPACE=live\nhelm upgrade web chart -n shop", "shop"],
+  ["up.sh", "helm upgrade web chart\nexport HELM_NAMESPACE=live", unknownMark],
+  ["Makefile", "export HELM_NAMESPACE := live\na:\n\thelm upgrade web chart", "live"],
+  ["Makefile", "HELM_NAMESPACE = live\na:\n\thelm upgrade web chart", undefined],
+  [".gitlab-ci.yml", "variables: {HELM_NAMESPACE: live}\na:\n  script: helm upgrade web chart", "live"],
+])("Helm's namespace follows the environment in %s: %j", async (name, text, namespace) =>
+  expect((await resolve(text, name)).namespace?.text).toBe(namespace),
+);
+
 test("the lines of a GitLab job share one shell", async () => {
   const job = "deploy:\n  script:\n    - cd k8s\n    - kubectl apply -f .\n";
   expect(await resolve(job, ".gitlab-ci.yml")).toMatchObject({ inputs: [{ kind: "folder", path: "k8s" }] });
