@@ -36,18 +36,12 @@
 import path from "node:path";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import {
-  formatKindNamespaceName,
-  isWithin,
-  projectConfigName,
-  toMountPath,
-  toWorkingTreePath,
-} from "../../io/files/public.ts";
+import { formatKindNamespaceName, toMountPath, toWorkingTreePath } from "../../io/files/public.ts";
 import { createDeclaredUnit, listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { type ApplyUnit, getSettingsObjectKeys, getToolProfile } from "../../repository/deployers/public.ts";
 import { type BuiltUnit, buildUnit, getOrAddSelection, traverseUnits, type UnitTree } from "../selection/unitTree.ts";
 import { type BuildRecords, createBuildRecords } from "./buildRecords.ts";
-import { createFileClosure, createTextLoader, hasChangedInput, listUnitPaths, type Sides } from "./changedInputs.ts";
+import { createFileClosure, createTextLoader, hasChangedInput, type Sides } from "./changedInputs.ts";
 import {
   getStableValue,
   haveOtherComments,
@@ -63,6 +57,7 @@ import { dropFilesListedOnOtherSide } from "./listedFiles.ts";
 import { findFormerRelease, matchMovedUnits } from "./movedUnits.ts";
 import { findRenamedSelfApplier, indexNamesakes } from "./namesakes.ts";
 import { findReach, haveSameDeclaration, isReferenceable, listDifferingObjects } from "./reach.ts";
+import { createReconfigurationTest } from "./reconfiguredUnits.ts";
 import { createUnitUses, type UnitUses } from "./unitUse.ts";
 import { type BaseGap, createUnreadableInputFinder } from "./unreadableInputs.ts";
 import { findChangedInput, findUnresolvedInputs, type UnresolvedInputs } from "./unresolvedInputs.ts";
@@ -88,7 +83,7 @@ export interface UnitChanges {
   findParent(unit: ApplyUnit): ApplyUnit | undefined;
   /** Whether a unit of the head is a manually applied unit of the base that has moved to another folder. */
   isMoved(unit: ApplyUnit): boolean;
-  /** Whether the unit's deployer object or its `.field-ownership.yaml` differs from the base. */
+  /** Whether the unit's deployer object or its settings in `.field-ownership.yaml` differ from the base. */
   findChangedSetting(unit: ApplyUnit): "declaration" | "configuration" | undefined;
   /**
    * Returns the name of a ConfigMap or Secret that the unit refers to and the change edits, if the unit's builds could
@@ -143,13 +138,7 @@ export async function findAffectedUnits(sides: Sides): Promise<UnitChanges> {
   const changedInputs = documentation.size === 0 ? changed : createFileClosure(sides, loadTexts);
   await changedInputs.add(revision.changedFiles.filter((file) => !documentation.has(file)));
 
-  const configFolders = revision.changedFiles.flatMap((file) =>
-    path.basename(file) === projectConfigName ? path.dirname(file) : [],
-  );
-  const isReconfigured = (unit: ApplyUnit): boolean =>
-    configFolders.some((folder) =>
-      [unit.declaredAt.file, ...listUnitPaths(unit, revision.root)].some((file) => isWithin(file, folder)),
-    );
+  const isReconfigured = createReconfigurationTest(sides);
   const pairsById = new Map<string, UnitPair>();
   const parentIdsById = new Map<string, string>();
   const droppedIds = new Set<string>();

@@ -106,3 +106,12 @@ test.each(["--kube-context=prod", "--post-renderer=./run", "--set-file=a=/etc/pa
     expect([rules, problems.map(({ severity }) => severity)]).toEqual([[], ["error"]]);
   },
 );
+
+test("a new entry has only the files that it names checked", async () => {
+  const invalid = `${manifest}dta: {}\n`;
+  const files = { "mine/web.yaml": invalid, "other/widget.yaml": invalid.replace("web", "widget") };
+  const edited = await edit(files, "prod.yaml");
+  edited.write(".field-ownership.yaml", "paths:\n- {path: mine/*, namespace: shop}\n");
+  await edited.notify(".field-ownership.yaml");
+  expect(String(await edited.viewWith("web"))).not.toContain("widget");
+});
