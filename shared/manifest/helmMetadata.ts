@@ -1,6 +1,6 @@
 /** The label and annotations by which Helm records the release of an object. */
 
-import { listAt, stringAt, type Value } from "../fieldpath/value.ts";
+import { stringAt, type Value } from "../fieldpath/value.ts";
 
 export const managedByLabel = "app.kubernetes.io/managed-by";
 export const chartLabelKey = "helm.sh/chart";
@@ -49,8 +49,6 @@ export interface ReleaseRevision {
   readonly status: string;
   /** An RFC 3339 timestamp. Helm stores a revision before it writes any object. */
   readonly startedAt?: string | undefined;
-  /** When its Secret was last written, by the server's clock. Helm does that after it has written the last object. */
-  readonly lastWrittenAt?: string | undefined;
 }
 
 /** Reads the revisions, oldest first, from the labels of a release's Secrets. */
@@ -61,10 +59,6 @@ export function toReleaseRevisions(secrets: readonly Value[]): readonly ReleaseR
       number: Number.parseInt(getLabel(secret, "version"), 10) || 0,
       status: getLabel(secret, "status"),
       startedAt: stringAt(secret, "metadata", "creationTimestamp"),
-      lastWrittenAt: listAt(secret, "metadata", "managedFields")
-        .flatMap((entry) => stringAt(entry, "time") ?? [])
-        .sort()
-        .at(-1),
     }))
     .sort((a, b) => a.number - b.number);
 }

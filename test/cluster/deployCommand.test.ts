@@ -45,17 +45,17 @@ test.each([
   await expect(release.shell(command)).rejects.toThrow(/still in use|no deployed releases/);
 });
 
-test("on a terminal, the release is read after a yes", async () => {
+test("on a terminal, the stored values are used without a question", async () => {
   const release = await installPackedRelease(cluster, "helm4", { ...chart, installedWith: "--set level=debug" });
-  const check = (answer: string) =>
-    cli(`check --kubeconfig ${release.kubeconfig} -- ${upgrade}`, {
+  const check = (flags: string) =>
+    cli(`check ${flags}--kubeconfig ${release.kubeconfig} -- ${upgrade}`, {
       cwd: release.root,
       client: createCluster(),
       variables: release.variables,
-      ask: async () => answer,
+      ask: (question) => expect.unreachable(question),
     });
-  expect(await check("y")).toMatchObject({ ...clean, stderr: expect.stringContaining("reading the Secret") });
-  expect((await check("n")).stderr).toMatch(/^(?!.*reading the Secret).*--read-release/s);
+  expect(await check("")).toMatchObject({ ...clean, stderr: expect.stringContaining("with the stored values") });
+  expect((await check("--read-release=false ")).stderr).toContain("Add --read-release");
 });
 
 test("a first install asks nothing", async () => {

@@ -22,7 +22,7 @@ import { isAddress } from "../inputs/pathArguments.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
-import { isAdoptedPlan, isCausedByAdoption, printAdoptionSteps } from "../reports/adoptedReleases.ts";
+import { isCausedByAdoption, printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import type { ChoiceArgument, DisputedField } from "../resolve/choices.ts";
 import { findChosenIntent, identifyField, namesField, namesManager, parseChoice } from "../resolve/choices.ts";
 import { buildResultJson, combineResult, printCombinedResult } from "../resolve/combinedResult.ts";
@@ -30,7 +30,6 @@ import { describeUnacceptedObjects } from "../resolve/dryRuns.ts";
 import { composeFinalCommand } from "../resolve/finalCommand.ts";
 import { askForChoices } from "../resolve/questions.ts";
 import { resolveInputFlags } from "../resolve/recipeSteps.ts";
-import { listDecisiveReleaseNames } from "../resolve/unreadReleases.ts";
 import {
   changedMessage,
   composeWriteQuestion,
@@ -129,11 +128,10 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
   } = await planWithConsent(typedOptions, environment, {
     ask,
     createPlanRequest() {
-      // A rendering that lacked a download or a release must not be used again.
+      // A rendering that lacked a download must not be used again.
       renderCaches = createRenderCaches();
       return { ...toRequest("all"), onNote: (line) => notes.push(line) };
     },
-    listReleases: (plans) => listDecisiveReleaseNames(plans.filter((plan) => !isAdoptedPlan(plan))),
   });
   if (hasQuit) return quit();
   // Later planning runs discard stderr, because the first run has already printed the same notes about the inputs.

@@ -37,7 +37,12 @@ export const saveCommand: CliCommand<SaveOptions> = {
   read(parsedFlags) {
     if (parsedFlags.getBoolean("read-release"))
       throw new UsageError("a release's manifest holds Secret values and is not saved: use --released FILE");
-    return { ...defaultCheckOptions, ...sharedFlags.read(parsedFlags), file: parsedFlags.getString("to") };
+    return {
+      ...defaultCheckOptions,
+      ...sharedFlags.read(parsedFlags),
+      readRelease: false,
+      file: parsedFlags.getString("to"),
+    };
   },
   run: runSave,
 };

@@ -49,10 +49,8 @@ export interface CheckOptions extends ClusterFlags {
   readonly applyWith: (typeof applyMethods)[number] | undefined;
   /** The path of a file with the manifest of the last Helm release. */
   readonly released: string | undefined;
-  /** Reads the last release's manifest from Helm's release Secrets. */
-  readonly readRelease: boolean;
-  /** Set by `--read-release=false`, which also declines the question. */
-  readonly isReadReleaseOff?: true;
+  /** The value of `--read-release`; undefined without that flag. */
+  readonly readRelease: boolean | undefined;
   readonly upgradeFlags?: UpgradeFlags;
   readonly forceConflicts: boolean;
   /** Set by `--force-conflicts=false`, which overrides a default in the kuberc. */
@@ -94,7 +92,7 @@ export const defaultCheckOptions: Omit<CheckOptions, keyof ClusterFlags | "input
   fieldManager: undefined,
   applyWith: undefined,
   released: undefined,
-  readRelease: false,
+  readRelease: undefined,
   forceConflicts: false,
   verify: false,
   strict: false,

@@ -177,7 +177,7 @@ export const managerFlags: FlagGroup<Pick<CheckOptions, "fieldManager" | "forceC
 
 /** The flags for the apply method (server-side, client-side or Helm 3) and for Helm upgrades. */
 export const applyMethodFlags: FlagGroup<
-  Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "isReadReleaseOff" | "upgradeFlags">
+  Pick<CheckOptions, "applyWith" | "released" | "readRelease" | "upgradeFlags">
 > = {
   flags: [
     { name: "server-side", section: "apply", description: "the apply uses --server-side" },
@@ -190,14 +190,15 @@ export const applyMethodFlags: FlagGroup<
     },
     ...putInSection("helm", [
       { name: "released", value: "FILE", description: "the manifest of the last Helm release (helm get manifest)" },
-      { name: "read-release", description: "read that manifest, and reused values, from Helm's release Secret" },
+      { name: "read-release", description: "give the chart its stored values in CI too; =false reads no release" },
       { name: "take-ownership", description: "the Helm upgrade uses --take-ownership" },
       { name: "create-namespace", description: "the Helm upgrade uses --create-namespace" },
     ]),
   ],
   read(parsedFlags) {
     const releaseManifestFile = parsedFlags.getString("released");
-    const readRelease = parsedFlags.getBoolean("read-release");
+    const readRelease =
+      parsedFlags.getString("read-release") === undefined ? undefined : parsedFlags.getBoolean("read-release");
     if (readRelease && parsedFlags.getString("live") !== undefined)
       throw new UsageError(
         "--read-release asks the cluster, --live compares with saved objects: give --released FILE with it",
@@ -225,7 +226,6 @@ export const applyMethodFlags: FlagGroup<
       applyWith: explicitMethod ?? impliedMethod,
       released: releaseManifestFile,
       readRelease,
-      ...(parsedFlags.getString("read-release") === "false" && { isReadReleaseOff: true }),
       ...(Object.keys(upgradeFlags).length > 0 && { upgradeFlags }),
     };
   },

@@ -1,8 +1,5 @@
-/** On a terminal, asks before a download or the read of a Helm release, in place of naming a missing flag. */
+/** On a terminal, asks before a download, in place of naming a missing flag. */
 
-import { needsRelease } from "../../../shared/ownership/model/nextStep.ts";
-import { formatList, pluralize } from "../../../shared/util/text.ts";
-import type { Plan } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { printLine, sanitizeLine } from "../terminal/printable.ts";
@@ -15,8 +12,6 @@ export interface ConsentRequest {
   readonly ask: CliEnvironment["ask"];
   /** Called for each attempt, since an answer starts the plan again. */
   createPlanRequest(): PlanRequest;
-  /** Names the releases that are worth a question. By default, those without which something was not checked. */
-  readonly listReleases?: (plans: readonly Plan[]) => readonly string[];
 }
 
 export interface ConsentedRun<Options> {
@@ -43,7 +38,7 @@ export async function planWithConsent<Options extends CheckOptions>(
   environment: CliEnvironment,
   consent: ConsentRequest,
 ): Promise<ConsentedRun<Options>> {
-  const { ask, listReleases = listNeededReleases } = consent;
+  const { ask } = consent;
   const request = consent.createPlanRequest();
   if (ask === undefined) return { run: await planInputs(options, environment, request), options, hasQuit: false };
   const neededHosts = new Set<string>();
@@ -54,8 +49,7 @@ export async function planWithConsent<Options extends CheckOptions>(
     { ...environment, onHostNeeded: (host) => neededHosts.add(host) },
     { ...request, onError: (line) => errors.push(line), onNote: (line) => notes.push(line) },
   );
-  const question =
-    findFetchQuestion(options, [...neededHosts]) ?? findReleaseQuestion(options, listReleases(run?.plans ?? []));
+  const question = findFetchQuestion(options, [...neededHosts]);
   const answer = question === undefined ? false : await askForConfirmation(sanitizeLine(question.text), ask);
   if (answer) return planWithConsent({ ...options, ...question?.change }, environment, consent);
   const print = (line: string): void => printLine(environment.stderr, line);
@@ -80,25 +74,4 @@ function findFetchQuestion({ fetch, isFetchDecided }: CheckOptions, hosts: reado
     text: `Download from ${newHosts.join(", ")}, as --fetch does?`,
     change: { fetch: { allowedHosts: [...allowedHosts, ...newHosts], mirrors } },
   };
-}
-
-/** Reading a release means reading a Secret. Saved objects have no cluster to ask, and `--released` has given it. */
-function findReleaseQuestion(options: CheckOptions, names: readonly string[]): Question | undefined {
-  const { readRelease, isReadReleaseOff, live, base, released } = options;
-  if (names.length === 0 || readRelease || isReadReleaseOff || (live ?? base ?? released) !== undefined)
-    return undefined;
-  const releases = `${pluralize(names.length, "release", "releases")} ${formatList(names)}`;
-  return {
-    text: `The result depends on what Helm last applied. Read the Secret of ${releases}, as --read-release does?`,
-    change: { readRelease: true },
-  };
-}
-
-function listNeededReleases(plans: readonly Plan[]): readonly string[] {
-  const names = plans.flatMap(({ objects, gaps, unit }) =>
-    [...gaps, ...objects.flatMap(({ notChecked }) => notChecked ?? [])].some(({ nextStep }) => needsRelease(nextStep))
-      ? (objects.find(({ readableRelease }) => readableRelease)?.readableRelease?.name ?? unit.name)
-      : [],
-  );
-  return [...new Set(names)];
 }

@@ -26,6 +26,7 @@ import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster 
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import { createKubercGapAdder } from "./kubercGaps.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
+import { decideReleaseAccess } from "./releaseAccess.ts";
 import { describeSkippedDocuments, describeSyntaxErrors, parseLiveFiles } from "./savedContents.ts";
 import {
   describeSkippedFolders,
@@ -89,9 +90,9 @@ async function planAgainstLiveSource(
   if (base !== undefined)
     return planWithSavedLiveFiles(
       { inputs: [], problems: [] },
-      { ...options, allowsProjectConfigContext: true, readRelease: false },
+      { ...options, allowsProjectConfigContext: true },
       { ...environment, cluster: async () => createUnknownCluster(base) },
-      { ...request, readReleases: { onRead: () => undefined, onProblem: () => undefined } },
+      request,
     );
   const savedLiveFiles = await readSavedInputs(options, environment);
   const savedClusterFile = savedLiveFiles.inputs.find(({ text }) => isSavedCluster(text));
@@ -214,7 +215,8 @@ async function planWithSavedLiveFiles(
       printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
     const planOptions = {
       ...request,
-      ...toClusterRequestOptions(options, printNote),
+      ...toDryRunOptions(options, printNote),
+      readReleases: decideReleaseAccess(options, environment, unit, (problem) => printNote(`warning: ${problem}`)),
       heldFields: request.isForReport === true && options.isVerbose === true,
       onProgress: progress.show,
       ...(request.resolutions && { resolutions: { ...request.resolutions, onChartSearch: progress.showChartSearch } }),
@@ -353,27 +355,12 @@ function hasProblems(plan: Plan): boolean {
   return countActions([plan]).notChecked > 0 || listFindings([plan]).some(isProblem);
 }
 
-/**
- * Builds the plan options for `--verify` and `--read-release`, which print a note before each request that they send.
- */
-function toClusterRequestOptions(
-  { verify, readRelease }: CheckOptions,
-  printNote: (line: string) => void,
-): PlanOptions {
+/** Builds the plan options for `--verify`, which prints a note before each request that it sends. */
+function toDryRunOptions({ verify }: CheckOptions, printNote: (line: string) => void): PlanOptions {
+  if (!verify) return {};
   return {
-    ...(verify && {
-      onDryRun: ({ object, context, server, as }) =>
-        printNote(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
-    }),
-    ...(readRelease && {
-      readReleases: {
-        onRead: (release, parts) =>
-          printNote(
-            `reading the Secret of Helm's ${release}: only its ${parts} ${parts === "manifest" ? "is" : "are"} used`,
-          ),
-        onProblem: (problem) => printNote(`warning: ${problem}`),
-      },
-    }),
+    onDryRun: ({ object, context, server, as }) =>
+      printNote(`dry run: sending ${object} to context ${context} (${server}), as ${as}`),
   };
 }
 

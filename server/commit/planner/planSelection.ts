@@ -85,10 +85,7 @@ export async function planSelectedUnit(
     .finally(stopPrefetch);
 }
 
-/**
- * Finding a release's deletions takes one LIST per kind, so the requests are sent while Helm runs. Returns a function
- * that stops them.
- */
+/** Sends the requests that need no rendering while Helm runs. Returns a function that stops them. */
 function startHelmReleasePrefetch(
   planner: Planner,
   { unit, isWhole }: UnitSelection,
@@ -96,13 +93,14 @@ function startHelmReleasePrefetch(
 ): () => void {
   const controller = new AbortController();
   // Ignore errors: the later search for the release's objects repeats a failed request, and reports it.
-  if (
-    isWhole &&
-    getToolProfile(unit).charts.isStandaloneRelease &&
-    unit.source.kind === "chart" &&
-    readReleases === undefined
-  )
-    planner.prefetchRelease(unit, unit.source.release.name, controller.signal).catch(() => undefined);
+  if (isWhole && getToolProfile(unit).charts.isStandaloneRelease && unit.source.kind === "chart")
+    planner
+      .prefetchRelease(
+        unit,
+        { name: unit.source.release.name, searchesObjects: readReleases === undefined },
+        controller.signal,
+      )
+      .catch(() => undefined);
   return () => controller.abort();
 }
 
@@ -174,6 +172,7 @@ async function renderAndPlan(
           [...uris, session.openRenderedUnit(unitToPlan, needsRenderedCheck)],
           planOptions,
           releaseReads,
+          unitToPlan.release,
         );
       if (needsFieldTracing || isFullyTraced(renderedUnit)) return planRenderedUnit(renderedUnit, options);
       // Dry runs and trials of resolutions are costly, so they are left out of this first plan, which may be discarded.
@@ -368,11 +367,10 @@ async function planAfterClusterReads(
   uris: readonly string[],
   options: PlanOptions,
   releaseReads: HelmReleaseReader,
+  release?: RenderedUnit["release"],
 ): Promise<PredictedUnit> {
-  const resumeSearches = options.readReleases && session.pauseReleaseSearches();
+  await releaseReads.loadLastReleases(session, uris, release);
   await session.waitForAllLiveReads(uris);
-  await releaseReads.loadLastReleaseManifests(session, uris);
-  resumeSearches?.();
   // The field managers found in the first round may require further reads.
   await session.waitForAllLiveReads(uris);
   return session.planUnit(unit, uris, options);

@@ -1,64 +1,84 @@
 /**
- * Implements `--read-release` for one unit. Each Helm release Secret is reported to the user and read only once, for
- * both its values and its manifest. A Secret among the saved live objects is used without that flag.
+ * Reads the last Helm release of one unit, once for both its values and its manifest. A release Secret among the saved
+ * live objects is always used, and the cluster is asked as `PlanOptions.readReleases` allows.
  */
 
+import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import { type ApplyUnit, getToolProfile } from "../../repository/deployers/public.ts";
-import type { RenderContext } from "../../repository/render/public.ts";
-import { describeRelease, type LastReleaseReader, type ReleaseReadResult } from "../../unit/liveState/public.ts";
+import type { Release, RenderContext } from "../../repository/render/public.ts";
+import type { LastReleaseReader, ReleaseReadResult } from "../../unit/liveState/public.ts";
 import { listSentObjects } from "../../unit/plan/public.ts";
 import type { PlanningSession, PlanOptions } from "../../unit/types/public.ts";
 
 export interface HelmReleaseReader {
   /** Render options that let Helm reuse the values stored in the last release. */
   readonly renderContext: Pick<RenderContext, "readLastRelease">;
-  /** Gives the session the last manifest of each release that the objects of these files belong to. */
-  loadLastReleaseManifests(session: PlanningSession, uris: readonly string[]): Promise<void>;
+  /** Gives the session the last manifest of the rendered release, or of those that the files' objects belong to. */
+  loadLastReleases(session: PlanningSession, uris: readonly string[], renderedRelease?: Release): Promise<void>;
 }
 
 export function createHelmReleaseReader(
   reader: LastReleaseReader,
   unit: ApplyUnit,
-  { readReleases: readCallbacks }: PlanOptions,
+  { readReleases }: PlanOptions,
 ): HelmReleaseReader {
-  const handledReleaseNames = new Set<string>();
-  let valuesReadPromise: Promise<ReleaseReadResult | undefined> | undefined;
+  const { storesRelease, reusesStoredValues } = getToolProfile(unit).charts;
+  let pendingRead: Promise<ReleaseReadResult | undefined> | undefined;
+  let isLoaded = false;
+
+  const readOnce = (release: HelmRelease): Promise<ReleaseReadResult | undefined> =>
+    (pendingRead ??= reader.readLastRelease(unit, release, readReleases !== undefined));
 
   const readLastRelease: NonNullable<RenderContext["readLastRelease"]> = async (release) => {
-    valuesReadPromise ??= reader.readLastRelease(
-      unit,
-      release,
-      readCallbacks && ((name) => readCallbacks.onRead(name, "manifest and values")),
-    );
-    const answer = (await valuesReadPromise)?.answer;
-    // Ignore a read error here: `loadLastReleaseManifests` reports it, and only if the release has objects.
-    return answer === undefined || "problem" in answer ? undefined : answer;
+    const result = await readOnce(release);
+    if (result === undefined) return undefined;
+    return { answer: result.answer, mayRenderValues: result.isSaved || readReleases?.rendersValues === true };
   };
 
-  return {
-    renderContext: getToolProfile(unit).charts.reusesStoredValues ? { readLastRelease } : {},
-    async loadLastReleaseManifests(session, uris) {
-      const valuesReadResult = await valuesReadPromise;
-      if (readCallbacks === undefined && valuesReadResult === undefined) return;
-      for (const uri of uris) {
-        for (const { readableRelease: release, live } of listSentObjects([await session.planUnit(unit, [uri], {})])) {
-          if (release === undefined || release.isKnown || live.state !== "live") continue;
-          if (valuesReadResult !== undefined && valuesReadResult.name === undefined) {
-            await session.readRelease(uri, release, valuesReadResult.answer);
-            for (const { release: neighbour, answer } of valuesReadResult.neighbours ?? [])
-              await session.readRelease(uri, { ...release, ...neighbour }, answer);
-            break;
-          }
-          if (readCallbacks === undefined || live.source.from !== "cluster") continue;
-          const name = describeRelease(release.name, live.source.context, release.storageNamespace);
-          if (handledReleaseNames.has(name)) continue;
-          handledReleaseNames.add(name);
-          const knownAnswer = valuesReadResult?.name === name ? valuesReadResult.answer : undefined;
-          if (knownAnswer === undefined) readCallbacks.onRead(name, "manifest");
-          const problem = await session.readRelease(uri, release, knownAnswer);
-          if (problem !== undefined) readCallbacks.onProblem(problem);
-        }
+  async function load(session: PlanningSession, ...request: Parameters<PlanningSession["readRelease"]>): Promise<void> {
+    const problem = await session.readRelease(...request);
+    if (problem !== undefined) readReleases?.onProblem?.(problem);
+  }
+
+  /** The helm command keeps a release in its own namespace, so no live object has to be analyzed to find it. */
+  async function loadReleaseOfCommand(session: PlanningSession, uri: string, release: HelmRelease): Promise<void> {
+    const result = await readOnce(release);
+    if (result?.answer === undefined) return;
+    const records = [{ release, answer: result.answer }, ...(result.neighbours ?? [])];
+    for (const record of records) {
+      const { name, namespace } = record.release;
+      await load(session, uri, { name, namespace, storageNamespace: namespace, isKnown: false }, record.answer);
+    }
+  }
+
+  async function loadReleasesOfObjects(session: PlanningSession, uris: readonly string[]): Promise<void> {
+    const resumeSearches = session.pauseReleaseSearches();
+    await session.waitForAllLiveReads(uris);
+    const readIds = new Set<string>();
+    for (const uri of uris) {
+      const plan = await session.planUnit(unit, [uri], { objectFindings: false });
+      for (const { readableRelease: release, live } of listSentObjects([plan])) {
+        if (release?.isKnown !== false || live.state !== "live" || live.source.from !== "cluster") continue;
+        const id = [live.source.context, release.storageNamespace, release.name].join("\n");
+        if (readIds.has(id)) continue;
+        readIds.add(id);
+        await load(session, uri, release);
       }
+    }
+    resumeSearches();
+  }
+
+  return {
+    renderContext: reusesStoredValues ? { readLastRelease } : {},
+    async loadLastReleases(session, uris, renderedRelease) {
+      if (isLoaded) return;
+      isLoaded = true;
+      const release = storesRelease ? renderedRelease : undefined;
+      const renderingUri = uris.at(-1);
+      if (release !== undefined && release.deployer === undefined && renderingUri !== undefined)
+        await loadReleaseOfCommand(session, renderingUri, release);
+      else if (readReleases?.scope === "all" || (readReleases !== undefined && release !== undefined))
+        await loadReleasesOfObjects(session, uris);
     },
   };
 }

@@ -35,6 +35,7 @@ import {
   storesRelease,
   type TrackingMetadata,
 } from "../../repository/deployers/public.ts";
+import type { LastReleaseRead } from "../../repository/render/public.ts";
 import { listRenderProblems } from "../../unit/builds/public.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
@@ -62,7 +63,10 @@ export async function applyUnit(
   let rendered: RenderedUnit | undefined;
   // Give Helm an empty last release. With unknown stored values, a failed render would count as uncertain, since those
   // values might prevent the failure.
-  const readLastRelease = async (): Promise<StoredRelease> => ({ manifest: "", values: noValues });
+  const readLastRelease = async (): Promise<LastReleaseRead> => ({
+    answer: { manifest: "", values: noValues },
+    mayRenderValues: true,
+  });
   const planner = withSimulatedCluster(base, selection, emptyClusterView);
   const { plan, childUnits } = await planSelectedUnit(
     {

@@ -71,8 +71,7 @@ export function withSimulatedCluster(planner: Planner, selection: UnitSelection,
     render: async (unit, context) =>
       markEditedHooks(addBaseGaps(withUsualNamespace(await planner.render(unit, context)), view.own), view.own),
     prefetchRelease: async () => undefined,
-    readLastRelease: async (_unit, { name }) =>
-      view.own?.release && { name: undefined, answer: findRelease(view, name) },
+    readLastRelease: async (_unit, { name }) => view.own?.release && { isSaved: true, answer: findRelease(view, name) },
     openSession: (rendered, options) =>
       planner.openSession(
         rendered,

@@ -166,7 +166,13 @@ export interface DeployersHelm {
 export type { ReleaseRevision };
 
 /** The last deployed release, including Secret values, or an error with advice. */
-export type StoredReleaseResult = StoredRelease | { readonly problem: string };
+export type StoredReleaseResult = StoredRelease | ReleaseProblem;
+
+export interface ReleaseProblem {
+  readonly problem: string;
+  /** `unreadable`: the request failed, or the Secret is damaged or too large. Absent if no request was sent. */
+  readonly cause?: "denied" | "absent" | "unreadable";
+}
 
 export type { StoredRelease };
 

@@ -107,7 +107,8 @@ export function createUnitRenderer(
     if (release !== undefined)
       for (const { sources } of rendering.objects) for (const { file } of sources.values()) outsideFiles.delete(file);
     const reusesValues =
-      getToolProfile(unit).charts.reusesStoredValues && ["read", "unread"].includes(rendering.storedValues ?? "");
+      getToolProfile(unit).charts.reusesStoredValues &&
+      ["read", "unknown", "unread"].includes(rendering.storedValues ?? "");
     const editContext: UnitRenderContext = reusesValues ? { ...context, keepsStoredValues: true } : context;
     return {
       unit:

@@ -118,7 +118,7 @@ export function isSameDeployerConfig(a: DeployerConfig, b: DeployerConfig): bool
     (["controller", "controllerType", "lastRelease", "settings", "parameters", "project", "workload"] as const).every(
       (key) => a[key] === b[key],
     ) &&
-    (["release", "releaseMethod", "upgradeFlags", "helmMajor", "decision"] as const).every((key) =>
+    (["release", "releaseMethod", "releaseManager", "upgradeFlags", "helmMajor", "decision"] as const).every((key) =>
       isSameJson(a[key], b[key]),
     ) &&
     isSameJson(findAppliedRevisions(a), findAppliedRevisions(b)) &&

@@ -334,8 +334,10 @@ export interface DeployerConfig {
   /** The Helm release, if the unit is a chart. */
   readonly release?: TrackingOwner | undefined;
   readonly lastRelease?: LastHelmRelease | undefined;
-  /** How the release was last applied: as it records, or else as all its live objects and its revisions show. */
+  /** How the release was last applied: as it records, or else as all its live objects show. */
   readonly releaseMethod?: ReleaseMethod | undefined;
+  /** The field manager under which Helm, or a program that embeds it, wrote the release's objects. */
+  readonly releaseManager?: string | undefined;
   readonly upgradeFlags?: UpgradeFlags | undefined;
   /** The major version of the Helm that rendered the chart. */
   readonly helmMajor?: number | undefined;

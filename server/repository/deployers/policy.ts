@@ -11,13 +11,7 @@ import type { Applier, DecidedApplier } from "../../../shared/ownership/model/sn
 import { evidencedStandings, isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
 import { isAdoptedByHand, type MajorityApplier } from "../../../shared/ownership/owners/appliers/folderVotes.ts";
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
-import {
-  type ApplyRequest,
-  type Deployer,
-  type DeployerConfig,
-  describeController,
-  isSameTrackingOwner,
-} from "./deployer.ts";
+import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
 import { predictRemovalOfHook, type RunningHook } from "./helm/hooks.ts";
 import { predictMoveOfRelease } from "./helm/uninstall.ts";
@@ -33,25 +27,20 @@ export function findUnitApplier(
   recordedApplier: Applier,
   getMajorityApplier: () => MajorityApplier | undefined,
 ): Applier | undefined {
-  const { controller, release, lastRelease, live } = request;
+  const { controller, release, lastRelease } = request;
   const deployer = findDeployer(request) ?? (lastRelease && helmCliDeployer);
   if (deployer === undefined) return undefined;
-  // If another Helm release owns the object, its managedFields say nothing about this release's apply method.
-  const trackingRelease =
-    deployer === helmCliDeployer && live !== undefined ? deployer.findTrackingOwner(live.object, request) : undefined;
-  const isOtherRelease =
-    trackingRelease !== undefined && !isSameTrackingOwner(trackingRelease, release ?? trackingRelease);
-  if (
-    recordedApplier.decided &&
-    deployer.matchesApplier(recordedApplier) &&
-    !isAdoptedByHand(recordedApplier) &&
-    !isOtherRelease
-  )
+  // One program applies all objects of a release, whatever a single object's managedFields suggest.
+  const releaseManager =
+    deployer === helmCliDeployer && release !== undefined ? (request.releaseManager ?? deployer.manager) : undefined;
+  const matchesDeployer = (applier: MajorityApplier | DecidedApplier): boolean =>
+    deployer.matchesApplier(applier) && applier.manager === (releaseManager ?? applier.manager);
+  if (recordedApplier.decided && matchesDeployer(recordedApplier) && !isAdoptedByHand(recordedApplier))
     return recordedApplier;
   const vote = getMajorityApplier();
-  const neighbourApplier = vote !== undefined && deployer.matchesApplier(vote) ? vote : undefined;
-  const manager = neighbourApplier?.manager ?? deployer.manager;
+  const neighbourApplier = vote !== undefined && matchesDeployer(vote) ? vote : undefined;
   const { method } = deployer.chooseApply(request, neighbourApplier?.with);
+  const manager = neighbourApplier?.manager ?? (method === "helm3" ? releaseManager : undefined) ?? deployer.manager;
   const evidence =
     controller === undefined
       ? `because it is rendered for the release ${release?.name ?? "that was given"}`
@@ -77,7 +66,7 @@ export function adjustApplierForDeployer(
 ): Applier {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return applier;
-  const deployerRequest = restrictRequestToDeployer(deployer, applier, request);
+  const deployerRequest = restrictRequestToDeployer(deployer, request);
   const choice = deployer.chooseApply(deployerRequest, applier.with);
   if (choice.skipReason !== undefined)
     return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
@@ -85,7 +74,8 @@ export function adjustApplierForDeployer(
   const isForced = method === "server-side" && choice.isForced === true;
   const isClientSideRequested =
     method === "helm3" && (isMethodConfigured || request.upgradeFlags?.serverSide === false);
-  const isMethodInDoubt = deployerRequest.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
+  const isMethodInDoubt =
+    deployer === helmCliDeployer && request.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
   const judgedApplier: DecidedApplier = isMethodInDoubt
     ? { ...applier, standings: { ...applier.standings, method: { guess: "mixed-writes" } } }
     : applier;
@@ -100,7 +90,7 @@ export function adjustApplierForDeployer(
 export function resolveApplyPolicy(applier: Applier, request: ApplyRequest): ApplyPolicy | undefined {
   const deployer = findDeployerOfApplier(applier);
   if (deployer === undefined || !applier.decided) return undefined;
-  return deployer.policy(restrictRequestToDeployer(deployer, applier, request), applier.with);
+  return deployer.policy(restrictRequestToDeployer(deployer, request), applier.with);
 }
 
 /**
@@ -142,15 +132,7 @@ export function resolvePrunedObjects(
 }
 
 /** Removes the unit's deployer configuration from the request if the user named a different tool as the applier. */
-function restrictRequestToDeployer(
-  deployer: Deployer,
-  { manager }: DecidedApplier,
-  request: ApplyRequest,
-): ApplyRequest {
-  const { manifest, live, release, lastRelease } = request;
-  // The entries of the helm command say nothing about a program that embeds Helm under another name.
-  const releaseMethod = manager === helmCliDeployer.manager ? request.releaseMethod : undefined;
-  return findDeployer(request) === deployer
-    ? { ...request, releaseMethod }
-    : { manifest, live, release, lastRelease, releaseMethod };
+function restrictRequestToDeployer(deployer: Deployer, request: ApplyRequest): ApplyRequest {
+  const { manifest, live, release, lastRelease, releaseMethod } = request;
+  return findDeployer(request) === deployer ? request : { manifest, live, release, lastRelease, releaseMethod };
 }

@@ -51,7 +51,7 @@ export {
   toObjectSelector,
 } from "./fieldHandover.ts";
 export { parsePathGlob, parseSlashMatchingGlob } from "./globs.ts";
-export { findLastHelmApplyMethod, helmCliDeployer } from "./helm/command.ts";
+export { helmCliDeployer } from "./helm/command.ts";
 export { listRefusableFlags, listSetFlags, type SkipOptions, toSkipOptions } from "./helm/commandOptions.ts";
 export { readConfiguredOptions } from "./helm/configuredFlags.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";

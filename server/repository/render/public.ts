@@ -17,6 +17,7 @@ export { plansHooks } from "./helm/hooks.ts";
 export { type LookupRequest, unservedApiAnswer } from "./helm/lookups.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
+export { adviseOnStoredValues } from "./helm/storedValues.ts";
 export { type FlagAssignment, findFlagAssignment, listFlagAssignments, splitDottedKeys } from "./helm/valueFlags.ts";
 export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";
 export { createSharedKustomizeOutputs } from "./kustomize/sharedOutputs.ts";
@@ -50,5 +51,6 @@ export {
   type ValuesProbe,
 } from "./model.ts";
 export { addRenderOmissions, describeUnexpectedError, withoutCertainty } from "./refusals.ts";
+export type { LastReleaseRead } from "./renderer.ts";
 export { flagValuesName, type RenderContext } from "./renderer.ts";
 export { applyEditToRendering, mapRangeThroughEdit } from "./typing.ts";

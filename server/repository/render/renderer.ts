@@ -1,7 +1,7 @@
 /** The interface that kustomize and Helm rendering share. */
 
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import type { HelmCapabilities, StoredRelease } from "../../io/cluster/ports.ts";
+import type { HelmCapabilities, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import type { GitSource } from "../../io/files/public.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import type { SharedHelmRuns } from "./helm/sharedRuns.ts";
@@ -49,8 +49,15 @@ export interface RenderContext {
    */
   readonly capabilities?: () => Promise<HelmCapabilities>;
   /**
-   * Reads the last Helm release with its values, if the user allows that. Called only for an upgrade that reuses those
-   * values.
+   * Reads the last Helm release with its values. Called only for an upgrade that reuses or drops them. Resolves to
+   * undefined if the release is not saved and there is no cluster to ask.
    */
-  readonly readLastRelease?: (release: HelmRelease) => Promise<StoredRelease | undefined>;
+  readonly readLastRelease?: (release: HelmRelease) => Promise<LastReleaseRead | undefined>;
+}
+
+export interface LastReleaseRead {
+  /** Undefined if reading the release was not allowed. */
+  readonly answer: StoredReleaseResult | undefined;
+  /** Whether the chart may get the stored values. Their keys may be named in any case. */
+  readonly mayRenderValues: boolean;
 }

@@ -1,16 +1,4 @@
-/**
- * Infers which field manager applies each object of the open files. An object's own managedFields decide first. Objects
- * that they leave undecided fall back on a vote among the decided objects of the same folder, and then on the nearest
- * files of the repository. Only an object's own evidence votes, so there is no circular dependency.
- */
-
-import { readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
-import {
-  type Applier,
-  getUpToDateLiveObject,
-  isSimulated,
-  type LiveLookupResult,
-} from "../../../shared/ownership/model/snapshot.ts";
+import { type Applier, isSimulated, type LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import { chooseApplier } from "../../../shared/ownership/owners/appliers/applier.ts";
 import {
   createFolderApplierTally,
@@ -135,18 +123,10 @@ export function createApplierResolver(sources: SessionSources, placements: Place
   const deriveApplierVotes = memoize((file: OpenFile) =>
     graph.derived<readonly Applier[]>(() => {
       const objects = documentCache.listObjects(file).flat();
-      const voters = objects.filter(
-        (object) => isComparedWithLive(object, file.role) && !belongsToOtherRelease(file, object),
-      );
+      const voters = objects.filter((object) => isComparedWithLive(object, file.role));
       return [...new Set(voters.map((object) => inferFromManagedFields(file, object)))];
     }, hasSameElements),
   );
-
-  function belongsToOtherRelease({ unit, target }: OpenFile, { key }: ObjectSummary): boolean {
-    if (unit?.source.kind !== "chart") return false;
-    const owningRelease = readReleaseAnnotations(getUpToDateLiveObject(live.answer(target, key)));
-    return owningRelease !== undefined && owningRelease.name !== unit.source.release.name;
-  }
 
   function findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined {
     const deployers = placements.listPossibleDeployers(file);

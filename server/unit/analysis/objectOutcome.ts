@@ -6,7 +6,7 @@ import { areControllers } from "../../../shared/ownership/consequences/controlle
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
 import { findReplacedSecretName } from "../../../shared/ownership/consequences/externalSecrets.ts";
 import { isAppliedClientSide } from "../../../shared/ownership/consequences/migration.ts";
-import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { adviseOnLastManifest, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { getServerAnswer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
@@ -164,10 +164,10 @@ function measureExtent(
       };
 }
 
-function adviseOnUnreadRelease({ releaseHistory }: Snapshot): NextStep {
+function adviseOnUnreadRelease({ releaseHistory, isReleaseUnreadable }: Snapshot): NextStep {
   return releaseHistory === "none"
     ? "The cluster has no Secret of that release. If Helm keeps it elsewhere, give it with --released FILE"
-    : { text: "Read it with --read-release", flag: "read-release" };
+    : adviseOnLastManifest(isReleaseUnreadable === true);
 }
 
 function listCaveats(

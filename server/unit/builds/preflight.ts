@@ -6,7 +6,6 @@ import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
   findDeployer,
-  findLastHelmApplyMethod,
   type LiveReleaseObject,
   readDeployerConfig,
   startsNothing,
@@ -36,16 +35,12 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
       : sources.live.answer(file.target, key).state === "noSuchKind";
   const [key] = listRenderedKeys(build, sources);
   const { upgradeFlags, releaseMethod } = key === undefined ? config : sources.releases.complete(config, file, key);
-  const liveMethods = answers.flatMap((answer) => ("live" in answer && findLastHelmApplyMethod(answer.live)) || []);
-  // For a program that embeds Helm, any object that was applied client-side decides, because a client-side upgrade
-  // leaves no managedFields entry on the objects that it does not change.
-  const methodOfOtherClient = liveMethods.find((method) => method === "helm3") ?? liveMethods[0];
   return preflight({
     managerNames: file.names,
     dataKinds: file.dataKinds,
     passedFlags: upgradeFlags?.passed ?? [],
     requiredRelease: upgradeFlags?.requiredRelease,
-    lastMethod: releaseMethod === "unknown" ? undefined : (releaseMethod ?? methodOfOtherClient),
+    lastMethod: releaseMethod === "unknown" ? undefined : releaseMethod,
     release,
     rendering,
     source,

@@ -4,7 +4,6 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   findDeployer,
-  findLastHelmApplyMethod,
   type HookRun,
   readDeployerConfig,
   startsNothing,
@@ -30,16 +29,12 @@ export function predictReleaseHooks(build: UnitBuild, sources: SessionSources): 
   if (deployer === undefined || predictHook === undefined) return [];
   const summaries = file.parts.map((document) => documentCache.summary(document).objects[0]);
   if (summaries.every((summary) => summary?.hook === undefined)) return [];
-  const [releaseMethod] = summaries.flatMap((summary) => {
-    const answer = summary && summary.hook === undefined ? live.answer(file.target, summary.key) : undefined;
-    return (answer && "live" in answer && findLastHelmApplyMethod(answer.live)) || [];
-  });
   return summaries.flatMap((summary, index) => {
     const { value: manifest, unknownInputs = [] } = rendering.objects[index] ?? {};
     if (summary === undefined || manifest === undefined || !isHook(sources, file, summary)) return [];
     const { key } = summary;
     const config = releases.complete(unitConfig, file, key);
-    const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, releaseMethod);
+    const { method } = deployer.chooseApply({ ...config, manifest, live: undefined }, undefined);
     const isNameKnown =
       summary.namelessReason === undefined && !unknownInputs.some(({ fields }) => fields.includes(""));
     const liveObject = isNameKnown ? getUpToDateLiveObject(live.answer(file.target, key)) : undefined;

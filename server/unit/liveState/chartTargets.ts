@@ -27,7 +27,6 @@ import { isUnserved, readLookup } from "./chartLookups.ts";
 import { createDeployersHelmFinder } from "./deployersHelm.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import { belongsToRelease } from "./inventories.ts";
-import { describeRelease } from "./releases.ts";
 
 export interface ReleaseReadResult {
   /**
@@ -35,31 +34,34 @@ export interface ReleaseReadResult {
    * other releases are never read from the cluster.
    */
   readonly neighbours?: readonly { readonly release: HelmRelease; readonly answer: StoredRelease }[];
-  /**
-   * The release's display name, as formatted by `describeRelease`; undefined if its Secret is among the saved objects.
-   */
-  readonly name: string | undefined;
-  readonly answer: StoredReleaseResult;
+  /** Whether the user has supplied the release, so that no cluster was asked. */
+  readonly isSaved: boolean;
+  /** Undefined if reading it from the cluster was not allowed. */
+  readonly answer: StoredReleaseResult | undefined;
 }
 
 export interface LastReleaseReader {
   /**
-   * Reads a release's Secret, including its values, from the saved objects or else from the cluster. `announce` is
-   * called before the cluster is queried. If `announce` is undefined, the cluster is not queried.
+   * Reads a release's Secret, including its values, from the saved objects or else from the cluster. Undefined if the
+   * Secret is not saved and the unit is not compared with a cluster.
    */
   readLastRelease(
     unit: ApplyUnit,
     release: HelmRelease,
-    announce: ((release: string) => void) | undefined,
+    mayAskCluster: boolean,
   ): Promise<ReleaseReadResult | undefined>;
 }
 
 export interface ReleasePrefetcher {
   /**
-   * Starts the reads of the common schemas and the cluster-wide search for a release's live objects, whose responses
-   * the cluster client caches.
+   * Starts the reads of the common schemas, whose responses the cluster client caches. `searchesObjects` adds the search
+   * for the release's live objects, which takes one LIST per kind and is needed only without its manifest.
    */
-  prefetchRelease(unit: ApplyUnit, release: string, signal: AbortSignal): Promise<void>;
+  prefetchRelease(
+    unit: ApplyUnit,
+    release: { readonly name: string; readonly searchesObjects: boolean },
+    signal: AbortSignal,
+  ): Promise<void>;
 }
 
 /**
@@ -130,12 +132,7 @@ export function createChartTargets(
     },
     async hasRelease(unit, { name, namespace }) {
       const { target, saved, access } = resolveTarget(unit);
-      if (
-        saved
-          ?.findSavedMentioning(releaseNameAnnotation)
-          .some((object) => belongsToRelease({ name, namespace }, object))
-      )
-        return true;
+      if (hasSavedObjects(saved, { name, namespace })) return true;
       return (await access?.loadAllowed())?.hasRelease(
         target,
         { name, namespace },
@@ -153,7 +150,7 @@ export function createChartTargets(
       });
       return answer ?? (isUnserved(request, await findCapabilities(unit)) ? unservedApiAnswer : undefined);
     },
-    async prefetchRelease(unit, name, signal) {
+    async prefetchRelease(unit, { name, searchesObjects }, signal) {
       const { target, access } = resolveTarget(unit);
       const connection = await access?.openTarget(target);
       if (connection === undefined) return;
@@ -162,31 +159,34 @@ export function createChartTargets(
         // Nearly every chart has these kinds, and their OpenAPI documents are the largest.
         client.kind(target, "v1", "Service", signal),
         client.kind(target, "apps/v1", "Deployment", signal),
-        client.findReleaseObjects(target, { name, namespace }, { purpose: "prefetch" }, signal),
+        searchesObjects && client.findReleaseObjects(target, { name, namespace }, { purpose: "prefetch" }, signal),
       ]);
     },
-    async readLastRelease(unit, { name, namespace }, announce) {
+    async readLastRelease(unit, { name, namespace }, mayAskCluster) {
       const { target, saved, access } = resolveTarget(unit);
       const savedRelease = saved && (await readSavedRelease(saved, { name, namespace }));
       if (saved && savedRelease !== undefined)
         return {
-          name: undefined,
+          isSaved: true,
           answer: savedRelease,
           neighbours: await readSavedNeighbours(saved, { name, namespace }),
         };
-      if (announce === undefined) return undefined;
+      if (hasSavedObjects(saved, { name, namespace })) return undefined;
       const connection = await access?.openTarget(target);
       if (connection === undefined) return undefined;
-      const releaseLabel = describeRelease(name, connection.context, namespace);
-      announce(releaseLabel);
+      if (!mayAskCluster) return { isSaved: false, answer: undefined };
       const answer = await connection.client.readStoredRelease(
         target,
         { name, namespace, withValues: true },
         new AbortController().signal,
       );
-      return { name: releaseLabel, answer };
+      return { isSaved: false, answer };
     },
   };
+}
+
+function hasSavedObjects(files: WorkspaceFiles | undefined, release: HelmRelease): boolean {
+  return files?.findSavedMentioning(releaseNameAnnotation).some((object) => belongsToRelease(release, object)) === true;
 }
 
 const savedReleaseLimit = { bytes: 32 * 1024 * 1024, values: 1_000_000 };

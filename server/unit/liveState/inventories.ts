@@ -5,7 +5,7 @@
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import { extendNextStep, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { adviseOnLastManifest, extendNextStep, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { findOwningHelmRelease } from "../../../shared/ownership/owners/owningRelease.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
@@ -61,10 +61,6 @@ export interface InventoryLookup {
 
 /** How long a search result is reused. A search lists every kind, so it should be repeated rarely. */
 const searchMaxAgeMs = 300_000;
-const provideReleaseHint: NextStep = {
-  text: "Give the last release with --read-release or --released FILE",
-  flag: "read-release",
-};
 
 export function createInventoryLookup(
   environment: SessionEnvironment,
@@ -146,6 +142,7 @@ export function createInventoryLookup(
           appliedObjectKeys: lastRelease.objectKeys,
           ignoresTracking: releases.isManifestOf(target, release, lastRelease),
         };
+      const provideReleaseHint = adviseOnLastManifest(releases.findProblem(target, release) !== undefined);
       const savedKeys = live.findSavedObjectKeys(target, release.name, (object) => belongsToRelease(release, object));
       const searchResult = objectsByRelease.get(getReleaseId(target, release)) ?? {
         problem: `neither release ${release.name} nor its live objects were read`,
@@ -163,7 +160,11 @@ export function createInventoryLookup(
       if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
       return {
         appliedObjectKeys: keys,
-        gap: describeUnlistedKinds(searchResult.unlistedKinds, searchResult.hasFailedRequest === true),
+        gap: describeUnlistedKinds(
+          searchResult.unlistedKinds,
+          searchResult.hasFailedRequest === true,
+          provideReleaseHint,
+        ),
       };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
@@ -197,7 +198,11 @@ export function createInventoryLookup(
  * Describes the gap for the kinds that could not be listed. A user whose RBAC role covers only some kinds always has
  * this gap. That case therefore has its own cause, `unlisted-kinds`, which the user can put out of scope.
  */
-function describeUnlistedKinds(kinds: readonly string[], hasFailedRequest: boolean): NotCheckedReason {
+function describeUnlistedKinds(
+  kinds: readonly string[],
+  hasFailedRequest: boolean,
+  provideReleaseHint: NextStep,
+): NotCheckedReason {
   const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
   if (hasFailedRequest)
     return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };

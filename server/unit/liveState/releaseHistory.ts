@@ -6,7 +6,7 @@
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReleaseRevision } from "../../io/cluster/ports.ts";
 
-export type ReleaseHistory = Pick<Snapshot, "failedRevision" | "releaseHistory">;
+export type ReleaseHistory = Pick<Snapshot, "failedRevision" | "releaseHistory" | "isReleaseUnreadable">;
 
 /** `revisions` are in ascending order, or undefined if they were not listed. */
 export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undefined): ReleaseHistory {

@@ -1,40 +1,38 @@
-/** Follows the apply method of the Helm releases in a file, as their live objects and revisions show it. */
+/** Follows who applies the Helm releases in a file and by which method, as their live objects show it. */
 
 import { type HelmRelease, readReleaseAnnotations } from "../../../shared/manifest/helmMetadata.ts";
 import {
   type HelmWrite,
-  inferReleaseMethod,
+  inferReleaseApplier,
   listHelmWrites,
-  type ReleaseMethod,
+  type ReleaseApplier,
 } from "../../../shared/ownership/owners/appliers/releaseMethod.ts";
-import { getOrCompute, groupBy, memoize } from "../../../shared/util/collections.ts";
-import { type Derived, isSameJson } from "../../io/caching/graph.ts";
-import type { ClusterTarget, ReleaseRevision } from "../../io/cluster/ports.ts";
-import type { TrackingOwner } from "../../repository/deployers/public.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import { type Derived, hasSameElements, isSameJson } from "../../io/caching/graph.ts";
+import { isSameTrackingOwner, type TrackingOwner } from "../../repository/deployers/public.ts";
 import type { ObjectSummary, OpenFile } from "../openFiles/openFile.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 
 /** What one live object shows about its release. */
 interface ReleaseMember {
-  readonly release: HelmRelease;
+  /** Undefined if the object has lost Helm's annotations. */
+  readonly release: HelmRelease | undefined;
   readonly writes: readonly HelmWrite[];
 }
 
-/** Returns a lookup of a release's method. It gives undefined if the helm command wrote none of the file's objects. */
-export function createReleaseMethodLookup(
+/** Returns a lookup of a release's applier. It gives undefined if Helm wrote none of the file's objects. */
+export function createReleaseApplierLookup(
   { graph, documentCache }: SessionEnvironment,
   live: LiveObjectStore,
-  getRevisions: (target: ClusterTarget, release: HelmRelease) => readonly ReleaseRevision[] | undefined,
-): (file: OpenFile, release: TrackingOwner) => ReleaseMethod | undefined {
+): (file: OpenFile, release: TrackingOwner, usualManager: string) => ReleaseApplier | undefined {
   function readMember({ target }: OpenFile, { key }: ObjectSummary): ReleaseMember | undefined {
     const answer = live.answer(target, key);
     if (answer.state !== "live") return undefined;
-    const release = readReleaseAnnotations(answer.live.object);
-    return release && { release, writes: listHelmWrites(answer.live) };
+    return { release: readReleaseAnnotations(answer.live.object), writes: listHelmWrites(answer.live) };
   }
 
-  const deriveMethods = memoize((file: OpenFile) => {
+  const deriveMembers = memoize((file: OpenFile) => {
     // Each object has a derived value of its own, so that a change of one does not decode the others again.
     let membersById = new Map<string, Derived<ReleaseMember | undefined>>();
     return graph.derived(() => {
@@ -46,17 +44,22 @@ export function createReleaseMethodLookup(
         const deriveMember = () => graph.derived(() => readMember(file, object), isSameJson);
         membersById.set(object.id, getOrCompute(previousMembers, object.id, deriveMember));
       }
-      const members = [...membersById.values()].flatMap((member) => member.get() ?? []);
-      return [...groupBy(members, ({ release }) => `${release.namespace}/${release.name}`).values()].map((group) => {
-        const { release } = group[0];
-        const writes = group.flatMap((member) => member.writes);
-        return { release, method: inferReleaseMethod(writes, getRevisions(file.target, release)) };
-      });
-    }, isSameJson);
+      return [...membersById.values()].flatMap((member) => member.get() ?? []);
+    }, hasSameElements);
   });
 
-  return (file, { name, namespace }) =>
-    deriveMethods(file)
-      .get()
-      .find(({ release }) => release.name === name && release.namespace === (namespace ?? release.namespace))?.method;
+  const getAppliersByRelease = memoize((_: OpenFile) => new Map<string, Derived<ReleaseApplier | undefined>>());
+
+  return (file, release, usualManager) =>
+    getOrCompute(getAppliersByRelease(file), [release.namespace, release.name, usualManager].join("\n"), () =>
+      graph.derived(() => {
+        const members = deriveMembers(file)
+          .get()
+          .filter((member) => isSameTrackingOwner(member.release ?? release, release));
+        return inferReleaseApplier(
+          members.flatMap(({ writes }) => writes),
+          usualManager,
+        );
+      }, isSameJson),
+    ).get();
 }

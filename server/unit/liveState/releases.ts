@@ -20,11 +20,19 @@ import type { InstalledRelease } from "../../../shared/ownership/owners/installe
 import { mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
-import type { ClusterTarget, ObjectKey, ReleaseRevision, StoredReleaseResult } from "../../io/cluster/ports.ts";
+import type {
+  ClusterTarget,
+  ObjectKey,
+  ReleaseProblem,
+  ReleaseRevision,
+  StoredReleaseResult,
+} from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
+  findDeployer,
   findReleaseStorageNamespace,
   getObjectId,
+  getToolProfile,
   helmCliDeployer,
   isSameTrackingOwner,
   type LastHelmRelease,
@@ -39,7 +47,7 @@ import { connectOffMessage } from "./consent.ts";
 import type { SessionEnvironment } from "./environment.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 import { type ReleaseHistory, summarizeRevisions } from "./releaseHistory.ts";
-import { createReleaseMethodLookup } from "./releaseMethods.ts";
+import { createReleaseApplierLookup } from "./releaseMethods.ts";
 
 export interface HelmReleaseStore {
   /**
@@ -65,6 +73,8 @@ export interface HelmReleaseStore {
     release: ReadableHelmRelease,
     knownAnswer?: StoredReleaseResult,
   ): Promise<string | undefined>;
+  /** Returns why the last attempt to read a release failed; undefined if it did not, or if there was none. */
+  findProblem(target: ClusterTarget, release: TrackingOwner): ReleaseProblem | undefined;
   /** Returns a release's revisions as last listed, or else from its saved Secrets; undefined if neither shows them. */
   getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
   /** Summarizes `getRevisions`. The result keeps its identity while it is unchanged. */
@@ -98,6 +108,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
   const givenRelease = released ? parseRelease(released, undefined) : undefined;
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
   const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[] | "unavailable">(isSameJson);
+  const unreadReleases = graph.input<readonly (ReleaseInCluster & ReleaseProblem)[]>([], isSameJson);
   const historiesByRelease = new Map<string, Derived<ReleaseHistory>>();
 
   function findLiveObject({ target, key }: ClusterObjectKey): LiveObject | undefined {
@@ -110,6 +121,9 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       .get()
       .find((loadedRelease) => isSameReleaseInCluster(loadedRelease, target, release))
       ?.lastRelease.get() ?? givenRelease;
+
+  const findProblem: HelmReleaseStore["findProblem"] = (target, release) =>
+    unreadReleases.get().find((unreadRelease) => isSameReleaseInCluster(unreadRelease, target, release));
 
   async function listRevisions(
     target: ClusterTarget,
@@ -129,10 +143,11 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       : toReleaseRevisions(keys.flatMap((key) => findLiveObject({ target, key })?.object ?? []));
   }
 
-  const findMethod = createReleaseMethodLookup(environment, live, getRevisions);
+  const findApplier = createReleaseApplierLookup(environment, live);
 
   return {
     findLast,
+    findProblem,
     isManifestOf(target, release, { method, objectKeys }) {
       if (method !== undefined || release === undefined) return method !== undefined;
       const owners = objectKeys.flatMap((key) => readReleaseAnnotations(findLiveObject({ target, key })?.object) ?? []);
@@ -146,17 +161,21 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         upgradeFlags === undefined
           ? baseConfig
           : { ...baseConfig, upgradeFlags: { ...baseConfig.upgradeFlags, ...upgradeFlags } };
-      const isCommand =
-        config.controller === undefined &&
-        (config.release !== undefined || (applier?.decided === true && applier.manager === helmCliDeployer.manager));
+      const { controller } = config;
+      const isHelmRelease =
+        controller === undefined
+          ? config.release !== undefined || (applier?.decided === true && applier.manager === helmCliDeployer.manager)
+          : config.release !== undefined && file.unit !== undefined && getToolProfile(file.unit).charts.storesRelease;
       // Return early in the usual case of no known release, to avoid decoding the live object.
-      if (!isCommand && givenRelease === undefined && loadedReleases.get().length === 0) return config;
+      if (!isHelmRelease && givenRelease === undefined && loadedReleases.get().length === 0) return config;
       const release = config.release ?? readReleaseAnnotations(findLiveObject({ target, key })?.object);
       const lastRelease = findLast(target, release);
-      const releaseMethod = lastRelease?.method ?? (isCommand && release ? findMethod(file, release) : undefined);
+      const { manager } = findDeployer(config) ?? helmCliDeployer;
+      const releaseApplier = isHelmRelease && release ? findApplier(file, release, manager) : undefined;
+      const releaseMethod = lastRelease?.method ?? releaseApplier?.method;
       return lastRelease === undefined && releaseMethod === undefined
         ? config
-        : { ...config, lastRelease, releaseMethod };
+        : { ...config, lastRelease, releaseMethod, releaseManager: releaseApplier?.manager };
     },
     async readReleaseSecret(target, { name, namespace, storageNamespace }, knownAnswer) {
       const query = { name, namespace: storageNamespace };
@@ -164,13 +183,17 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         knownAnswer ??
         (await (await clusters.loadAllowed())?.readStoredRelease(target, query, new AbortController().signal));
       if (answer === undefined) return connectOffMessage;
+      const releaseIdentity = { name, namespace, target };
+      unreadReleases.set([
+        ...unreadReleases.get().filter((other) => !isSameReleaseInCluster(other, target, releaseIdentity)),
+        ...("problem" in answer ? [{ ...releaseIdentity, ...answer }] : []),
+      ]);
       if ("problem" in answer) {
         // Only a listing tells a release that is not installed from one that could not be read.
         const revisions = await listRevisions(target, query);
         if (revisions?.length === 0) revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions);
         return answer.problem;
       }
-      const releaseIdentity = { name, namespace, target };
       const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
       // Fall back on the release's manifest, since a live object may have lost Helm's release annotations.
       const findOwner = (object: ClusterObjectKey): TrackingOwner | undefined =>
@@ -179,9 +202,14 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       const members = openFiles
         .listObjectKeys()
         .filter((object) => isSameReleaseInCluster(releaseIdentity, object.target, findOwner(object)));
-      const lastWriteTimes = members.map((member) => findLastWriteTime(findLiveObject(member)));
+      // An object that is read only after the release has no earlier state to compare with.
+      const lastWrites = members.flatMap((member) =>
+        live.answer(member.target, member.key).state === "pending"
+          ? []
+          : { member, time: findLastWriteTime(findLiveObject(member)) },
+      );
       const isUpgraded = (): boolean =>
-        members.some((member, index) => findLastWriteTime(findLiveObject(member)) > (lastWriteTimes[index] ?? ""));
+        lastWrites.some(({ member, time }) => findLastWriteTime(findLiveObject(member)) > time);
       const current = graph.derived(() => (isUpgraded() ? undefined : parsedRelease));
       loadedReleases.set([
         ...loadedReleases
@@ -194,7 +222,13 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
     getRevisions,
     getHistory: (target, release) =>
       getOrCompute(historiesByRelease, getReleaseId(target, release), () =>
-        graph.derived(() => summarizeRevisions(getRevisions(target, release)), isSameJson),
+        graph.derived(
+          (): ReleaseHistory => ({
+            ...summarizeRevisions(getRevisions(target, release)),
+            ...(findProblem(target, release) && { isReleaseUnreadable: true }),
+          }),
+          isSameJson,
+        ),
       ).get(),
     isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
     async fetchRevisions(target, { name, namespace }) {
@@ -226,10 +260,6 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
 
 export function getReleaseId(target: ClusterTarget, { name, namespace }: TrackingOwner): string {
   return [getTargetId(target), namespace, name].join("\n");
-}
-
-export function describeRelease(name: string, context: string, namespace: string): string {
-  return `release ${name} (context ${context}, namespace ${namespace})`;
 }
 
 /** Finds the Helm release whose last manifest determines what a client-side (Helm 3) upgrade does to the object. */

@@ -2,23 +2,16 @@
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
-import { buildFails, releaseBlocked, removesField } from "../../checks/rules/public.ts";
+import { buildFails, releaseBlocked } from "../../checks/rules/public.ts";
 import { toolPathEnvVariables } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import {
   type ApplyUnit,
   describeOnlyRelease,
   getObjectId,
-  getToolProfile,
   type UnitDecision,
 } from "../../repository/deployers/public.ts";
-import {
-  findFieldSource,
-  gapCauseByRefusalCode,
-  type Release,
-  type Rendering,
-  type RenderProblem,
-} from "../../repository/render/public.ts";
+import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../../repository/render/public.ts";
 import { toSourceLocation } from "../analysis/chartLines.ts";
 import { listBuildFailures, listRenderProblems, locateRenderProblem } from "../builds/buildFailures.ts";
 import type { UnitBuild } from "../builds/builds.ts";
@@ -32,6 +25,7 @@ import type { Gap, Plan, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import type { PlanContext, PlanFragment } from "./fragment.ts";
+import { reportLastRelease } from "./lastRelease.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
 
@@ -49,11 +43,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
   });
   const plannedObjects = withHookActions(context, build, fragment.objects ?? []);
   const members = plannedObjects.filter(({ hook }) => hook === undefined);
-  const storedValuesReport = reportStoredHelmValues(
-    build,
-    members,
-    (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0,
-  );
+  const releaseReport = reportLastRelease(context, build, members);
   const isFirstInstall = members.every(({ live }) => live === undefined || live.state === "absent");
   const { rendering } = withClusterProblems(build, context.sources);
   const leftOut = rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
@@ -66,7 +56,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     notes: [
       ...noteOnlyRelease(build),
       ...(rendering.notes ?? []),
-      ...storedValuesReport.notes,
+      ...releaseReport.notes,
       ...noteOtherHelmMajor(build, members),
       ...(fragment.notes ?? []),
     ],
@@ -75,7 +65,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       ...renderGaps,
       ...listPreflightGaps(build, context.sources),
       ...listOmittedObjectGaps(build),
-      ...storedValuesReport.gaps,
+      ...releaseReport.gaps,
       ...listMissingSecretKeyGaps(members),
     ],
   };
@@ -142,61 +132,6 @@ export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: Rendered
       ...unit.declaredAt,
     },
   ];
-}
-
-/**
- * Reports when the prediction depends on a release's stored values: `helm upgrade` without values reuses them, and only
- * the release Secret holds them. Reports nothing if the chart's defaults already render the live objects and only Helm
- * wrote to those.
- */
-function reportStoredHelmValues(
-  { unit, release, rendering }: UnitBuild,
-  objects: readonly PlannedObject[],
-  hasDeletions: boolean,
-): Required<Pick<Plan, "notes" | "gaps">> {
-  const emptyReport = { notes: [], gaps: [] };
-  if (!getToolProfile(unit).charts.reusesStoredValues || release === undefined || rendering.storedValues === undefined)
-    return emptyReport;
-  if (rendering.storedValues === "read")
-    return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
-  if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
-  if (rendering.storedValues === "discarded") {
-    const removesFields = objects.some(({ findings }) => findings.some(({ code }) => code === removesField.code));
-    const note = `--set discards the stored values of release ${release.name}. Pass --read-release to see which, or --reset-then-reuse-values to keep them`;
-    return hasDeletions || removesFields ? { notes: [note], gaps: [] } : emptyReport;
-  }
-  const isMissing = objects.some(({ isReleaseMissing }) => isReleaseMissing);
-  const text = `${isMissing ? "The release has no Secret. If Helm keeps it elsewhere," : "Use --read-release, or"} give the output of "helm get values ${release.name} -n ${release.namespace} -o yaml" as values`;
-  const nextStep = isMissing ? text : ({ text, flag: "read-release" } as const);
-  // Another field manager owns a field that Helm sends, and its value matches the chart's default. The release's stored
-  // values may set a different value, so only they can tell whether Helm will conflict with that manager.
-  const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
-  if (takenOverObject !== undefined) {
-    const reason = `the values of release ${release.name} were not read, and an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
-    return { notes: [], gaps: [{ cause: "unknown-input", reason, nextStep, ...unit.declaredAt }] };
-  }
-  const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
-    (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
-  if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
-  const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
-  // A predicted create or update may come only from rendering without the stored values, and the real upgrade would
-  // then not make that change. Report this as a gap. A predicted deletion already has its own warning.
-  const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
-  if (!isDifferent || !mayReadValues(release, rendering)) return { notes: [`${reason}. ${text}`], gaps: [] };
-  const shortReason = "Helm's last release and its values were not read";
-  return { notes: [], gaps: [{ cause: "unknown-input", reason, shortReason, nextStep, ...unit.declaredAt }] };
-}
-
-/**
- * Whether the chart may read `.Values`. True for a fetched or packed chart and for one with dependencies, whose
- * templates are not among the rendering's files and so cannot be searched.
- */
-function mayReadValues({ remote, chart }: Release, { files }: Rendering): boolean {
-  return (
-    remote !== undefined ||
-    chart.endsWith(".tgz") ||
-    [...files.values()].some((text) => /\bValues\b|^dependencies:/m.test(text))
-  );
 }
 
 /**

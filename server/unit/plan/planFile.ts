@@ -169,8 +169,7 @@ function listCaveatGaps({ caveats = [], object, file, range }: PlannedObject): r
 }
 
 /** Helm 3 removes fields based on its last release, which the live object doesn't reveal. */
-export const estimatedRemovalsNote =
-  "removed fields are estimated, since Helm's last release was not read. Read it with --read-release";
+export const estimatedRemovalsNote = "removed fields are estimated, since Helm's last release was not read";
 
 const pipeManifestAdvice = "Pipe the final manifest into: kubectl ownership check -f -";
 

@@ -37,12 +37,18 @@ export interface PlanOptions {
   readonly locations?: boolean;
   /** If given, a server-side dry run is sent for each object, and this callback is called before each request. */
   readonly onDryRun?: (request: PlannedDryRun) => void;
-  /** Allows reading the Secrets in which Helm keeps its releases. `onRead` is called before each is read. */
-  readonly readReleases?: {
-    onRead(release: string, parts: "manifest" | "manifest and values"): void;
-    onProblem(problem: string): void;
-  };
+  /** Allows reading the Secrets in which Helm keeps its releases. */
+  readonly readReleases?: ReleaseAccess | undefined;
   /** Reports how many units have been planned. `total` grows when a unit turns out to declare further units. */
   readonly onProgress?: (done: number, total: number) => void;
   readonly signal?: AbortSignal;
+}
+
+interface ReleaseAccess {
+  /** `all` adds the releases that the objects of plain manifests and overlays belong to. */
+  readonly scope: "rendered" | "all";
+  /** Whether a chart gets the stored values that Helm would reuse. Otherwise they count as unknown. */
+  readonly rendersValues: boolean;
+  /** Called for each release that could not be read. */
+  readonly onProblem?: (problem: string) => void;
 }

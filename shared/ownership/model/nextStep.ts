@@ -15,6 +15,13 @@ export const kubeVersionStep: FlagStep = {
   flag: "kube-version",
 };
 
+/** Says how to get the manifest of Helm's last release. `isUnreadable` is true if reading it has already failed. */
+export function adviseOnLastManifest(isUnreadable: boolean): NextStep {
+  return isUnreadable
+    ? 'Give the output of "helm get manifest" with --released FILE'
+    : { text: "Read the release with --read-release", flag: "read-release" };
+}
+
 export function formatNextStep(step: NextStep): string {
   return typeof step === "string" ? step : step.text;
 }

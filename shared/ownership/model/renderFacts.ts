@@ -36,6 +36,9 @@ export interface RenderFacts {
 /** The `UnknownTemplateInput.name` of the values that a chart generates. */
 export const randomInputName = "a random value";
 
+/** The `UnknownTemplateInput.name` of the stored values that an upgrade reuses, and that the chart did not get. */
+export const storedValuesInputName = "values from the last release";
+
 /** The `UnknownTemplateInput.name` of what a chart's `now` returns. */
 export const timeInputName = "the time of the apply";
 

@@ -88,6 +88,8 @@ export interface Snapshot {
    * nothing to upgrade. `flawless`: the history is complete, and no revision has failed. `other`: any other history.
    */
   readonly releaseHistory?: "none" | "flawless" | "other" | undefined;
+  /** Set if an attempt to read the Helm release has failed, so that advice to read it would not help. */
+  readonly isReleaseUnreadable?: true | undefined;
   /** For a custom resource with managedFields entries at other versions: its CRD in the cluster, if that was read. */
   readonly liveCrd?: Value | undefined;
   /** The units of other tools that have deployed the object. */

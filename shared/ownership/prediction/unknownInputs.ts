@@ -11,7 +11,12 @@ import { toKeyPath } from "../../manifest/keyPaths.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
 import type { Finding, FindingVerdict } from "../model/finding.ts";
 import { findIgnoredField } from "../model/ignoredFields.ts";
-import { chartDigestInputName, randomInputName } from "../model/renderFacts.ts";
+import {
+  chartDigestInputName,
+  randomInputName,
+  storedValuesInputName,
+  type UnknownTemplateInput,
+} from "../model/renderFacts.ts";
 import { getUpToDateLiveObject, isSimulated, type SeverityOrOff, type Snapshot } from "../model/snapshot.ts";
 import { computeAppliedLeafFields } from "../owners/owners.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
@@ -24,7 +29,14 @@ export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): 
     findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path))
   )
     return "the CRD that the upgrade installs first";
-  if (inputs === undefined) return undefined;
+  return inputs && findInputAffecting(snapshot, inputs, path);
+}
+
+function findInputAffecting(
+  snapshot: Snapshot,
+  inputs: readonly UnknownTemplateInput[],
+  path: FieldPath,
+): string | undefined {
   const { pointer, exists } = findNearestJsonPointer(snapshot, path);
   const isWithin = (innerPointer: string, outerPointer: string): boolean =>
     innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
@@ -109,11 +121,13 @@ const uncertainVerdictByCertain: Partial<Record<FindingVerdict, FindingVerdict>>
 
 /**
  * Lowers a finding to at most a warning if its field depends on an unknown input. Drops the finding if the field is
- * absent and the input may add it.
+ * absent and the input may add it, or if the field has the chart's default only because the stored values are unknown.
  */
 export function softenFindingForUnknownInputs<
   F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>,
 >(snapshot: Snapshot, finding: F, defaultSeverity: SeverityOrOff): F | undefined {
+  const storedValues = snapshot.renderFacts?.unknownInputs?.find(({ name }) => name === storedValuesInputName);
+  if (storedValues && findInputAffecting(snapshot, [storedValues], finding.path) !== undefined) return undefined;
   const input = "isAboutUnknownInput" in finding ? undefined : findUnknownInputAffecting(snapshot, finding.path);
   if (input === undefined) return finding;
   if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot))

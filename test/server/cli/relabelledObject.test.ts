@@ -52,7 +52,7 @@ async function run(command: string, hasUninstalledRelease = false): Promise<stri
 test("it fails the install of a release that is not installed", async () => {
   const output = await run("check", true);
   expect(output).toMatch(/error: .*release web is not installed .*\[release-ownership\]/);
-  expect(output).not.toContain("Read it with --read-release");
+  expect(output).not.toContain("with --read-release");
 });
 
 test("it is not checked while the release is unknown", async () => {

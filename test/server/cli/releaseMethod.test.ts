@@ -1,7 +1,7 @@
 /** `check --helm` for a release of Helm 4 with an Update entry under Helm's name. */
 import { expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
-import type { Cluster, ReleaseRevision } from "../../../server/io/cluster/ports.ts";
+import type { Cluster, StoredReleaseResult } from "../../../server/io/cluster/ports.ts";
 import { asMap, fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
@@ -22,7 +22,7 @@ const entriesByName: Readonly<Record<string, readonly object[]>> = {
   untouched: [{ ...applied, fieldsV1: { ...tracking, ...banner } }],
 };
 
-async function check(revisions: readonly ReleaseRevision[] | undefined, flags: string): Promise<readonly string[]> {
+async function check(record: StoredReleaseResult, flags: string): Promise<readonly string[]> {
   const { root } = folderWith({
     "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
     "shop/values.yaml": '{"dns": "Default"}',
@@ -34,7 +34,7 @@ async function check(revisions: readonly ReleaseRevision[] | undefined, flags: s
   const source = { from: "cluster", context: "test", namespace: "shop", namespaceAssumed: true } as const;
   const client: Cluster = {
     ...fake,
-    listReleaseRevisions: async () => revisions,
+    readStoredRelease: async () => record,
     async get(target, key, signal) {
       const managedFields = entriesByName[key.name];
       if (managedFields === undefined) return fake.get(target, key, signal);
@@ -57,20 +57,22 @@ async function check(revisions: readonly ReleaseRevision[] | undefined, flags: s
   return [...methods, ...units.flatMap((unit) => unit.objects.map(({ action }) => action))];
 }
 
-const install = { number: 1, status: "deployed", startedAt: atMinute(0), lastWrittenAt: atMinute(0) };
-const upgradedByHelm3 = [
-  { ...install, status: "superseded", lastWrittenAt: atMinute(6) },
-  { number: 2, status: "deployed", startedAt: atMinute(5), lastWrittenAt: atMinute(6) },
-];
+const manifests = Object.keys(entriesByName).map(printTemplate);
+const installed = { manifest: manifests.join("---\n"), isServerSide: true } as const;
+const upgradedByHelm3 = {
+  manifest: manifests.map((text) => (text.includes("untouched") ? text : text.replace("fine", "closed"))).join("---\n"),
+};
+const denied = { problem: "you may not list Secrets", cause: "denied" } as const;
 
 test.each([
-  ["a patch", [install], "", ["server-side", "fail", "fail", "unchanged"]],
-  ["a patch, with --server-side", [install], "--server-side", ["server-side", "fail", "fail", "unchanged"]],
+  ["a patch", installed, "", ["server-side", "fail", "fail", "unchanged"]],
+  ["a patch, with --server-side", installed, "--server-side", ["server-side", "fail", "fail", "unchanged"]],
   ["Helm 3", upgradedByHelm3, "", ["helm3", "update", "update", "unchanged"]],
   ["Helm 3, and back", upgradedByHelm3, "--server-side", ["server-side", "update", "update", "unchanged"]],
-  ["either", undefined, "", ["helm3", "notChecked", "notChecked", "unchanged"]],
-  ["either, with --server-side", undefined, "--server-side", ["server-side", "notChecked", "notChecked", "unchanged"]],
-  ["either, with --server-side=false", undefined, "--server-side=false", ["helm3", "update", "update", "unchanged"]],
-])("all objects have one method: %s", async (_, revisions, flags, expected) => {
-  expect(await check(revisions, flags)).toEqual(expected);
+  ["unread", installed, "--read-release=false", ["helm3", "notChecked", "notChecked", "unchanged"]],
+  ["either", denied, "", ["helm3", "notChecked", "notChecked", "unchanged"]],
+  ["either, with --server-side", denied, "--server-side", ["server-side", "notChecked", "notChecked", "unchanged"]],
+  ["either, with --server-side=false", denied, "--server-side=false", ["helm3", "update", "update", "unchanged"]],
+])("all objects have one method: %s", async (_, record, flags, expected) => {
+  expect(await check(record, flags)).toEqual(expected);
 });

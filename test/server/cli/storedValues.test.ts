@@ -1,7 +1,7 @@
 /** `check --helm` where the upgrade reuses the values of the last release. */
 import { expect, test } from "vitest";
 import { runCommandLine } from "../../../server/cli/run.ts";
-import type { Cluster, ReleaseQuery } from "../../../server/io/cluster/ports.ts";
+import type { Cluster, ReleaseProblem, ReleaseQuery } from "../../../server/io/cluster/ports.ts";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { isMap, type ValueMap } from "../../../shared/fieldpath/value.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
@@ -37,6 +37,8 @@ interface Situation {
   /** The manager of `size`. */
   readonly owner?: "helm" | "kubectl-edit";
   readonly ask?: (question: string) => Promise<string | undefined>;
+  readonly variables?: Readonly<Record<string, string>>;
+  readonly problem?: ReleaseProblem;
 }
 
 async function check(
@@ -47,6 +49,8 @@ async function check(
     liveSize = "small",
     owner = "kubectl-edit",
     ask,
+    variables,
+    problem,
   }: Situation = {},
 ): Promise<{ readonly code: number; readonly said: string; readonly queries: readonly ReleaseQuery[] }> {
   const { root } = folderWith({
@@ -82,8 +86,10 @@ async function check(
     get: async (target, key, signal) =>
       key.name === "web" ? { state: "live", object, source, readAt: 0 } : played.get(target, key, signal),
     listReleaseRevisions: async () => [{ number: 1, status: "deployed" }],
+    hasRelease: async () => true,
     async readStoredRelease(_, query) {
       queries.push(query);
+      if (problem !== undefined) return problem;
       const values = { supplied: toMap(stored), chartDefaults: toMap({ dns: "Default", size: "medium" }) };
       return {
         manifest: template.replace("{{ .Values.size }}", "large"),
@@ -96,7 +102,7 @@ async function check(
   const print = (text: string): void => void out.push(text);
   const code = await runCommandLine([...line.split(" "), "--helm", "shop", "--release", "shop"], {
     cwd: root,
-    variables: { PATH: pathWithHelm(helm) },
+    variables: { ...variables, PATH: pathWithHelm(helm) },
     isStdoutTerminal: false,
     stdout: print,
     stderr: print,
@@ -118,47 +124,50 @@ test.each([
   const { code, said, queries } = await check(`check --read-release${flags}`);
   expect(queries).toEqual([{ name: "shop", namespace: "shop", withValues: true }]);
   expect(said).toMatch(/shop\/templates\/web\.yaml:6:3: error: .*\[apply-conflict\]/);
-  expect(said.match(/reading the Secret.*/g)).toEqual([
-    expect.stringContaining("only its manifest and values are used"),
-  ]);
   expect(said).not.toContain("hunter2");
   expect(code).toBe(1);
 });
 
+const unknownValues = "values from the last release are not read";
+const refuseQuestion = (question: string) => Promise.reject(new Error(`asked: ${question}`));
+
 test("a values file with only {} leaves the stored values in force, and the null of helm get values shows that there are none", async () => {
-  expect((await check("check --values empty.yaml")).said).toContain("reuses the stored ones, which may conflict");
-  expect((await check("check --values empty.yaml", { files: { "empty.yaml": "null\n" } })).said).toContain(
-    "no findings",
-  );
+  const line = "check --read-release=false --values empty.yaml";
+  expect((await check(line)).said).toContain(unknownValues);
+  expect((await check(line, { files: { "empty.yaml": "null\n" } })).said).toContain("no findings");
 });
 
-test.each([
-  ["y", 1, "Choose 1-"],
-  ["n", 0, "Not resolved: 1 not checked"],
-  [undefined, 0, "you quit"],
-])("resolve offers to read the release on which its answer depends: %s", async (answer, readCount, ending) => {
-  const questions: string[] = [];
-  const ask = async (question: string) => (questions.push(question) === 1 ? answer : "q");
-  const { code, said, queries } = await check("resolve", { ask });
-  expect(questions[0]).toContain("Read the Secret of release shop");
-  expect(queries).toHaveLength(readCount);
-  expect(said + questions.join()).toContain(ending);
+test("on a terminal, the chart gets the stored values without a question", async () => {
+  const { code, said } = await check("check", { ask: refuseQuestion });
+  expect(said).toContain("[apply-conflict]");
   expect(code).toBe(1);
 });
 
 test.each([
-  ["nothing depends on it", "resolve --reset-values", "helm"],
-  ["it is told to ask nothing", "resolve --yes", "kubectl-edit"],
-] as const)("resolve does not offer to read the release if %s", async (_, line, owner) => {
-  const questions: string[] = [];
-  const { queries } = await check(line, { owner, ask: async (question) => void questions.push(question) });
-  expect([...questions, ...queries]).toEqual([]);
+  ["without a terminal", {}],
+  ["on the terminal of a pipeline", { ask: refuseQuestion, variables: { CI: "true" } }],
+])("%s, a chart of the workspace does not get the stored values", async (_, situation) => {
+  const { code, said, queries } = await check("check", situation);
+  expect(queries).toHaveLength(1);
+  expect(said).toContain(unknownValues);
+  expect(said).toContain("Add --read-release");
+  expect(said).not.toMatch(/large|no findings/);
+  expect(code).toBe(0);
 });
 
-test("with --reset-values the stored values are not read", async () => {
-  const { code, said, queries } = await check("check --read-release --reset-values");
-  expect(queries).toEqual([{ name: "shop", namespace: "shop" }]);
-  expect(said).toContain("only its manifest is used");
+test("a release without stored values is checked whole in a pipeline", async () => {
+  expect((await check("check --strict", { stored: {} })).code).toBe(0);
+});
+
+test("the stored keys that an upgrade drops are named in a pipeline", async () => {
+  const { said } = await check("check --values prod.yaml");
+  expect(said).toContain("drop the stored values size and password");
+  expect(said).not.toContain("hunter2");
+});
+
+test("with --reset-values the stored values play no part", async () => {
+  const { code, said } = await check("check --read-release --reset-values");
+  expect(said).not.toContain("stored");
   expect(code).toBe(0);
 });
 
@@ -195,22 +204,21 @@ test("a value that the stored ones lack is named", async () => {
   );
 });
 
-test("unread values are a gap where another manager took a field from Helm", async () => {
-  const { code, said, queries } = await check("check --strict");
-  expect(said).toContain("reuses the stored ones, which may conflict with a change to ConfigMap");
-  expect(said).not.toContain("no findings");
-  expect({ code, queries }).toEqual({ code: 1, queries: [] });
+test.each(["", " --reuse-values"])("a default does not stand in for an unread value: check%s", async (flags) => {
+  const { code, said, queries } = await check(`check --read-release=false${flags}`, { liveSize: "large" });
+  expect(said).toContain(unknownValues);
+  expect(said).not.toMatch(/small|warning|error|no findings/);
+  expect({ code, queries }).toEqual({ code: 0, queries: [] });
 });
 
-test("unread values are mentioned where the defaults change something, and not where they match", async () => {
-  expect((await check("check", { owner: "helm", liveSize: "large" })).said).toContain(
-    "checked with the chart's defaults",
-  );
-  expect((await check("check", { owner: "helm" })).said).not.toContain("stored");
+test.each(["unreadable", "absent"] as const)("a record that is %s is a named gap", async (cause) => {
+  const { code, said } = await check("check --strict --reset-values", { problem: { problem: "no record", cause } });
+  expect(said).toMatch(/not checked: .*no record.*--released FILE/);
+  expect(code).toBe(1);
 });
 
-test("with --reuse-values, unread values are unknown", async () => {
-  const { code, said } = await check("check --reuse-values", { liveSize: "large" });
-  expect(said).toContain("values from the last release are not read");
-  expect(code).toBe(0);
+test("without the permission, --read-release is not advised", async () => {
+  const { said } = await check("check", { problem: { problem: "forbidden", cause: "denied" } });
+  expect(said).toContain("helm get values shop");
+  expect(said).not.toContain("--read-release");
 });

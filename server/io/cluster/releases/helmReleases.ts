@@ -8,7 +8,7 @@ import type { HelmRelease } from "../../../../shared/manifest/helmMetadata.ts";
 import { decodeReleaseSecret, findNewestRevision, releaseStatuses } from "../../files/releaseSecret.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "../model.ts";
-import type { ReleaseQuery, StoredReleaseResult } from "../ports.ts";
+import type { ReleaseProblem, ReleaseQuery, StoredReleaseResult } from "../ports.ts";
 
 export async function readStoredRelease(
   connection: Pick<ApiServerConnection, "get">,
@@ -25,17 +25,19 @@ export async function readStoredRelease(
       `/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`,
       signal,
     );
-    if (response.state !== "ok") return { problem: describeSecretListFailure(response, release) };
+    if (response.state !== "ok") return describeSecretListFailure(response, release);
     const newestSecret = findNewestRevision(listAt(response.body, "items"));
     if (newestSecret === undefined) continue;
     return (
       (await decodeReleaseSecret(newestSecret, sizeLimit, release.withValues === true)) ?? {
         problem: `the Secret of release ${name} holds nothing that Helm wrote, or too much`,
+        cause: "unreadable",
       }
     );
   }
   return {
     problem: `namespace ${namespace} has no Secret of a release ${name}: Helm may keep it elsewhere (HELM_DRIVER)`,
+    cause: "absent",
   };
 }
 
@@ -44,7 +46,11 @@ export function isValidRelease({ name, namespace }: HelmRelease): boolean {
   return [name, namespace].every((identifier) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(identifier));
 }
 
-function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): string {
-  if (response.state !== "denied") return describeSecretFailure(response);
-  return `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`;
+function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): ReleaseProblem {
+  if (response.state !== "denied")
+    return { problem: `release ${name} was not read: ${describeSecretFailure(response)}`, cause: "unreadable" };
+  return {
+    problem: `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`,
+    cause: "denied",
+  };
 }

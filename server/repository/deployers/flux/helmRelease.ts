@@ -22,7 +22,7 @@ import {
   describeController,
   isSameTrackingOwner,
 } from "../deployer.ts";
-import { findLastHelmApplyMethod, readHelmResourcePolicy } from "../helm/command.ts";
+import { readHelmResourcePolicy } from "../helm/command.ts";
 import { helmHooks } from "../helm/hooks.ts";
 import { findOversizedRecord, findRemovedApis } from "../helm/preflight.ts";
 import { isDeletedByUninstall } from "../helm/uninstall.ts";
@@ -154,10 +154,9 @@ function findRecreationPolicy(request: ApplyRequest): ObjectRecreationPolicy | u
 function chooseApplyMethod(request: ApplyRequest, inferredMethod: ApplyMethod | undefined): ApplyMethod {
   const spec = valueAt(request.controller?.value, "spec");
   // Drift correction adds Update entries to managedFields. Do not mistake them for a later client-side upgrade.
-  const observedMethod =
-    isDriftDetectionEnabled(request) && wasAppliedServerSide(request)
-      ? "server-side"
-      : (inferredMethod ?? findLastHelmApplyMethod(request.live));
+  const { releaseMethod = inferredMethod } = request;
+  const mayBeCorrection = releaseMethod === "unknown" || wasAppliedServerSide(request);
+  const observedMethod = isDriftDetectionEnabled(request) && mayBeCorrection ? "server-side" : releaseMethod;
   const lastMethod = request.lastRelease?.method ?? observedMethod;
   const wasServerSide =
     lastMethod === undefined ? valueAt(spec, "install", "serverSideApply") !== false : lastMethod === "server-side";
@@ -236,11 +235,11 @@ function identifyRelease({ controller, release }: ApplyRequest): HelmReleaseIden
   };
 }
 
-function isApplyMethodAssumed({ controller, live }: ApplyRequest): boolean {
+function isApplyMethodAssumed({ controller, releaseMethod }: ApplyRequest): boolean {
   const isConfigured = ["install", "upgrade"].some(
     (action) => valueAt(controller?.value, "spec", action, "serverSideApply") !== undefined,
   );
-  return controller !== undefined && !isConfigured && findLastHelmApplyMethod(live) === undefined;
+  return controller !== undefined && !isConfigured && releaseMethod === undefined;
 }
 
 function isDriftDetectionEnabled({ controller }: ApplyRequest): boolean {

@@ -8,7 +8,7 @@ import type {
   ManagerAdoptionPolicy,
   PrunePolicy,
 } from "../../../../shared/ownership/model/applyPolicy.ts";
-import type { ApplyMethod, LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import type { ApplyMethod } from "../../../../shared/ownership/model/snapshot.ts";
 import { listHelmWrites } from "../../../../shared/ownership/owners/appliers/releaseMethod.ts";
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { helmForceFlags } from "../../../../shared/ownership/owners/managerTable.ts";
@@ -57,29 +57,27 @@ function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: 
 }
 
 function chooseApplyMethod(
-  { live, lastRelease, releaseMethod, upgradeFlags, helmMajor }: ApplyRequest,
+  { release, lastRelease, releaseMethod, upgradeFlags, helmMajor }: ApplyRequest,
   inferredMethod: ApplyMethod | undefined,
 ): ApplyMethod {
   if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
-  const installMethod = helmMajor === 3 ? "helm3" : "server-side";
-  return (
-    lastRelease?.method ??
-    // Helm 3 has no conflicts, so assuming it gives no false error. The other method is tried before an all-clear.
-    (releaseMethod === "unknown" ? "helm3" : releaseMethod) ??
-    inferredMethod ??
-    findLastHelmApplyMethod(live) ??
-    (lastRelease === undefined ? installMethod : "helm3")
-  );
+  // Helm 3 has no conflicts, so assuming it gives no false error. The other method is tried before an all-clear.
+  if (releaseMethod !== undefined) return releaseMethod === "unknown" ? "helm3" : releaseMethod;
+  // A plain manifest has no release that could decide.
+  if (release === undefined && inferredMethod !== undefined) return inferredMethod;
+  return lastRelease !== undefined || helmMajor === 3 ? "helm3" : "server-side";
 }
 
 /** Whether Helm last applied the object client-side, or may have. */
 function wasAppliedClientSide({ lastRelease, releaseMethod, live }: ApplyRequest): boolean {
   if (lastRelease?.method !== undefined) return lastRelease.method === "helm3";
-  if (releaseMethod === undefined) return findLastHelmApplyMethod(live) === "helm3";
   // A move to server-side apply that has failed leaves some objects as Helm 3 wrote them, and is repeated.
-  const writes = live === undefined ? [] : listHelmWrites(live);
+  const writes = live === undefined ? [] : listHelmWrites(live).filter(({ manager }) => isHelmManager(manager));
   const isLeftOver = writes.some(({ operation, ownsChartMetadata }) => operation === "Update" && ownsChartMetadata);
-  return releaseMethod !== "server-side" || (isLeftOver && writes.every(({ operation }) => operation === "Update"));
+  return (
+    (releaseMethod ?? "server-side") !== "server-side" ||
+    (isLeftOver && writes.every(({ operation }) => operation === "Update"))
+  );
 }
 
 function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
@@ -135,18 +133,6 @@ const serverSideMigration: ManagerAdoptionPolicy = {
   adoptsWithoutForce: true,
   because: "Helm migrates the release to server-side apply",
 };
-
-/**
- * Infers the apply method from Helm's newest managedFields entry, for a release whose `releaseMethod` is not known, such
- * as that of a program that embeds Helm. By default, an upgrade keeps the method of the last release.
- */
-export function findLastHelmApplyMethod(live: LiveObject | undefined): ApplyMethod | undefined {
-  const helmEntries = (live?.managedFields ?? []).filter(
-    ({ manager, subresource }) => subresource === "" && isHelmManager(manager),
-  );
-  const [newestEntry] = helmEntries.toSorted((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
-  return newestEntry && (newestEntry.operation === "Apply" ? "server-side" : "helm3");
-}
 
 export function readHelmResourcePolicy(liveObject: Value): Omit<PrunePolicy, "tool" | "unit"> {
   const keepAnnotation = "helm.sh/resource-policy: keep";

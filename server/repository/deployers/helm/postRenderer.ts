@@ -196,6 +196,7 @@ function blameFailingPatch(
     if (failing === undefined) continue;
     const isCertain =
       storedValues !== "unread" &&
+      storedValues !== "unknown" &&
       failing.object.unknownInputs?.some(({ incomplete }) => incomplete.length > 0) !== true;
     return {
       code: "failed",

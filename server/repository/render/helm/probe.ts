@@ -156,10 +156,11 @@ export function markUnknownFields(
     const unknownInputs = [...dependentFieldsPerInput, randomValueFields]
       .map((input, inputIndex): UnknownTemplateInput => {
         const body = bodiesPerInput[inputIndex];
-        const kind = taintedInputs[inputIndex]?.kind;
+        const { kind, nextStep } = taintedInputs[inputIndex] ?? {};
         const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
+          ...(kind === "values" && nextStep !== undefined && { nextStep }),
           ...(helm?.kind === "mismatch" && input.name === helm.input.name && helm.input),
           ...(input.fields.some((field) => field === "" || identityPointers.has(field)) && {
             fields: [""],

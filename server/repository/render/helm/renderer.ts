@@ -31,7 +31,7 @@ import type { Release } from "./release.ts";
 import { findOversizedRelease } from "./releaseSize.ts";
 import { createCacheSelector } from "./resultCaches.ts";
 import { runHelm } from "./runHelm.ts";
-import { addStoredValues } from "./storedValues.ts";
+import { addStoredValues, type StoredValuesContext } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
 import { composeValueFlags, joinValueFlag } from "./valueFlags.ts";
 import { readValuesLayers } from "./values.ts";
@@ -39,14 +39,13 @@ import { createValuesProbe } from "./valuesProbe.ts";
 
 export interface ChartOptions
   extends RenderContext,
+    StoredValuesContext,
     Pick<ChartLoadOptions, "isHelmCommand">,
     Omit<IsolationOptions, "signal"> {
   /** The repository's root, which the chart's links and dependencies may not leave. */
   readonly top: string;
   /** Nothing is run until the workspace is trusted. */
   readonly trusted: boolean;
-  /** Finds out whether the release exists. It is rendered as an upgrade unless the answer is false. */
-  readonly hasRelease?: () => Promise<boolean | undefined>;
   /** Answers the chart's `lookup` calls. Without it, their results are unknown. */
   readonly readLookup?: LookupReader;
 }
@@ -159,7 +158,7 @@ export function createChartRenderer(): ChartRenderer {
           layers,
           needsReuseFlag = false,
           ...storedValuesFacts
-        } = await addStoredValues(release, givenLayers, options);
+        } = await addStoredValues({ release, chart, templates, layers: givenLayers }, options);
         const loadedInputs = { release, chart, templates, layers };
         files = collectSourceFileTexts(loadedInputs);
         if (flagValues !== undefined) files = new Map(files).set(flagValuesName, flagValues);

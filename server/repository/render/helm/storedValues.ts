@@ -9,8 +9,12 @@ import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, mergeValues, type Value } from "../../../../shared/fieldpath/value.ts";
 import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
+import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
+import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import type { Rendering } from "../model.ts";
-import type { RenderContext } from "../renderer.ts";
+import type { LastReleaseRead, RenderContext } from "../renderer.ts";
+import { isInChartFile } from "./chartFiles.ts";
+import type { HelmInputs } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { listFlagAssignments } from "./valueFlags.ts";
@@ -26,12 +30,19 @@ interface LayersWithStoredValues extends Pick<Rendering, "storedValues" | "dropp
   readonly needsReuseFlag?: boolean;
 }
 
+type ChartInputs = Pick<HelmInputs, "release" | "chart" | "templates" | "layers">;
+
+export interface StoredValuesContext extends Pick<RenderContext, "readLastRelease" | "keepsStoredValues"> {
+  /** Finds out whether the release exists. It is rendered as an upgrade unless the answer is false. */
+  readonly hasRelease?: () => Promise<boolean | undefined>;
+}
+
 /** Adds the stored values between the charts' defaults and the user's values, if the upgrade reuses them. */
 export async function addStoredValues(
-  release: Release,
-  layers: readonly ValuesLayer[],
-  { readLastRelease, keepsStoredValues }: Pick<RenderContext, "readLastRelease" | "keepsStoredValues">,
+  inputs: ChartInputs,
+  { readLastRelease, keepsStoredValues, hasRelease }: StoredValuesContext,
 ): Promise<LayersWithStoredValues> {
+  const { release, layers } = inputs;
   const { valuesPolicy: policy, flags } = release;
   const defaultLayers = layers.filter(({ name }) => name.startsWith("chart/"));
   const userLayers = layers.slice(defaultLayers.length);
@@ -43,29 +54,28 @@ export async function addStoredValues(
   if ((release.operation ?? "upgrade") !== "upgrade" || release.deployer !== undefined || policy === "reset")
     return { layers };
 
-  const lastRelease = await readLastRelease?.(release);
+  const read = await readLastRelease?.(release);
+  const lastRelease = read?.answer === undefined || "problem" in read.answer ? undefined : read.answer;
   const needsReuseFlag = policy === undefined && (flags.length > 0 || !userLayers.every(isEmpty));
   if (needsReuseFlag && !keepsStoredValues) {
     if (lastRelease?.values === undefined)
       return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
     return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
   }
-  if (lastRelease?.values === undefined) {
+  if (policy !== "reuse" && lastRelease?.values?.supplied.size === 0) return { layers };
+  if (lastRelease?.values === undefined || !read?.mayRenderValues) {
     // `null` is what "helm get values" prints for a release that has no values.
-    if (policy === undefined)
-      return userLayers.some(({ text }) => text.trim() === "null")
-        ? { layers }
-        : { layers, storedValues: "unread", needsReuseFlag };
-    const unknownValues = {
-      unknown: "the last release",
-      nextStep: { text: "Read them with --read-release", flag: "read-release" },
-    } as const;
-    return {
-      layers: [...defaultLayers, { ...createLayer("stored.yaml", new Map()), unknown: unknownValues }, ...userLayers],
-    };
+    const isDeclaredEmpty =
+      policy === undefined && lastRelease === undefined && userLayers.some(({ text }) => text.trim() === "null");
+    if (isDeclaredEmpty || !mayReadValues(inputs)) return { layers };
+    const isInCluster = read && (lastRelease !== undefined || (await hasRelease?.().catch(() => undefined)));
+    if (isInCluster === false) return { layers };
+    if (policy === undefined && !isInCluster) return { layers, storedValues: "unread", needsReuseFlag };
+    const unknown = { unknown: storedValuesInputName, nextStep: adviseOnStoredValues(release, read) };
+    const unknownLayer = { ...createLayer("stored.yaml", new Map()), unknown };
+    return { layers: [...defaultLayers, unknownLayer, ...userLayers], storedValues: "unknown", needsReuseFlag };
   }
   const { supplied, chartDefaults } = lastRelease.values;
-  if (policy !== "reuse" && supplied.size === 0) return { layers };
   const storedLayer = {
     ...createLayer(stdinLayerName, policy === "reuse" ? mergeValues(chartDefaults, supplied) : supplied),
     storedRelease: lastRelease,
@@ -75,6 +85,19 @@ export async function addStoredValues(
     policy === "reuse" && layer.scope?.folder === "" ? createLayer(layer.name, new Map()) : layer,
   );
   return { layers: [...keptDefaultLayers, storedLayer, ...userLayers], storedValues: "read", needsReuseFlag };
+}
+
+/** Values can also switch a subchart on or off. */
+function mayReadValues({ chart, templates }: ChartInputs): boolean {
+  return chart.scopes.length > 1 || [...templates.values()].some((file) => isInChartFile(file, /\b(?:Values|tpl)\b/));
+}
+
+/** Says how to make the stored values known. `--read-release` helps only with a cluster that lets them be read. */
+export function adviseOnStoredValues({ name, namespace, valuesPolicy }: Release, read?: LastReleaseRead): NextStep {
+  if (read !== undefined && !(read.answer !== undefined && "problem" in read.answer))
+    return { text: "Add --read-release, if you trust the chart and its values files", flag: "read-release" };
+  const replacedFlag = valuesPolicy === undefined ? "" : `, in place of --${valuesPolicy}-values`;
+  return `Give the output of "helm get values ${name} -n ${namespace} -o yaml" as values${replacedFlag}`;
 }
 
 function createLayer(name: string, values: Value): ValuesLayer {

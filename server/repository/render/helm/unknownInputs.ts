@@ -17,6 +17,7 @@ import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
 import { analyzeTaint, type TaintedTemplateBody, type TemplateActionPredicate } from "./taint.ts";
 import { findValueReferences, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
+import { listFlagAssignments } from "./valueFlags.ts";
 import {
   type ChartValueNode,
   findEffectiveChartValue,
@@ -117,7 +118,10 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
 
   for (const [index, { unknown }] of layers.entries()) {
     if (unknown === undefined) continue;
+    // Unknown values with known paths come from flags themselves, such as `--set-file`, and may win over the others.
+    const flagAssignments = unknown.paths === undefined ? listFlagAssignments(release.flags) : [];
     const isOverridden = (keys: readonly string[]): boolean =>
+      flagAssignments.some((assignment) => assignment.value !== undefined && startsWithKeys(keys, assignment.keys)) ||
       !isMap(findEffectiveChartValue(layers.slice(index + 1), keys)?.locatedValue.value ?? new Map());
     const readsUnknownValue = createReadsValuesPredicate(
       (keys) =>

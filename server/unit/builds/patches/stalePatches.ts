@@ -46,7 +46,9 @@ export function listStalePatches(build: UnitBuild, sources: SnapshotDependencies
         rule: stalePatch,
         verdict: "note",
         // Without its stored values, the chart may render other objects than the upgrade does.
-        ...(rendering.storedValues === "unread" && { severity: "information" }),
+        ...((rendering.storedValues === "unread" || rendering.storedValues === "unknown") && {
+          severity: "information",
+        }),
         ...problem,
         file,
         range: clipToFirstLine(text, entry.range),

@@ -17,7 +17,7 @@ const defaults = {
   fieldManager: undefined,
   applyWith: undefined,
   released: undefined,
-  readRelease: false,
+  readRelease: undefined,
   forceConflicts: false,
   verify: false,
   strict: false,

@@ -1,0 +1,91 @@
+/** Says what a plan lacks of the last Helm release: its record, or the stored values that the upgrade reuses or drops. */
+
+import { adviseOnLastManifest, formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
+import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { getToolProfile } from "../../repository/deployers/public.ts";
+import { adviseOnStoredValues, type Release } from "../../repository/render/public.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import type { Gap, Plan } from "../types/plan.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+import type { PlanContext } from "./fragment.ts";
+
+type ReleaseReport = Required<Pick<Plan, "notes" | "gaps">>;
+
+const emptyReport: ReleaseReport = { notes: [], gaps: [] };
+
+export function reportLastRelease(
+  context: PlanContext,
+  build: UnitBuild,
+  objects: readonly PlannedObject[],
+): ReleaseReport {
+  const { release } = build;
+  if (release === undefined) return emptyReport;
+  const hasDeletions = (context.sources.pruning.getRemovals(build.file)?.objects.length ?? 0) > 0;
+  const { notes, gaps } = reportStoredValues(build, release, objects, hasDeletions);
+  return { notes, gaps: [...listRecordGaps(context, build, release, objects), ...gaps] };
+}
+
+/**
+ * Names a release that is damaged, too large or in another storage driver. A missing permission is reported only where
+ * a result depends on it, since that is the normal state of a read-only role.
+ */
+function listRecordGaps(
+  { sources }: PlanContext,
+  { unit, file }: UnitBuild,
+  release: Release,
+  objects: readonly PlannedObject[],
+): readonly Gap[] {
+  const failure = sources.releases.findProblem(file.target, release);
+  const wasDeployed = ({ object, readableRelease }: PlannedObject): boolean => {
+    const answer = sources.live.answer(file.target, object);
+    const entries = readableRelease !== undefined && answer.state === "live" ? answer.live.managedFields : [];
+    return entries.some(({ manager }) => isHelmManager(manager));
+  };
+  if (failure?.cause !== "unreadable" && !(failure?.cause === "absent" && objects.some(wasDeployed))) return [];
+  return [
+    { cause: "unknown-input", reason: failure.problem, nextStep: adviseOnLastManifest(true), ...unit.declaredAt },
+  ];
+}
+
+/** Unknown values need no report here, because the rendering has a gap for them. */
+function reportStoredValues(
+  { unit, rendering: { storedValues } }: UnitBuild,
+  release: Release,
+  objects: readonly PlannedObject[],
+  hasDeletions: boolean,
+): ReleaseReport {
+  if (!getToolProfile(unit).charts.reusesStoredValues || storedValues === undefined || storedValues === "unknown")
+    return emptyReport;
+  if (storedValues === "read")
+    return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
+  if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
+  const reportGap = (gap: Pick<Gap, "reason" | "shortReason" | "nextStep">): ReleaseReport => ({
+    notes: [],
+    gaps: [{ cause: "unknown-input", ...gap, ...unit.declaredAt }],
+  });
+  const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
+  if (storedValues === "discarded") {
+    if (!isDifferent && !hasDeletions) return emptyReport;
+    return reportGap({
+      reason: `--set discards the stored values of release ${release.name}, which were not read`,
+      nextStep: "To keep them, pass --reset-then-reuse-values. To confirm, pass --reset-values",
+    });
+  }
+  const nextStep = adviseOnStoredValues(release);
+  // Another field manager owns a field that Helm sends, and its value matches the chart's default. The release's stored
+  // values may set a different value, so only they can tell whether Helm will conflict with that manager.
+  const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
+  if (takenOverObject !== undefined) {
+    const reason = `the values of release ${release.name} were not read, and an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
+    return reportGap({ reason, nextStep });
+  }
+  const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
+    (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
+  if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
+  const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
+  // A predicted create or update may come only from rendering without the stored values. A predicted deletion already
+  // has its own warning.
+  if (!isDifferent) return { notes: [`${reason}. ${formatNextStep(nextStep)}`], gaps: [] };
+  return reportGap({ reason, shortReason: "Helm's last release and its values were not read", nextStep });
+}
