@@ -30,9 +30,9 @@ ${configMap(`  port: "{{ (first $db.spec.ports).port }} {{ eq (first $db.spec.po
   expect(await project.check(checkLine)).toMatchObject({ code: 0, actions: { "ConfigMap web": "update" } });
 });
 
-test("a chart cannot print a Secret, a stored release or the objects of other namespaces", async () => {
+test("a chart cannot print a list of Secrets, a stored release or the objects of other namespaces", async () => {
   const calls = [
-    '"v1" (print "Sec" "ret") .Release.Namespace "login"',
+    '"v1" (print "Sec" "ret") .Release.Namespace ""',
     '"v1" "ConfigMap" .Release.Namespace "sh.helm.release.v1.a.v1"',
   ];
   const lookups = [...calls, '"v1" "ConfigMap" .Release.Namespace ""', '"v1" "Service" "" ""'].map(

@@ -134,7 +134,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     const project = createHelmProject(cluster, helm, "lookup-required");
     await project.helm(install);
     const { actions, gaps } = await expectScaleFinding(project, "chart/values.yaml:1");
-    expect(actions["Secret login"]).toBe("notChecked");
+    expect(actions["Secret login"]).toBe("unchanged");
     expect(gaps).toEqual(scaleGaps);
   });
 
@@ -163,7 +163,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     );
   });
 
-  test("a password that the upgrade must look up in the cluster is named", async () => {
+  test("an upgrade fails if it cannot look up a password", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     project.write(
       "chart/templates/login.yaml",
@@ -185,19 +185,18 @@ data:
 {{- end }}
 `,
     );
-    async function expectDemand(flags: string, key: string | undefined): Promise<void> {
-      const { gaps } = await project.check(`${release} ${flags}`);
-      expect(gaps).toEqual(
-        key === undefined ? [] : [expect.stringContaining(`may fail: the chart looks for ${key} in Secret`)],
-      );
-      expect((await project.tryHelm(`upgrade shop chart --install ${flags}`)).code).toBe(key === undefined ? 0 : 1);
+    async function expectExitCode(flags: string, code: number): Promise<void> {
+      const result = await project.check(`${release} ${flags}`);
+      expect(result.code).toBe(code);
+      expect(result.stdout.includes("no password")).toBe(code === 1);
+      expect((await project.tryHelm(`upgrade shop chart --install ${flags}`)).code).toBe(code);
     }
     await project.kubectl(`create namespace ${project.namespace}`);
-    await expectDemand("--set login=true", undefined);
-    await expectDemand("--set login=true", undefined);
-    await expectDemand("--set login=true,mirror=true", "mirror");
-    await expectDemand("--set login=false", undefined);
-    await expectDemand("--set login=true", "admin");
+    await expectExitCode("--set login=true", 0);
+    await expectExitCode("--set login=true", 0);
+    await expectExitCode("--set login=true,mirror=true", 1);
+    await expectExitCode("--set login=false", 0);
+    await expectExitCode("--set login=true", 1);
   });
 
   test("an upgrade check in a helper shared with a lookup still fails for its other callers", async () => {

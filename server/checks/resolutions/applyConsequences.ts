@@ -10,7 +10,7 @@ import { mayResolveToLiveValue } from "../../../shared/manifest/placeholders.ts"
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
-import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
+import { findUnknownInputAffecting, getsNewValue } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import { assumeChartValuesAreNew } from "../../../shared/ownership/prediction/unreadRelease.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import { compareByCategory } from "../rules/consequences/categories.ts";
@@ -94,10 +94,15 @@ export function listPossibleConsequences(snapshot: Snapshot): readonly Consequen
 }
 
 /** A placeholder is not what will be sent. The real value may well be the live one, as after a chart's `lookup`. */
-function withoutPlaceholder({ object, kind }: Snapshot, consequence: Consequence): Consequence {
+function withoutPlaceholder(snapshot: Snapshot, consequence: Consequence): Consequence {
+  const { object, kind } = snapshot;
   const { category, path, change } = consequence;
   if (typeof change?.after !== "string" || !mayResolveToLiveValue(object, path, kind.type, change.before))
     return consequence;
+  if (getsNewValue(snapshot, path)) {
+    const { change: _, ...withoutValues } = consequence;
+    return { ...withoutValues, text: `gives ${nameField(path)} a new value` };
+  }
   const text = `may change ${nameField(path)}, whose value is known only at apply time`;
   return { category, path, text };
 }

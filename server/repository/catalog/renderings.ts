@@ -7,7 +7,7 @@ import type { DeployerObject, FileRole } from "../../io/files/public.ts";
 import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import type { UnitFindingDraft } from "../deployers/unitRuleFinding.ts";
 import type { DeclaredRelease } from "../render/declaredRelease.ts";
-import type { LookupRequest } from "../render/helm/lookups.ts";
+import type { LookupRequest } from "../render/helm/model.ts";
 import type { Release } from "../render/helm/release.ts";
 import { readKustomizationTree } from "../render/kustomize/layers.ts";
 import { canRenderWithoutRemotes } from "../render/kustomize/renderer.ts";

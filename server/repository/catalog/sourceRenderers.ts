@@ -7,7 +7,7 @@ import type { UnitWorkspace } from "../deployers/discovery.ts";
 import { findChartFile } from "../deployers/helm/discovery.ts";
 import { withPostRenderer } from "../deployers/helm/postRenderer.ts";
 import { getToolProfile } from "../deployers/tools.ts";
-import type { LookupRequest } from "../render/helm/lookups.ts";
+import type { LookupRequest } from "../render/helm/model.ts";
 import type { Release } from "../render/helm/release.ts";
 import { type ChartRenderer, createChartRenderer } from "../render/helm/renderer.ts";
 import { createKustomizeRenderer } from "../render/kustomize/renderer.ts";

@@ -14,9 +14,11 @@
 export { type DeclaredRelease, toDeclaredRelease } from "./declaredRelease.ts";
 export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
 export { plansHooks } from "./helm/hooks.ts";
-export { type LookupRequest, unservedApiAnswer } from "./helm/lookups.ts";
+export { unservedApiAnswer } from "./helm/lookups.ts";
+export type { LookupRequest } from "./helm/model.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
+export { listKeptFields } from "./helm/standIns.ts";
 export { adviseOnStoredValues } from "./helm/storedValues.ts";
 export { type FlagAssignment, findFlagAssignment, listFlagAssignments, splitDottedKeys } from "./helm/valueFlags.ts";
 export { startsWithKeys, unknownValuePlaceholder } from "./helm/values.ts";

@@ -22,7 +22,6 @@ import {
 } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
-import { findMissingRequiredSecretKey } from "../../../shared/ownership/prediction/unknownInputs.ts";
 import {
   findUnservedVersionOfRelease,
   listFieldsHelm3MayRemove,
@@ -76,7 +75,6 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const release = findHelm3ReleaseOfObject(snapshot);
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const adopter = findReleaseAdopter(snapshot);
-  const missingKey = findMissingRequiredSecretKey(snapshot);
   const admittedPaths = listLedgerRows(snapshot).flatMap(({ path, admission }) => (admission?.recurs ? [path] : []));
   const possibleReset =
     release === undefined ? undefined : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot))[0];
@@ -112,7 +110,6 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     live: toLiveStatus(live),
     readableRelease,
     ...(readableRelease && { otherWrites: classifyNonHelmWrites(snapshot) }),
-    ...(missingKey !== undefined && { missingKey }),
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
     notJudged: action === "notChecked" ? outcome.uncertain : [],

@@ -1,13 +1,16 @@
 /** Decides which of an object's texts are placeholders, and masks what was filled in for them in its live object. */
 
+import { type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
 import { mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
+import { withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { maskFilledValues } from "../../../shared/masking/filledValues.ts";
+import { maskText } from "../../../shared/masking/tokens.ts";
 import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts";
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { disablesSubstitution } from "../../repository/deployers/public.ts";
-import { unknownValuePlaceholder } from "../../repository/render/public.ts";
+import { listKeptFields, unknownValuePlaceholder } from "../../repository/render/public.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { withLiteralTexts } from "./literalTexts.ts";
@@ -34,10 +37,21 @@ export function resolvePlaceholders(
       ? { ...writtenObject, substituted: true }
       : withLiteralTexts(writtenObject, live, isFinal);
   return {
-    object,
+    object: rendered === undefined ? object : withKeptValues(object, live),
     ...maskLiveObject({ object, kind, live }),
     ...((isRenderedWithVariables || isFileSubstituted) && { hasDeployerVariables: true }),
   };
+}
+
+/** Gives a Secret the masked live values that its chart keeps by `lookup`, in place of their stand-ins. */
+function withKeptValues(object: ManifestObject, answer: Snapshot["live"]): ManifestObject {
+  if (!("live" in answer)) return object;
+  const keptFields = listKeptFields(object.value, (text) => maskText(text, hashWithProcessKey));
+  const value = keptFields.reduce((secret: Value, [section, key]) => {
+    const liveValue = valueAt(answer.live.object, "data", key);
+    return liveValue === undefined ? secret : withValueAtKeyPath(secret, [section, key], liveValue);
+  }, object.value);
+  return value === object.value ? object : { ...object, value };
 }
 
 function containsVariableSign({ source: { text }, range }: ManifestObject): boolean {

@@ -1,6 +1,7 @@
 /**
  * Reads what a chart's `lookup` asks for, from saved objects or the cluster. A chart could print the result in any
- * encoding and so evade masking, so it gets no object that holds a secret.
+ * encoding and so evade masking, so it gets no object that holds a secret. The exception is a named Secret in the
+ * release's namespace, whose values the renderer replaces with stand-ins.
  */
 
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -20,8 +21,11 @@ interface LookupSources {
 
 /** Implements `LookupReader`. Counterpart in Go: `newLookupFunction`. */
 export async function readLookup(request: LookupRequest, sources: LookupSources): Promise<Value | undefined> {
+  const { apiVersion, kind, namespace, name } = request;
+  if (apiVersion === "v1" && kind === "Secret" && namespace === sources.releaseNamespace && name !== "")
+    return readObject(request, sources);
   if (!isWellFormed(request) || !isAllowed(request)) return undefined;
-  const answer = request.name === "" ? await readList(request, sources) : await readObject(request, sources);
+  const answer = name === "" ? await readList(request, sources) : await readObject(request, sources);
   return answer !== undefined && maskSecret(answer, () => "") === answer ? answer : undefined;
 }
 

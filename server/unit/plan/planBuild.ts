@@ -1,6 +1,5 @@
 /** Plans a rendered unit: the rendering is analyzed like a file, and its source map leads back to the user's files. */
 
-import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails, releaseBlocked } from "../../checks/rules/public.ts";
 import { toolPathEnvVariables } from "../../io/files/public.ts";
@@ -66,7 +65,6 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       ...listPreflightGaps(build, context.sources),
       ...listOmittedObjectGaps(build),
       ...releaseReport.gaps,
-      ...listMissingSecretKeyGaps(members),
     ],
   };
 }
@@ -132,19 +130,6 @@ export function listOmittedObjectGaps({ unit, omittedObjectCount = 0 }: Rendered
       ...unit.declaredAt,
     },
   ];
-}
-
-/**
- * Lists a gap for each key that a live Secret lacks. Many charts generate passwords on the first install only, and fail
- * an upgrade that would need a new one.
- */
-function listMissingSecretKeyGaps(objects: readonly PlannedObject[]): Plan["gaps"] {
-  if (!objects.some(({ readableRelease }) => readableRelease !== undefined)) return [];
-  return objects.flatMap(({ missingKey, object, file, range }) => {
-    if (missingKey === undefined) return [];
-    const reason = `the upgrade may fail: the chart looks for ${missingKey} in ${formatObjectKey(object)}, and it is not there`;
-    return { cause: "unknown-input", reason, nextStep: "Try helm upgrade --dry-run=server", file, range };
-  });
 }
 
 /**

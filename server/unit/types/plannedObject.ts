@@ -156,8 +156,6 @@ export interface ObjectOutcome {
    * written one.
    */
   readonly storedData?: Value;
-  /** A key of this Secret that the live Secret lacks. Without that key the chart may refuse to upgrade. */
-  readonly missingKey?: string;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
 }

@@ -39,6 +39,9 @@ export const randomInputName = "a random value";
 /** The `UnknownTemplateInput.name` of the stored values that an upgrade reuses, and that the chart did not get. */
 export const storedValuesInputName = "values from the last release";
 
+/** The `UnknownTemplateInput.name` of the values for which a chart's `lookup` gets stand-ins. */
+export const secretValueInputName = "the value of a Secret that the chart looks up";
+
 /** The `UnknownTemplateInput.name` of what a chart's `now` returns. */
 export const timeInputName = "the time of the apply";
 
@@ -65,11 +68,8 @@ export interface UnknownTemplateInput {
    * object that equals the live object then does not prove that the apply changes nothing.
    */
   readonly isVolatile?: true;
-  /**
-   * The keys that the chart may require the live Secret to have. `isGenerated` is true if none of the chart's values
-   * supplies the key's content.
-   */
-  readonly requiredSecretKeys?: readonly { readonly key: string; readonly isGenerated: boolean }[];
+  /** Set if the fields get other values than the live ones, although it is not known which. */
+  readonly isNew?: true;
 }
 
 export interface DeployerRejection {

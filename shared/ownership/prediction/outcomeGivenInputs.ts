@@ -2,13 +2,12 @@
 
 import { lastAppliedPath } from "../../apply/lastApplied.ts";
 import { equalPaths, type FieldPath } from "../../fieldpath/pathElement.ts";
-import { valueAt } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { chartDigestInputName, kubePatchInputName } from "../model/renderFacts.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { formatShortFieldPath } from "../wording/words.ts";
 import { listCertainChanges, type Prediction, placeholderOnlyCaveat, predict } from "./predict.ts";
-import { findUnknownInputAffecting, listRegeneratedFields } from "./unknownInputs.ts";
+import { findUnknownInputAffecting, getsNewValue } from "./unknownInputs.ts";
 
 export interface OutcomeGivenInputs extends Pick<Prediction, "verdict" | "serverMessage" | "uncertain"> {
   /** The name of the unknown input that leaves the verdict undecided. */
@@ -46,10 +45,6 @@ export function softenOutcomeForUnknownInputs(
     return { ...outcome, verdict: "unchanged" };
   }
   if (outcome.verdict === "unchanged") return qualifyUnchanged();
-  const isPlainChange =
-    outcome.verdict === "changes" || (outcome.uncertain.length === 1 && outcome.uncertain[0] === placeholderOnlyCaveat);
-  if (isPlainChange && !valueAt(snapshot.object.value, "immutable") && listRegeneratedFields(snapshot).length > 0)
-    return { verdict: "changes", serverMessage: undefined, uncertain: [] };
   if (outcome.verdict === "undecided") {
     const input = outcome.uncertain[0] === placeholderOnlyCaveat ? unknownInputs[0] : undefined;
     return input ? createUndecidedOutcome("whether it changes", input.name, outcome.uncertain.slice(1)) : outcome;
@@ -58,7 +53,12 @@ export function softenOutcomeForUnknownInputs(
     outcome.verdict === "changes"
       ? listChangedPaths(snapshot)
       : [...predict(snapshot).conflicts.map(({ path }) => path), ...findRefusedPaths()];
-  const inputNames = paths.map((path) => findUnknownInputAffecting(snapshot, path));
+  // A new value is certain to differ from the live one, but the server may not refuse it as it does its placeholder.
+  const inputNames = paths.map((path) =>
+    outcome.verdict !== "refused" && getsNewValue(snapshot, path)
+      ? undefined
+      : findUnknownInputAffecting(snapshot, path),
+  );
   const [firstPath] = paths;
   if (firstPath === undefined) {
     const wholeObjectInput = unknownInputs.find(({ fields }) => fields.includes(""));

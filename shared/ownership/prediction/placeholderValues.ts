@@ -7,18 +7,20 @@ import { mayResolveToLiveValue } from "../../manifest/placeholders.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { includesKnownInjector } from "../owners/managers.ts";
 import { isCaBundle } from "./fields/injectedCertificates.ts";
+import { getsNewValue } from "./unknownInputs.ts";
 
 /**
  * Whether a placeholder may well stand for the value that these managers hold. A certificate that a chart generates
  * or looks up is hardly the one with which an injector has replaced it. The finding then names the unknown input.
  */
 export function maySendLiveValue(
-  { object, kind, renderFacts }: Snapshot,
+  snapshot: Snapshot,
   path: FieldPath,
   liveValue: Value | undefined,
-  managers: readonly ManagedFieldsEntry[],
+  managers: readonly ManagedFieldsEntry[] = [],
 ): boolean {
+  const { object, kind, renderFacts } = snapshot;
   const isMadeByChart = renderFacts?.unknownInputs !== undefined && object.substituted !== true;
   if (includesKnownInjector(managers) && isMadeByChart && isCaBundle(object.kind, path)) return false;
-  return mayResolveToLiveValue(object, path, kind.type, liveValue);
+  return mayResolveToLiveValue(object, path, kind.type, liveValue) && !getsNewValue(snapshot, path);
 }

@@ -16,7 +16,7 @@ import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fi
 import { printPath } from "../../fieldpath/printPath.ts";
 import { emptySet, fieldSetFromPaths, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
-import { containsPlaceholder, hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../manifest/placeholders.ts";
+import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
@@ -277,7 +277,7 @@ function differsOnlyInPlaceholders(snapshot: Snapshot, { object }: NonNullable<P
  * value.
  */
 export function listCertainChanges(snapshot: Snapshot, live: LiveObject, appliedObject: Value): readonly FieldPath[] {
-  const { kind, object } = snapshot;
+  const { kind } = snapshot;
   const liveObject = withoutManagedFields(live.object);
   const { added, modified, removed } = compare(
     liveObject,
@@ -286,7 +286,7 @@ export function listCertainChanges(snapshot: Snapshot, live: LiveObject, applied
   );
   return [added, modified, removed]
     .flatMap((set) => [...iteratePaths(leaves(set))])
-    .filter((path) => !mayResolveToLiveValue(object, path, kind.type, valueAtPath(liveObject, path, kind.type)));
+    .filter((path) => !maySendLiveValue(snapshot, path, valueAtPath(liveObject, path, kind.type)));
 }
 
 /**

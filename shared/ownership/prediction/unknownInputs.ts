@@ -6,7 +6,6 @@
 import { toJsonPointer } from "../../fieldpath/jsonPointer.ts";
 import { equalPaths, type FieldPath, fieldPath } from "../../fieldpath/pathElement.ts";
 import { iteratePaths } from "../../fieldpath/set.ts";
-import { valueAt } from "../../fieldpath/value.ts";
 import { toKeyPath } from "../../manifest/keyPaths.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
 import type { Finding, FindingVerdict } from "../model/finding.ts";
@@ -23,20 +22,31 @@ import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.t
 
 /** The name of the unknown input that a field, or its absence, depends on. */
 export function findUnknownInputAffecting(snapshot: Snapshot, path: FieldPath): string | undefined {
-  const { unknownInputs: inputs, crdOnUpgrade } = snapshot.renderFacts ?? {};
   if (
-    crdOnUpgrade === "replace" &&
+    snapshot.renderFacts?.crdOnUpgrade === "replace" &&
     findValidationErrors(snapshot).some((error) => equalPaths(getValidationErrorPath(error), path))
   )
     return "the CRD that the upgrade installs first";
-  return inputs && findInputAffecting(snapshot, inputs, path);
+  return findInputAffecting(snapshot, path)?.name;
+}
+
+/** Whether the field's value is unknown, but cannot be the live one, as that of a random password. */
+export function getsNewValue(snapshot: Snapshot, path: FieldPath): boolean {
+  const input = findInputAffecting(snapshot, path);
+  return input?.isNew === true && !input.fields.includes("") && findNearestJsonPointer(snapshot, path).exists;
+}
+
+/** Whether it depends on an unknown input if the field changes at all. */
+export function mayKeepLiveValue(snapshot: Snapshot, path: FieldPath): boolean {
+  return findUnknownInputAffecting(snapshot, path) !== undefined && !getsNewValue(snapshot, path);
 }
 
 function findInputAffecting(
   snapshot: Snapshot,
-  inputs: readonly UnknownTemplateInput[],
   path: FieldPath,
-): string | undefined {
+  inputs = snapshot.renderFacts?.unknownInputs,
+): UnknownTemplateInput | undefined {
+  if (inputs === undefined) return undefined;
   const { pointer, exists } = findNearestJsonPointer(snapshot, path);
   const isWithin = (innerPointer: string, outerPointer: string): boolean =>
     innerPointer === outerPointer || innerPointer.startsWith(`${outerPointer}/`);
@@ -52,19 +62,7 @@ function findInputAffecting(
         fields.some(
           (field) => isWithin(pointer, field) || (exists ? isWithin(field, pointer) : mayAddMissingItem(field)),
         ) || incomplete.some((field) => (exists ? isWithin(field, pointer) : field === pointer)),
-    )?.name;
-}
-
-/**
- * Finds a key that the chart may require the live Secret to have, but that it lacks. For a Secret that does not exist
- * yet, only keys that no chart value supplies count.
- */
-export function findMissingRequiredSecretKey({ renderFacts, live }: Snapshot): string | undefined {
-  const requiredKeys = renderFacts?.unknownInputs?.flatMap(({ requiredSecretKeys = [] }) => requiredSecretKeys) ?? [];
-  if (live.state === "absent") return requiredKeys.find(({ isGenerated }) => isGenerated)?.key;
-  return live.state === "live"
-    ? requiredKeys.find(({ key }) => valueAt(live.live.object, "data", key) === undefined)?.key
-    : undefined;
+    );
 }
 
 /** Lists the fields whose live value the apply replaces with a random one, whatever the other unknown inputs are. */
@@ -127,9 +125,11 @@ export function softenFindingForUnknownInputs<
   F extends Pick<Finding, "path" | "verdict" | "detail"> & Partial<Finding>,
 >(snapshot: Snapshot, finding: F, defaultSeverity: SeverityOrOff): F | undefined {
   const storedValues = snapshot.renderFacts?.unknownInputs?.find(({ name }) => name === storedValuesInputName);
-  if (storedValues && findInputAffecting(snapshot, [storedValues], finding.path) !== undefined) return undefined;
+  if (storedValues && findInputAffecting(snapshot, finding.path, [storedValues]) !== undefined) return undefined;
   const input = "isAboutUnknownInput" in finding ? undefined : findUnknownInputAffecting(snapshot, finding.path);
   if (input === undefined) return finding;
+  // A dispute with another manager needs only a value that differs from theirs.
+  if (finding.managers?.length && getsNewValue(snapshot, finding.path)) return finding;
   if (!findNearestJsonPointer(snapshot, finding.path).exists && !dependsWhollyOnUnknownInput(snapshot))
     return undefined;
   return {

@@ -5,7 +5,7 @@ import { refuseFailedPrecondition } from "../../apply/refusals.ts";
 import { type FieldPath, fieldPath } from "../../fieldpath/pathElement.ts";
 import { isList, valueAt } from "../../fieldpath/value.ts";
 import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
-import { hasPlaceholderAtOrBelow, mayResolveToLiveValue } from "../../manifest/placeholders.ts";
+import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { memoize } from "../../util/collections.ts";
 import { getServerAnswer, isAcceptedByServer } from "../model/serverAnswer.ts";
 import { restsOnGuessedValues, type Snapshot } from "../model/snapshot.ts";
@@ -22,6 +22,7 @@ import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../predic
 import { contradictsGuessedValues } from "../prediction/ledger/doubt.ts";
 import { listLedgerRows } from "../prediction/ledger/rows.ts";
 import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/outcomeGivenInputs.ts";
+import { maySendLiveValue } from "../prediction/placeholderValues.ts";
 import { listRefusedPaths, type Prediction, predict } from "../prediction/predict.ts";
 import {
   findFatalValidationErrors,
@@ -308,7 +309,7 @@ export function isKindMissingFromCluster({ live, definesKind = false }: Snapshot
  */
 export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = memoize((snapshot) => {
   if (getDecisiveSnapshot(snapshot) !== snapshot) return listRefusedFields(getDecisiveSnapshot(snapshot));
-  const { object, kind, live, applier, policy } = snapshot;
+  const { live, applier, policy } = snapshot;
   if (!applier.decided || (live.state === "live" && live.stale !== undefined)) return [];
   const immutableChanges =
     live.state !== "live" || policy?.recreation !== undefined || hasUnmodelledDeployerOptions(snapshot)
@@ -318,9 +319,7 @@ export const listRefusedFields: (snapshot: Snapshot) => readonly FieldPath[] = m
   if (isAcceptedByServer(snapshot)) return missingFields.map(({ path }) => path);
   const quotaRefusals = findQuotaRefusals(snapshot).filter(({ isCertain }) => isCertain);
   const certainChanges = immutableChanges.filter(
-    (change) =>
-      !mayResolveToLiveValue(object, change.path, kind.type, change.live) &&
-      !mayDifferByAdmission(snapshot, change.path),
+    (change) => !maySendLiveValue(snapshot, change.path, change.live) && !mayDifferByAdmission(snapshot, change.path),
   );
   const paths = [...missingFields, ...quotaRefusals, ...certainChanges]
     .map(({ path }) => path)

@@ -42,6 +42,7 @@ import {
 import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { templateGenerationPath } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
+import { mayKeepLiveValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import type { MapFieldOrListItem } from "../../../../shared/typed/atPath.ts";
@@ -177,7 +178,7 @@ function findWidenedAccess(snapshot: Snapshot, difference: DifferingField): read
 function findRestart(snapshot: Snapshot, objectAfter: Value, changes: readonly Consequence[]): readonly Consequence[] {
   const templateChanges = changes.filter(({ path }) => isAtOrBelow(path, podTemplatePath));
   if (!rollsOutTemplateChanges(objectAfter) || templateChanges.length === 0) return [];
-  return templateChanges.every(({ path }) => mayDifferByAdmission(snapshot, path))
+  return templateChanges.every(({ path }) => mayDifferByAdmission(snapshot, path) || mayKeepLiveValue(snapshot, path))
     ? [{ category: "restart", path: podTemplatePath, text: "may restart the pods", isUncertain: true }]
     : [{ category: "restart", path: podTemplatePath, text: "restarts the pods" }];
 }

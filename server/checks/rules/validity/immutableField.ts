@@ -1,9 +1,9 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { isList, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { mayResolveToLiveValue } from "../../../../shared/manifest/placeholders.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
+import { maySendLiveValue } from "../../../../shared/ownership/prediction/placeholderValues.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { hasUnmodelledDeployerOptions } from "../../../../shared/ownership/refusals/outcome.ts";
 import {
@@ -52,10 +52,10 @@ export const immutableField: Rule = {
   code: "immutable-field",
   severity: "error",
   check(snapshot, _prediction, report) {
-    const { applier, live, object, kind } = snapshot;
+    const { applier, live } = snapshot;
     if (!applier.decided || live.state !== "live" || live.stale !== undefined) return;
     for (const change of findImmutableFieldChanges(snapshot)) {
-      if (mayResolveToLiveValue(object, change.path, kind.type, change.live)) continue;
+      if (maySendLiveValue(snapshot, change.path, change.live)) continue;
       const newSelectorLabel = findNewSelectorLabel(snapshot, change);
       report({
         path: change.path,

@@ -3,6 +3,7 @@
  * chart renders here.
  */
 
+import { hasSecretKind } from "../../../../shared/masking/maskSecret.ts";
 import { collectReachable } from "../../../../shared/util/collections.ts";
 import { findTemplate } from "./chart.ts";
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
@@ -12,6 +13,7 @@ import type { TemplateAction } from "./templateSyntax.ts";
 import {
   listLookupTaintedBodies,
   lookupCallPattern,
+  lookupInputName,
   replaceInActions,
   type UnknownChartInput,
 } from "./unknownInputs.ts";
@@ -30,11 +32,13 @@ export async function findLookupGuard(
   runHelm: HelmRunner,
 ): Promise<LookupGuard | undefined> {
   const bodies = listLookupTaintedBodies(taintedInputs);
-  // Skip the templates that require an existing password from `lookup`. Whether they fail is decided from the keys of
-  // the live Secret instead.
+  // Skip the templates of Secrets that look up their own passwords. If Secrets cannot be read, each is a gap already.
   const passwordTemplates = new Set(
-    objects
-      .filter(({ unknownInputs }) => unknownInputs?.some(({ requiredSecretKeys }) => requiredSecretKeys !== undefined))
+    (inputs.lookups?.hasWithheldSecret ? [] : objects)
+      .filter(
+        ({ value, unknownInputs }) =>
+          hasSecretKind(value) && unknownInputs?.some(({ name }) => name === lookupInputName),
+      )
       .map(({ template }) => findTemplate(inputs.chart, template)?.name),
   );
   const passwordBodies = listWithIncludes(

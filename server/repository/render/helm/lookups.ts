@@ -1,24 +1,18 @@
 /**
  * Answers a chart's `lookup` calls without giving Helm a cluster. Each call is rewritten to read from a table of
  * answers. Helm runs until a call misses its table, the object is read, and Helm runs again. A call that cannot be
- * answered stays as written, and its result unknown.
+ * answered stays as written, and its result unknown. A Secret is answered with stand-ins for its values.
  */
+
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { isList, isMap, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { getChartFileText, isInChartFile } from "./chartFiles.ts";
+import { findInspectedLookups } from "./inspectedLookups.ts";
 import { describeFirstRun } from "./manifest.ts";
-import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, TemplateEdits } from "./model.ts";
+import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, LookupReader, TemplateEdits } from "./model.ts";
+import { insertStandIns, type SecretEntry } from "./standIns.ts";
 import { listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import { disableFailCalls, lookupCallPattern } from "./unknownInputs.ts";
-
-/** The arguments of `lookup`. An empty name asks for a list. */
-export type LookupRequest = Readonly<Record<"apiVersion" | "kind" | "namespace" | "name", string>>;
-
-/**
- * Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be
- * shown.
- */
-export type LookupReader = (request: LookupRequest) => Promise<Value | undefined>;
 
 /**
  * The answer for an API version that the cluster does not serve, on which Helm's `lookup` fails. It does not fail for a
@@ -52,17 +46,26 @@ interface LookupCall {
   /** The offsets of the word `lookup`, and of the end of its arguments. */
   readonly start: number;
   readonly end: number;
+  /** Whether the call names the kind Secret literally. */
+  readonly isForSecret: boolean;
 }
 
 interface LookupAnswer {
-  readonly callIndex: number;
+  /** The calls that get this answer. */
+  readonly callIndexes: readonly number[];
   /** The call's arguments, as Helm's `toJson` prints them. */
   readonly key: string;
   readonly code: string | undefined;
+  /** For a Secret that was read, the values for which `code` has stand-ins. */
+  readonly secretEntries?: readonly SecretEntry[];
+  /** Set for a Secret that the chart may not read, or for which stand-ins would not do. */
+  readonly isWithheld?: true;
 }
 
 /** Each request costs a run of Helm. A chart that makes more gets no answers at all. */
 const maxRequests = 20;
+/** Every call has a table of its own, and its values are followed through the chart. */
+const maxCalls = 500;
 const maxAnswerLength = 1024 * 1024;
 const missPattern = /own-lookup:(\d{1,9}):([\w+/=]{1,4000}):/;
 
@@ -78,10 +81,10 @@ export async function resolveLookups(
   previous: LookupResolution | undefined,
 ): Promise<ResolvedLookups | undefined> {
   const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
-  if (calls.length === 0) return undefined;
+  if (calls.length === 0 || calls.length > maxCalls) return undefined;
   if (previous !== undefined) {
     const isCurrent = await Promise.all(
-      previous.answers.map(async ({ key, code }) => (await readAnswer(key, read)) === code),
+      previous.answers.map(async ({ key, code }) => (await readAnswer(key, read)).code === code),
     );
     if (isCurrent.every(Boolean)) return { resolution: previous, inputs: { ...inputs, lookups: previous.lookups } };
   }
@@ -93,6 +96,7 @@ export async function resolveLookups(
   let hasFailed = false;
   while (answers.length <= maxRequests) {
     const resolved = resolveWith(rewriteCalls(inputs, calls, answers, "all"));
+    if (resolved.resolution.lookups.edits.length === 0) return resolved;
     // A run without a miss prints the release's objects. So it stands in for the first run, unless that must skip
     // checks or has failed. Otherwise `fail` is disabled, so that the calls after it are reached too.
     const firstRun: ReturnType<typeof describeFirstRun> | undefined = hasFailed
@@ -107,29 +111,44 @@ export async function resolveLookups(
     const [, callIndex, encodedKey] = missPattern.exec(result.stderr) ?? [];
     if (encodedKey !== undefined) {
       const key = Buffer.from(encodedKey, "base64").toString();
-      answers.push({ callIndex: Number(callIndex), key, code: await readAnswer(key, read) });
+      answers.push(assignAnswer(await readAnswer(key, read), Number(callIndex), calls, inputs));
     } else if (isFirstRun && result.notRunReason === undefined) hasFailed = true;
     else return resolveWith(rewriteCalls(inputs, calls, answers, "reached"));
   }
   return resolveWith({ edits: [], actions: new Set() });
 }
 
-/** Lists the chart's `lookup` calls, except those for Secrets, which are the most common and are never answered. */
+/** Decides which calls get an answer. Charts read one Secret in several places, and each miss costs a run of Helm. */
+function assignAnswer(
+  answer: Omit<LookupAnswer, "callIndexes">,
+  callIndex: number,
+  calls: readonly LookupCall[],
+  { release, templates }: HelmInputs,
+): LookupAnswer {
+  const ownAnswer = { ...answer, callIndexes: [callIndex] };
+  const [, kind, namespace, secretName] = stringsAt(parseJson(answer.key).value);
+  if (kind !== "Secret") return ownAnswer;
+  if (namespace !== release.namespace || secretName === "") return { ...ownAnswer, isWithheld: true };
+  const inspectedCalls = answer.secretEntries?.length ? findInspectedLookups(templates) : undefined;
+  const callIndexes = calls.flatMap(({ isForSecret, start, name }, index) =>
+    (isForSecret || index === callIndex) && !inspectedCalls?.has(`${start} ${name}`) ? [index] : [],
+  );
+  if (!callIndexes.includes(callIndex)) return { ...ownAnswer, isWithheld: true };
+  return (answer.code?.length ?? 0) * callIndexes.length > maxAnswerLength ? ownAnswer : { ...answer, callIndexes };
+}
+
 function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
   return [...templates].flatMap(([name, file]) =>
     (isInChartFile(file, "lookup") ? listTemplateActions(file) : []).flatMap((action) => {
       const matches = [...action.code.matchAll(lookupCallPattern)];
-      if (
-        matches.length > maxRequests ||
-        matches.some(({ index }) => /^lookup +"v1" +"Secret"/.test(action.text.slice(index)))
-      )
-        return [];
+      if (matches.length > maxRequests) return [];
       const { start, code } = action;
       return matches.map(({ index }) => ({
         name,
         action,
         start: start + index,
         end: start + findCommandEnd(code, index),
+        isForSecret: /^lookup +"v1" +"Secret"/.test(action.text.slice(index)),
       }));
     }),
   );
@@ -146,7 +165,8 @@ function findCommandEnd(code: string, start: number): number {
   return actionEnd;
 }
 
-async function readAnswer(key: string, read: LookupReader): Promise<string | undefined> {
+async function readAnswer(key: string, read: LookupReader): Promise<Omit<LookupAnswer, "callIndexes">> {
+  const unanswered = { key, code: undefined };
   const { value } = parseJson(key);
   const [apiVersion, kind, namespace, name, extra] = isList(value) ? value : [];
   if (
@@ -155,12 +175,16 @@ async function readAnswer(key: string, read: LookupReader): Promise<string | und
     typeof namespace !== "string" ||
     typeof name !== "string"
   )
-    return undefined;
+    return unanswered;
   const answer =
     extra === undefined ? await read({ apiVersion, kind, namespace, name }).catch(() => undefined) : undefined;
-  if (answer === unservedApiAnswer) return unservedApiCode;
-  const code = answer === undefined ? undefined : printTemplateValue(answer);
-  return code !== undefined && code.length <= maxAnswerLength ? code : undefined;
+  if (answer === unservedApiAnswer) return { key, code: unservedApiCode };
+  if (!isMap(answer)) return unanswered;
+  const standIns = kind === "Secret" ? insertStandIns(answer) : undefined;
+  const code = printTemplateValue(standIns?.secret ?? answer);
+  return code.length > maxAnswerLength
+    ? unanswered
+    : { key, code, ...(standIns && { secretEntries: standIns.entries }) };
 }
 
 /** Prints a value as template code. `fromJson` would turn integers into floats, which compare and print differently. */
@@ -187,8 +211,9 @@ function rewriteCalls(
 ): AnsweredLookups {
   const unansweredActions = new Set<TemplateAction>();
   const edits = calls.flatMap(({ name, action, start, end }, index): TemplateEdits => {
-    const ownAnswers = answers.filter(({ callIndex }) => callIndex === index);
-    if (ownAnswers.some(({ code }) => code === undefined) || (mode === "reached" && ownAnswers.length === 0)) {
+    const ownAnswers = answers.filter(({ callIndexes }) => callIndexes.includes(index));
+    const isUnanswered = ownAnswers.some(({ code, isWithheld }) => code === undefined || isWithheld);
+    if (isUnanswered || (mode === "reached" && ownAnswers.length === 0)) {
       unansweredActions.add(action);
       return [];
     }
@@ -208,7 +233,16 @@ function rewriteCalls(
   const actions = new Set(
     calls.filter(({ action }) => !unansweredActions.has(action)).map(({ name, action }) => `${action.start} ${name}`),
   );
-  return { edits, actions, unserved: findUnservedLookup(calls, answers) };
+  const entriesPerSecret = answers.flatMap(({ secretEntries, isWithheld }) =>
+    secretEntries && !isWithheld ? [secretEntries] : [],
+  );
+  return {
+    edits,
+    actions,
+    unserved: findUnservedLookup(calls, answers),
+    secretEntries: entriesPerSecret.length > 0 ? entriesPerSecret.flat() : undefined,
+    hasWithheldSecret: answers.some(({ isWithheld }) => isWithheld),
+  };
 }
 
 function findUnservedLookup(
@@ -216,7 +250,7 @@ function findUnservedLookup(
   answers: readonly LookupAnswer[],
 ): AnsweredLookups["unserved"] {
   const answer = answers.find(({ code }) => code === unservedApiCode);
-  const call = answer && calls[answer.callIndex];
+  const call = calls.find((_, index) => answer?.callIndexes.includes(index));
   if (answer === undefined || call === undefined) return undefined;
   const [apiVersion = "", kind = ""] = stringsAt(parseJson(answer.key).value);
   return { apiVersion, kind, template: call.name, range: { start: call.start, end: call.end } };

@@ -27,6 +27,8 @@ import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
 import { listRereadScalars } from "./rereadScalars.ts";
+import type { SecretChecksum } from "./secretChecksums.ts";
+import { findStandInFields, markStandInFields } from "./standInFields.ts";
 import { maskSecretStoredValues } from "./storedValues.ts";
 import type { TaintedTemplateBody } from "./taint.ts";
 import {
@@ -49,6 +51,8 @@ import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
   readonly objects: readonly ObjectWithUnknownInputs[];
+  /** The checksums that each object still has from stand-ins, for `resolveChecksums` to replace. */
+  readonly checksumsPerObject: readonly (readonly SecretChecksum[])[];
   /** The keys that a map of the output has twice. */
   readonly duplicateKeys: readonly DuplicateKey[];
   readonly idleHooks: readonly IdleHook[];
@@ -87,14 +91,21 @@ export async function renderManifest(
     };
   });
   const objectsPromise = rendering.then(({ objects }) => objects);
-  const [{ objects, unparsableTemplates, printedHooks, ...renderedOutput }, probe] = await Promise.all([
-    rendering,
-    runAlongsideFirstHelmRun(inputs, rendering, runHelm, (run) =>
-      runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise),
-    ),
-    objectsPromise,
-  ]);
-  const probedObjects = maskSecretStoredValues(markUnknownFields(objects, probe, inputs), inputs.layers);
+  const [{ objects, unparsableTemplates, printedHooks, ...renderedOutput }, { probe, standInFields }] =
+    await Promise.all([
+      rendering,
+      runAlongsideFirstHelmRun(inputs, rendering, runHelm, async (run) => {
+        const standInFields = await findStandInFields(inputs, run, objectsPromise);
+        const mayBeRandom = standInFields?.some(({ unexplained }) => unexplained.length > 0) ?? true;
+        const probe = await runHelmWithMarkers(inputs, candidateInputs, run, objectsPromise, mayBeRandom);
+        return { probe, standInFields };
+      }),
+      objectsPromise,
+    ]);
+  const markedObjects = markUnknownFields(objects, probe, inputs).map((object, index) =>
+    markStandInFields(object, standInFields?.[index]?.unexplained ?? []),
+  );
+  const probedObjects = maskSecretStoredValues(markedObjects, inputs.layers);
   const unterminatedTexts = findUnterminatedTexts(objects);
   const { declaredAt } = inputs.chart;
   const guard = await findLookupGuard(inputs, probe.taintedInputs, probedObjects, renderedOutput.edits, runHelm);
@@ -109,6 +120,7 @@ export async function renderManifest(
         ...(rereadScalars.length > 0 && { rereadScalars }),
       };
     }),
+    checksumsPerObject: standInFields?.map(({ checksums }) => checksums) ?? [],
     duplicateKeys: listRepeatedKeys(objects),
     hookOutlines: outlineIdleHooks(printedHooks, inputs.chart, probe),
     leftOut: [
@@ -261,8 +273,13 @@ async function renderOutput(
 
   // Helm may have failed only because an input is unknown offline. Retry with fewer checks: if that works, the objects
   // are checked and the failure is reported as a gap.
+  const areSecretsKnown =
+    inputs.lookups?.secretEntries !== undefined &&
+    taintedInputs.every(({ kind }) => kind !== "lookup" && kind !== "values");
   const demandsPassword =
-    /password|secret|credential/i.test(result.stderr) && (release.operation ?? "upgrade") === "upgrade";
+    !areSecretsKnown &&
+    /password|secret|credential/i.test(result.stderr) &&
+    (release.operation ?? "upgrade") === "upgrade";
   const installLikeEdits = [...edits, ...(demandsPassword ? disableUpgradeValidations(inputs) : [])];
   const disabledCheckEdits = disableFailAndRequiredCalls(taintedInputs.flatMap(({ bodies }) => bodies));
   const relaxedEdits = [...installLikeEdits, ...disabledCheckEdits];

@@ -1,10 +1,12 @@
 /** The types that the steps of rendering a chart share. */
 
+import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
 import type { Chart } from "./chart.ts";
 import type { ChartFiles } from "./chartFiles.ts";
 import type { Release } from "./release.ts";
+import type { SecretEntry } from "./standIns.ts";
 import type { TextReplacement } from "./templateSyntax.ts";
 import type { ValuesLayer } from "./values.ts";
 
@@ -19,6 +21,15 @@ export interface HelmInputs {
   readonly lookups?: AnsweredLookups | undefined;
 }
 
+/** The arguments of `lookup`. An empty name asks for a list. */
+export type LookupRequest = Readonly<Record<"apiVersion" | "kind" | "namespace" | "name", string>>;
+
+/**
+ * Returns what `lookup` returns, which is an empty map for an absent object. Undefined if that is unknown or may not be
+ * shown. A Secret has its real values, which must not reach Helm.
+ */
+export type LookupReader = (request: LookupRequest) => Promise<Value | undefined>;
+
 /**
  * The template edits that make `lookup` calls return their answers, and the template actions that those edits fully
  * resolve.
@@ -29,6 +40,10 @@ export interface AnsweredLookups {
   readonly actions: ReadonlySet<string>;
   /** The first call that asks for an API version which the cluster does not serve. */
   readonly unserved?: UnservedLookup | undefined;
+  /** The values for which `edits` have stand-ins. Undefined unless a Secret was read, or found to be absent. */
+  readonly secretEntries?: readonly SecretEntry[] | undefined;
+  /** Whether a Secret was kept from the chart for another reason than that it could not be read. */
+  readonly hasWithheldSecret?: boolean;
 }
 
 export interface UnservedLookup extends Record<"apiVersion" | "kind" | "template", string> {
@@ -44,6 +59,8 @@ export type TemplateEdits = readonly (TextReplacement & { readonly name: string 
 /** The changes made to the temporary copy of the chart and its values for one run of Helm. */
 export interface HelmRunChanges {
   readonly edits?: TemplateEdits;
+  /** Replaces the edits that answer `lookup` calls. */
+  readonly lookupEdits?: TemplateEdits;
   /** Replacement contents for values files, keyed by the name of their layer. */
   readonly values?: ReadonlyMap<string, string>;
   /** The text of a further values file, which takes precedence over the release's. */

@@ -5,7 +5,7 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { randomInputName, type UnknownTemplateInput } from "../../../../shared/ownership/model/renderFacts.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { getFields, type LocatedValue, listItems } from "../locatedValues.ts";
@@ -15,7 +15,6 @@ import { type ChartFile, getChartFileText, isInChartFile } from "./chartFiles.ts
 import type { HelmInputs, HelmRunner, TemplateEdits } from "./model.ts";
 import { listTemplateActions } from "./templateSyntax.ts";
 import {
-  findBodiesValidatingLookups,
   findUnknownInputs,
   findValuesWithTemplateCode,
   replaceLookupsWithFail,
@@ -32,7 +31,12 @@ export type ObjectWithUnknownInputs = Pick<
 
 const randomCallPattern = /(?<![\w.$])(?:rand[A-Z]\w+|gen[A-Z]\w+|uuidv4|htpasswd|bcrypt|encryptAES|shuffle)\b/;
 const markerCommentPattern = /[#+_]own(value|children)(\d+)/g;
-const identityPointers: ReadonlySet<string> = new Set(["/kind", "/metadata", "/metadata/name", "/metadata/namespace"]);
+export const identityPointers: ReadonlySet<string> = new Set([
+  "/kind",
+  "/metadata",
+  "/metadata/name",
+  "/metadata/namespace",
+]);
 
 /** The result of running Helm with marker comments. */
 export interface MarkerRunResult {
@@ -46,16 +50,19 @@ export interface MarkerRunResult {
 
 /**
  * Runs Helm on templates with marker comments, in parallel with the first run. `objects` is the result of the first
- * run, and is awaited only if it is needed to decide whether to run Helm again.
+ * run, and is awaited only if it is needed to decide whether to run Helm again. `mayBeRandom` is false
+ * if another run has already shown that no field is random.
  */
 export async function runHelmWithMarkers(
   inputs: HelmInputs,
   candidateInputs: readonly UnknownChartInput[],
   run: HelmRunner,
   objects: Promise<readonly HelmObject[]>,
+  mayBeRandom: boolean,
 ): Promise<MarkerRunResult> {
   const taintedInputs = await dropUnreachedLookup(inputs, candidateInputs, run);
-  const isRandom = usesRandomValues(inputs);
+  const hasRandomValues = usesRandomValues(inputs);
+  const isRandom = hasRandomValues && mayBeRandom;
   const createMarkers = (isRendered: (template: string) => boolean): TemplateEdits => [
     ...taintedInputs.flatMap(({ bodies }, index) =>
       bodies
@@ -78,8 +85,7 @@ export async function runHelmWithMarkers(
 
   const earlyEdits = isRandom || createMarkers(() => false).length > 0 ? createMarkers(isManifestTemplate) : undefined;
   const earlyOutput = earlyEdits && (await runWith(earlyEdits));
-  if (earlyOutput !== undefined)
-    return { taintedInputs, hasRandomValues: isRandom, output: earlyOutput, areMarkersUsable: true };
+  if (earlyOutput !== undefined) return { taintedInputs, hasRandomValues, output: earlyOutput, areMarkersUsable: true };
 
   const renderedTemplates = new Set((await objects).map(({ template }) => findTemplate(inputs.chart, template)?.name));
   const edits = createMarkers((template) => renderedTemplates.has(template));
@@ -87,7 +93,7 @@ export async function runHelmWithMarkers(
   const output = markedOutput ?? (isRandom ? await runWith([]) : undefined);
   return {
     taintedInputs,
-    hasRandomValues: isRandom,
+    hasRandomValues,
     output,
     areMarkersUsable: edits.length === 0 || markedOutput !== undefined,
   };
@@ -130,8 +136,6 @@ export function markUnknownFields(
     (layer) => layer.unknown !== undefined && layer.unknown.paths === undefined,
   );
 
-  const bodiesWithLookupChecks = findBodiesValidatingLookups(taintedInputs);
-
   return objects.map((object, index) => {
     const counterpart = counterparts[index];
     const template = findTemplate(inputs.chart, object.template);
@@ -147,7 +151,7 @@ export function markUnknownFields(
         incomplete: body?.topLevelTaintExtent === "children" ? [""] : [],
       };
     });
-    const randomValueFields: InputDependentFields = { name: randomInputName, fields: [], incomplete: [] };
+    const randomValueFields: InputDependentFields = { name: randomInputName, fields: [], incomplete: [], isNew: true };
     const randomFields = hasRandomValues ? randomValueFields : undefined;
     const value =
       counterpart === undefined || counterpart === object
@@ -155,9 +159,7 @@ export function markUnknownFields(
         : compareWithMarkerRun(object.locatedValue.value, counterpart, dependentFieldsPerInput, randomFields);
     const unknownInputs = [...dependentFieldsPerInput, randomValueFields]
       .map((input, inputIndex): UnknownTemplateInput => {
-        const body = bodiesPerInput[inputIndex];
         const { kind, nextStep } = taintedInputs[inputIndex] ?? {};
-        const demandedKeys = body && bodiesWithLookupChecks.has(body) ? listSecretKeys(value, input.fields) : [];
         return {
           ...input,
           ...(kind === "values" && nextStep !== undefined && { nextStep }),
@@ -168,28 +170,10 @@ export function markUnknownFields(
           }),
           ...(input.fields.includes("/kind") && kind === "lookup" && { decidesExistence: true }),
           ...((kind === "lookup" || kind === "time") && { isVolatile: true }),
-          ...(demandedKeys.length > 0 && { requiredSecretKeys: demandedKeys }),
         };
       })
       .filter(({ fields, incomplete }) => fields.length + incomplete.length > 0);
     return { value, template: object.template, ...(unknownInputs.length > 0 && { unknownInputs }) };
-  });
-}
-
-function listSecretKeys(
-  object: Value,
-  fields: readonly string[],
-): NonNullable<UnknownTemplateInput["requiredSecretKeys"]> {
-  if (stringAt(object, "kind") !== "Secret") return [];
-  return ["data", "stringData"].flatMap((section) => {
-    const data = valueAt(object, section);
-    if (!isMap(data)) return [];
-    return [...data]
-      .filter(([key]) => fields.includes(appendToPointer(`/${section}`, key)))
-      .map(([key, value]) => ({
-        key,
-        isGenerated: value === unknownValuePlaceholder || value === btoa(unknownValuePlaceholder),
-      }));
   });
 }
 

@@ -21,9 +21,9 @@ import { listFieldSwitches } from "./fieldSwitches.ts";
 import { chooseHelm, findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
-import { type LookupReader, resolveLookups } from "./lookups.ts";
+import { resolveLookups } from "./lookups.ts";
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
-import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner } from "./model.ts";
+import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, LookupReader } from "./model.ts";
 import { markNullDependentFields } from "./nullDefaults.ts";
 import { markPassedValues } from "./passedValues.ts";
 import { isRepeatable } from "./probe.ts";
@@ -31,6 +31,7 @@ import type { Release } from "./release.ts";
 import { findOversizedRelease } from "./releaseSize.ts";
 import { createCacheSelector } from "./resultCaches.ts";
 import { runHelm } from "./runHelm.ts";
+import { resolveChecksums } from "./secretChecksums.ts";
 import { addStoredValues, type StoredValuesContext } from "./storedValues.ts";
 import { traceFieldSources } from "./trace.ts";
 import { composeValueFlags, joinValueFlag } from "./valueFlags.ts";
@@ -106,7 +107,7 @@ export function createChartRenderer(): ChartRenderer {
     const notes = [...chart.notes, ...manifest.notes];
     const metadata = readChartMetadata(chart.files, "");
     return {
-      objects,
+      objects: readLookup ? await resolveChecksums(objects, manifest.checksumsPerObject, inputs, readLookup) : objects,
       renderDraft: (values, wantedKind) => runDraft({ inputs, manifest }, run, values, wantedKind),
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),

@@ -70,14 +70,11 @@ function createArguments(inputs: HelmInputs, changes: HelmRunChanges): readonly 
 
 function createHelmInputFiles(
   inputs: HelmInputs,
-  { edits = [], values, extraValues, validatesSchema }: HelmRunChanges,
+  { edits = [], lookupEdits = inputs.lookups?.edits ?? [], values, extraValues, validatesSchema }: HelmRunChanges,
 ): ReadonlyMap<string, string | Buffer> {
   // The edits that answer `lookup` calls come first. Of overlapping edits the first wins, so an answered call is not
   // replaced by a stub or by `fail`.
-  const editsByFile = groupBy(
-    [...(inputs.lookups?.edits ?? []), ...hideUnservedApiVersions(inputs), ...edits],
-    ({ name }) => name,
-  );
+  const editsByFile = groupBy([...lookupEdits, ...hideUnservedApiVersions(inputs), ...edits], ({ name }) => name);
   const copies = new Map<string, string | Buffer>();
   for (const [name, file] of inputs.chart.files) {
     const fileEdits = editsByFile.get(name);

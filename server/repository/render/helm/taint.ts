@@ -46,7 +46,7 @@ interface TemplateBody {
   readonly tokens: { readonly line: ParsedTemplateLine; readonly action?: TemplateAction }[];
 }
 
-interface TemplateBodyInFile extends TemplateBody {
+export interface TemplateBodyInFile extends TemplateBody {
   readonly name: string;
   readonly file: ChartFile;
 }
@@ -62,10 +62,7 @@ export function analyzeTaint(
   isTaintSource: TemplateActionPredicate,
   isConditionFalse: TemplateActionPredicate = () => false,
 ): readonly TaintedTemplateBody[] {
-  const bodies = [...templates].flatMap(([name, file]) =>
-    splitTemplateBodies(file).map((body) => ({ ...body, name, file })),
-  );
-  const bodiesByName = groupBy(bodies, ({ definedName, name }) => definedName ?? getBaseName(name));
+  const { bodies, findBodies } = indexTemplateBodies(templates);
   const taintByBody = new Map<TemplateBodyInFile, TaintedTemplateBody>();
 
   function analyzeBody(body: TemplateBodyInFile, depth: number): TaintedTemplateBody {
@@ -87,9 +84,7 @@ export function analyzeTaint(
     const findIncludedBodies = ({ code, text }: TemplateAction): readonly TaintedTemplateBody[] => {
       if (depth > maxIncludeDepth || !/\b(?:include|template)\b/.test(code)) return [];
       const literals = text.split('"').filter((_, index) => index % 2 === 1);
-      return literals
-        .flatMap((literal) => bodiesByName.get(literal) ?? bodiesByName.get(getBaseName(literal)) ?? [])
-        .map((includedBody) => analyzeBody(includedBody, depth + 1));
+      return literals.flatMap(findBodies).map((includedBody) => analyzeBody(includedBody, depth + 1));
     };
     propagateTaint(body, taintedBody, isTaintSource, isConditionFalse, findIncludedBodies);
     return taintedBody;
@@ -97,6 +92,20 @@ export function analyzeTaint(
 
   // Analyze every named template too, since an `include` with a computed name cannot be followed.
   return bodies.map((body) => analyzeBody(body, 0));
+}
+
+interface TemplateBodyIndex {
+  readonly bodies: readonly TemplateBodyInFile[];
+  /** Finds the bodies that an `include` may mean by a template's name, or by the end of a file's path. */
+  readonly findBodies: (name: string) => readonly TemplateBodyInFile[];
+}
+
+export function indexTemplateBodies(templates: ChartFiles): TemplateBodyIndex {
+  const bodies = [...templates].flatMap(([name, file]) =>
+    splitTemplateBodies(file).map((body) => ({ ...body, name, file })),
+  );
+  const bodiesByName = groupBy(bodies, ({ definedName, name }) => definedName ?? getBaseName(name));
+  return { bodies, findBodies: (name) => bodiesByName.get(name) ?? bodiesByName.get(getBaseName(name)) ?? [] };
 }
 
 function getBaseName(name: string): string {

@@ -11,7 +11,7 @@ import {
   kubePatchInputName,
   timeInputName,
 } from "../../../../shared/ownership/model/renderFacts.ts";
-import { collectReachable, groupByEachKey, memoize } from "../../../../shared/util/collections.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { findChartScopesOfFile } from "./chart.ts";
 import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs, TemplateEdits } from "./model.ts";
@@ -38,6 +38,7 @@ export interface UnknownChartInput {
   readonly bodies: readonly TaintedTemplateBody[];
 }
 
+export const lookupInputName = "what the chart looks up in the cluster";
 export const lookupCallPattern: RegExp = /(?<![\w.$])lookup\b/g;
 const failCallPattern = /(?<![\w.$])fail\b/g;
 
@@ -81,8 +82,7 @@ export const findUnknownInputs: (inputs: HelmInputs) => readonly UnknownChartInp
     taintedInputs.push({ ...input, bodies: analyzeTaint(templates, isTaintSource, isConditionFalse) });
   }
 
-  if (release.operation !== "template")
-    addInputIfUsed(lookupCallPattern, { kind: "lookup", name: "what the chart looks up in the cluster" });
+  if (release.operation !== "template") addInputIfUsed(lookupCallPattern, { kind: "lookup", name: lookupInputName });
   if ((release.operation ?? "upgrade") === "upgrade")
     addInputIfUsed(/\.Release\.Revision\b/, { kind: "time", name: "the release's revision" });
   // No taint analysis is needed: probe.ts finds the dependent fields by rendering with a different chart version.
@@ -199,7 +199,7 @@ export function replaceInActions(bodies: readonly ActionsInTemplate[], pattern: 
   );
 }
 
-function replaceInAllActions({ templates }: HelmInputs, pattern: RegExp, text: string): TemplateEdits {
+export function replaceInAllActions({ templates }: HelmInputs, pattern: RegExp, text: string): TemplateEdits {
   const bodies = [...templates]
     .filter(([, file]) => isInChartFile(file, pattern))
     .map(([name, file]) => ({ name, actions: listTemplateActions(file) }));
@@ -259,19 +259,6 @@ function isValidationOnlyTemplate({ allActions, hasLiteralText }: TaintedTemplat
   return (
     !hasLiteralText && allActions().every(({ hasOutput, code }) => !hasOutput || code.search(failCallPattern) >= 0)
   );
-}
-
-/**
- * Finds the templates that reach a `fail` or `required` call next to a `lookup`. The real upgrade runs those checks and
- * may fail on them.
- */
-export function findBodiesValidatingLookups(
-  taintedInputs: readonly UnknownChartInput[],
-): ReadonlySet<TaintedTemplateBody> {
-  const bodies = listLookupTaintedBodies(taintedInputs);
-  const callersByBody = groupByEachKey(bodies, ({ includedTemplates }) => includedTemplates);
-  const checkingBodies = bodies.filter((body) => disableLookupValidationsInBody(body).length > 0);
-  return collectReachable(checkingBodies, (body) => callersByBody.get(body) ?? []);
 }
 
 /** Disables the `fail` and `required` calls that depend on `.Release.IsUpgrade` or `.Release.IsInstall`. */

@@ -25,6 +25,7 @@ import { withDefaults } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { mayDifferByAdmission } from "../admission/changes.ts";
 import { predict, predictObjectAfterApply } from "../predict.ts";
+import { mayKeepLiveValue } from "../unknownInputs.ts";
 
 /** A field that exists both before and after the apply, with different values. */
 export interface ChangedField {
@@ -120,7 +121,10 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
     rollsOutTemplateChanges(prediction.result.object) &&
     changedPaths.some(
       (path) =>
-        isAtOrBelow(path, podTemplatePath) && !respelled.has(printPath(path)) && !mayDifferByAdmission(snapshot, path),
+        isAtOrBelow(path, podTemplatePath) &&
+        !respelled.has(printPath(path)) &&
+        !mayDifferByAdmission(snapshot, path) &&
+        !mayKeepLiveValue(snapshot, path),
     );
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   const countedPaths = changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath));

@@ -51,7 +51,7 @@ test("the run that finds random values starts before the first has ended, and do
   runs[1]?.finish(print("xyz"));
   runs[0]?.finish(print("abc"));
   expect((await manifest).objects[0]?.unknownInputs).toEqual([
-    { name: "a random value", fields: ["/data/key"], incomplete: [] },
+    { name: "a random value", fields: ["/data/key"], incomplete: [], isNew: true },
   ]);
   expect(runs).toHaveLength(2);
 });
