@@ -79,7 +79,12 @@ function open(contents: ReadonlyMap<string, string>): Session {
         kubeconfig: undefined,
       },
       { roots: [root], liveGlobs: ["examples/live/*.yaml"] },
-      { variables: {}, now: Date.now, cluster: () => Promise.reject(new Error("the demo asks no cluster")) },
+      {
+        variables: {},
+        stderr: console.error,
+        now: Date.now,
+        cluster: () => Promise.reject(new Error("the demo asks no cluster")),
+      },
       undefined,
     ),
   );

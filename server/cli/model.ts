@@ -3,6 +3,7 @@
 import type { Severity } from "../../shared/ownership/model/finding.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
+import type { RemoteSource } from "../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../repository/deployers/public.ts";
 import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
 import type { ChangedFile, Plan } from "../unit/types/public.ts";
@@ -63,6 +64,8 @@ export const exitCodes = {
 export interface CheckInputs extends InputReadResult {
   /** The unit that `-k` or `--helm` names. */
   readonly unit?: ApplyUnit;
+  /** The chart of that unit, if it is remote. */
+  readonly remoteChart?: RemoteSource | undefined;
   /**
    * True if the kustomization must be rendered to find out whether it is readable. That is the case if it has charts,
    * remote bases or an error.

@@ -3,6 +3,7 @@ import { commands } from "./commands/index.ts";
 import { printCompletions } from "./completion/complete.ts";
 import { completionRequest } from "./completion/protocol.ts";
 import { parseCommandLine } from "./flags/program.ts";
+import { selectPrograms } from "./inputs/namedProgram.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
 import { printLine } from "./terminal/printable.ts";
 
@@ -16,13 +17,14 @@ export async function runCommandLine(args: readonly string[], environment: CliEn
     );
     return exitCodes.clean;
   }
-  const invocation = parseCommandLine(args, commands, environment);
+  const runEnvironment = await selectPrograms(args, environment);
+  const invocation = parseCommandLine(args, commands, runEnvironment);
   // A pipe can be read only once, but the base and a second plan need it too.
   let stdin: Promise<Uint8Array> | undefined;
   switch (invocation.kind) {
     case "run":
       return invocation.command.run(invocation.options, {
-        ...environment,
+        ...runEnvironment,
         stdin: () => (stdin ??= environment.stdin()),
       });
     case "help":

@@ -34,11 +34,18 @@ const actionsByTool: Readonly<Record<DeployCommand["tool"], readonly DeployComma
 /** These make `kubectl apply` another command, which deploys nothing. */
 const applySubcommands: readonly string[] = ["view-last-applied", "set-last-applied", "edit-last-applied"];
 
-/** Recognizes a program by its file name, such as `helm`, `./bin/helm3` or `kubectl.exe`. */
+const helmPattern = /(?:^|[\\/])helm(?:-?v?([34])(?:\.\d{1,3}){0,2})?(?:\.exe)?$/;
+
+/** Recognizes a program by its file name, such as `helm`, `./bin/helm3` or `kubectl.exe`. OpenShift's `oc` embeds kubectl. */
 export function identifyTool(program: string): DeployCommand["tool"] | undefined {
-  const name = program.slice(Math.max(program.lastIndexOf("/"), program.lastIndexOf("\\")) + 1);
-  if (/^helm[34]?(?:\.exe)?$/.test(name)) return "helm";
-  return /^kubectl(?:\.exe)?$/.test(name) ? "kubectl" : undefined;
+  if (helmPattern.test(program)) return "helm";
+  return /(?:^|[\\/])(?:kubectl|oc)(?:\.exe)?$/.test(program) ? "kubectl" : undefined;
+}
+
+/** Returns the major version that a name such as `helm3` or `helm-v4.1.0` states. */
+export function readMajorFromName(program: string): number | undefined {
+  const major = helmPattern.exec(program)?.[1];
+  return major === undefined ? undefined : Number(major);
 }
 
 /** `words` start with the program. Returns undefined unless they are `helm upgrade`, `helm install` or `kubectl apply`. */

@@ -72,12 +72,12 @@ test.each(["helm3", "helm4"] as const)(
 );
 
 test.each([
-  ["helm3", "helm3", "does not serve"],
-  ["helm4", "server-side", "may conflict"],
+  ["helm3", "helm3", "notChecked", "does not serve"],
+  ["helm4", "server-side", "fail", "Install of shop will fail"],
 ] as const)(
   "%s: a different CRD in the cluster gives no all-clear",
   { timeout: 120_000 },
-  async (helm, method, reason) => {
+  async (helm, method, action, reason) => {
     const project = await createChart(helm);
     project.write("old.yaml", define(project, "Lamp", "v1beta1"));
     await project.kubectl("create -f old.yaml");
@@ -85,7 +85,7 @@ test.each([
     const result = await project.check(`${release} --apply-with ${method}`);
     expect(result).toMatchObject({
       code: 1,
-      actions: { [nameCrd(project, "lamps")]: "notChecked" },
+      actions: { [nameCrd(project, "lamps")]: action },
       stdout: expect.stringContaining(reason),
     });
     expect((await project.tryHelm("install shop chart")).code).toBe(1);

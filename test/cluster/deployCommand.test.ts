@@ -66,7 +66,7 @@ test("a first install asks nothing", async () => {
   expect(await cli(line, { cwd: root, client: createCluster(), variables, ask })).toMatchObject(clean);
 });
 
-test("the address of a chart's archive is downloaded after a yes", async () => {
+test("the address of a chart's archive is downloaded unasked", async () => {
   const release = await installPackedRelease(cluster, "helm4", chart);
   const repository = await startChartRepository();
   repository.publish("queue", "1.0.0", readFileSync(path.join(release.root, "queue-1.0.0.tgz")));
@@ -76,7 +76,6 @@ test("the address of a chart's archive is downloaded after a yes", async () => {
     cwd: release.root,
     client: createCluster(),
     variables: { ...release.variables, HELM_REPOSITORY_CONFIG: folderWith().write("repositories.yaml", repositories) },
-    ask: async () => "y",
   });
   expect(stdout.match(/^\+ .*queue:2\.0/gm)).toHaveLength(1);
   expect(repository.requests).not.toContain("/index.yaml");

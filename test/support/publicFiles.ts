@@ -10,6 +10,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
     "caching/lruCache.ts",
     "cluster/config/impersonation.ts",
     "cluster/config/kuberc.ts",
+    "cluster/config/kubercSupport.ts",
     "cluster/main.ts",
     "cluster/ports.ts",
     "files/processDigest.ts",

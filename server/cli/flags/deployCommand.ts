@@ -3,7 +3,6 @@
  * program's flags, so both forms share all that follows.
  */
 
-import path from "node:path";
 import { kubectlManager } from "../../../shared/apply/lastApplied.ts";
 import type {
   DeployCommand,
@@ -12,49 +11,34 @@ import type {
   KubectlDeployCommand,
 } from "../../../shared/deployCommand/command.ts";
 import { type FlagSyntax, splitArguments, toWords } from "../../../shared/deployCommand/flagSyntax.ts";
-import { identifyTool, parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
+import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
 import { changeDeployCommand } from "../../../shared/deployCommand/printCommand.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
-import { pathExistsSync } from "../../io/files/public.ts";
-import type { CliEnvironment } from "../model.ts";
 import { findCommandError } from "./deployCommandErrors.ts";
 import { applyMethodFlags, inputFlags, managerFlags } from "./flagGroups.ts";
 import { type ParsedFlags, UsageError } from "./flags.ts";
 import { chartFlags, requireKubeconfigCluster, toOwnFlagName } from "./helmFlags.ts";
+import { type CommandLineContext, startsWithTool } from "./otherCommands.ts";
 import { listToolDefaults } from "./toolDefaults.ts";
 
-export type CommandLineContext = Pick<CliEnvironment, "cwd" | "variables">;
-
-/** Whether the words start with Helm or kubectl, and are not just paths such as a folder named `helm`. */
-export function startsWithTool(args: readonly string[], cwd: string): boolean {
-  const isPath = (name: string): boolean => name === "-" || pathExistsSync(path.resolve(cwd, name));
-  return identifyTool(args[0] ?? "") !== undefined && args.length > 1 && !args.every(isPath);
-}
-
-/** Separates this program's arguments from a command that follows `--`. */
+/** Separates this program's arguments from a command of Helm or kubectl. `trailingArgs` are all that follow `--`. */
 export function splitOffCommand(
   args: readonly string[],
   flags: readonly FlagSyntax[],
   cwd: string,
-): { readonly ownArgs: readonly string[]; readonly commandArgs?: readonly string[] } {
+): { readonly ownArgs: readonly string[]; readonly trailingArgs: readonly string[]; readonly hasTool: boolean } {
   const terminator = splitArguments(toWords(args), flags).find(({ kind }) => kind === "terminator");
-  const commandArgs = args.slice(terminator?.end ?? args.length);
-  return startsWithTool(commandArgs, cwd)
-    ? { ownArgs: args.slice(0, terminator?.start), commandArgs }
-    : { ownArgs: args };
+  const trailingArgs = args.slice(terminator?.end ?? args.length);
+  const hasTool = startsWithTool(trailingArgs, cwd);
+  return { ownArgs: hasTool ? args.slice(0, terminator?.start) : args, trailingArgs, hasTool };
 }
 
 /** Returns the flags with those that the command stands for. Throws a `UsageError` if it cannot be predicted. */
 export function addDeployCommand(
   ownFlags: ParsedFlags,
-  commandArgs: readonly string[],
+  typedCommand: DeployCommand,
   { variables }: CommandLineContext,
 ): ParsedFlags {
-  const typedCommand = parseDeployCommand(toWords(commandArgs));
-  if (typedCommand === undefined)
-    throw new UsageError(
-      "the command after -- must be helm upgrade, helm install or kubectl apply. To check another command's output, pipe it into -f -",
-    );
   requireNoError(typedCommand, "");
   refuseOwnApplyFlags(ownFlags);
   const command = addFlags(typedCommand, listOwnTargetFlags(typedCommand, ownFlags));

@@ -1,6 +1,7 @@
 /** Words why a deploy command cannot be predicted. No message quotes what may be a secret. */
 
 import type { CommandProblem, DeployCommand } from "../../../shared/deployCommand/command.ts";
+import { findRefusedValue } from "../../../shared/deployCommand/flagValues.ts";
 import { flagsByAction, mayHoldSecret } from "../../../shared/deployCommand/toolFlags.ts";
 import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
@@ -19,6 +20,9 @@ export function findCommandError(command: DeployCommand): string | undefined {
   }
   const [problem] = problems;
   if (problem !== undefined) return `${subject} ${describeProblem(problem, command)}`;
+  // What Helm refuses is a finding of the release.
+  const refused = action === "apply" ? findRefusedValue(tool, command.flags) : undefined;
+  if (refused !== undefined) return `${subject} takes ${refused.flag} only with ${refused.expected}`;
   if (unmodelledFlags.length === 0) return undefined;
   const count = unmodelledFlags.length;
   return `${subject} cannot be predicted with ${formatList(unmodelledFlags)}. Remove ${pluralize(count, "it", "them")} to check the rest`;

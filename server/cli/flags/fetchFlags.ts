@@ -1,6 +1,5 @@
 /** `--fetch` and `--mirror`: the command line's consent to download remote charts and bases. */
-import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
-import { createSourceResolver, type FetchPolicy, type RemoteSourceResolver } from "../../io/remoteSources/public.ts";
+import type { FetchPolicy } from "../../io/remoteSources/public.ts";
 import type { CheckOptions } from "./arguments.ts";
 import { type FlagGroup, UsageError } from "./flags.ts";
 
@@ -48,22 +47,4 @@ function parseMirror(value: string): [from: string, to: string] {
   if (from === undefined || to === undefined)
     throw new UsageError("--mirror takes FROM=TO, as in --mirror oci://ghcr.io=oci://registry.example.com/ghcr");
   return [from, to];
-}
-
-/** Creates the resolver for remote charts and bases. Without `--fetch`, it uses only the cache. */
-export function createCliSourceResolver(
-  fetchPolicy: FetchPolicy | undefined,
-  roots: readonly string[],
-  env: NodeJS.ProcessEnv,
-  onHostNeeded?: (host: string) => void,
-): RemoteSourceResolver {
-  const policy = fetchPolicy ?? { allowedHosts: [], mirrors: {} };
-  // The advice repeats the hosts that are allowed already, since a redirect needs them too.
-  const allowedHosts = policy.allowedHosts === "all" ? [] : policy.allowedHosts;
-  const onConsentNeeded = (host: string): NextStep => {
-    onHostNeeded?.(host);
-    const hosts = [...allowedHosts, host];
-    return { text: `Add --fetch, or --fetch=${hosts.join(",")}`, flag: "fetch", hosts };
-  };
-  return createSourceResolver({ policy, roots, env, onConsentNeeded });
 }

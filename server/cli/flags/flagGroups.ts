@@ -1,13 +1,14 @@
 /** The flags that several commands share. */
 
 import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
+import { findRefusedValue } from "../../../shared/deployCommand/flagValues.ts";
 import { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import { listRefusableFlags } from "../../repository/deployers/public.ts";
 import type { UpgradeFlags } from "../../repository/render/public.ts";
 import type { CheckOptions, ClusterFlags } from "./arguments.ts";
 import { fetchFlags } from "./fetchFlags.ts";
 import { type CliFlag, type FlagGroup, type ParsedFlags, putInSection, UsageError } from "./flags.ts";
-import { chartFlags, listGivenHelmFlags, readChartFlags } from "./helmFlags.ts";
+import { chartFlags, listFlagsForHelm, readChartFlags } from "./helmFlags.ts";
 
 const capabilityFlags: readonly CliFlag[] = [
   { name: "api-versions", short: "a", value: "VERSION", description: "an API version for the chart's .Capabilities" },
@@ -213,11 +214,13 @@ export const applyMethodFlags: FlagGroup<
     // Helm 3 does.
     const clientSideMethod = hasRelease || parsedFlags.getString("helm") !== undefined ? "helm3" : "client-side";
     const impliedMethod = serverSide ? "server-side" : serverSide === false ? clientSideMethod : undefined;
-    const passed =
-      parsedFlags.getString("helm") === undefined ? [] : listRefusableFlags(listGivenHelmFlags(parsedFlags));
+    const helmFlags = listFlagsForHelm(parsedFlags);
+    const passed = listRefusableFlags(helmFlags);
+    const refusedValue = findRefusedValue("helm", helmFlags);
     const requiredRelease = findRequiredRelease(parsedFlags.deploy?.command);
     const upgradeFlags = {
       ...(requiredRelease !== undefined && { requiredRelease }),
+      ...(refusedValue && { refusedValue }),
       ...(passed.length > 0 && { passed }),
       ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),
       ...(parsedFlags.getBoolean("create-namespace") && { createNamespace: true }),

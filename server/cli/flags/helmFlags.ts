@@ -69,7 +69,14 @@ export function translateHelmSpellings(args: readonly string[]): readonly string
     .flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, respell)));
 }
 
-export function listGivenHelmFlags(parsedFlags: ParsedFlags): readonly GivenFlag[] {
+/** Lists the flags that the real Helm will get. Beside `--helm`, the output and its color are this program's own. */
+export function listFlagsForHelm(parsedFlags: ParsedFlags): readonly GivenFlag[] {
+  if (parsedFlags.getString("helm") === undefined) return [];
+  const isHelms = ({ flag }: GivenFlag): boolean => !["output", "color"].includes(toOwnFlagName(flag.name));
+  return parsedFlags.deploy?.command.flags ?? listGivenHelmFlags(parsedFlags).filter(isHelms);
+}
+
+function listGivenHelmFlags(parsedFlags: ParsedFlags): readonly GivenFlag[] {
   return flagsByAction.upgrade.flatMap((flag): readonly GivenFlag[] =>
     parsedFlags.list(toOwnFlagName(flag.name)).map((text) => ({ flag, value: { text } })),
   );

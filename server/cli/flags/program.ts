@@ -4,11 +4,12 @@ import { splitArguments, toWords } from "../../../shared/deployCommand/flagSynta
 import { parseDeployCommand } from "../../../shared/deployCommand/parseCommand.ts";
 import { findMostSimilarName } from "../../../shared/ownership/wording/nearestName.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { addDeployCommand, type CommandLineContext, splitOffCommand, startsWithTool } from "./deployCommand.ts";
+import { addDeployCommand, splitOffCommand } from "./deployCommand.ts";
 import { type CliCommand, type CliFlag, isListed, UsageError } from "./flags.ts";
 import { translateHelmSpellings } from "./helmFlags.ts";
 import { formatCommandHelp, formatTopLevelHelp, globalFlags, programName } from "./help.ts";
 import { findPositionals, isSpelled, parseFlags } from "./kubectlSyntax.ts";
+import { type CommandLineContext, describeUnreadCommand, isCommand, startsWithTool } from "./otherCommands.ts";
 
 export type ParsedCommandLine =
   | { readonly kind: "run"; readonly command: CliCommand; readonly options: unknown }
@@ -23,7 +24,7 @@ export function parseCommandLine(
   context: CommandLineContext = { cwd: ".", variables: {} },
 ): ParsedCommandLine {
   const allFlags = [...commands.flatMap(({ flags }) => flags), ...globalFlags];
-  const { ownArgs, commandArgs } = splitOffCommand(givenArgs, allFlags, context.cwd);
+  const { ownArgs, trailingArgs, hasTool } = splitOffCommand(givenArgs, allFlags, context.cwd);
   const args = translateHelmSpellings(ownArgs);
   const [commandName, helpTopic] = findPositionals(args, allFlags);
   const command = commands.find((candidate) => candidate.name === (commandName === "help" ? helpTopic : commandName));
@@ -41,12 +42,15 @@ export function parseCommandLine(
     if (parsedFlags.getBoolean("help") || commandName === "help" || args.length === 0)
       return { kind: "help", text: command === undefined ? formatTopLevelHelp(commands) : formatCommandHelp(command) };
     if (command === undefined) throw new UsageError(`no command given: try ${commandList}`);
-    if (commandArgs === undefined) return { kind: "run", command, options: command.read(parsedFlags) };
-    if (!command.takesDeployCommand) {
+    const deployCommand = hasTool ? parseDeployCommand(toWords(trailingArgs)) : undefined;
+    if (command.takesDeployCommand && deployCommand === undefined && (hasTool || isCommand(trailingArgs, context)))
+      throw new UsageError(describeUnreadCommand(trailingArgs, command.name));
+    if (!hasTool) return { kind: "run", command, options: command.read(parsedFlags) };
+    if (!command.takesDeployCommand || deployCommand === undefined) {
       const names = commands.flatMap(({ name, takesDeployCommand }) => (takesDeployCommand ? name : []));
       throw new UsageError(`${command.name} takes no command after --, only ${formatList(names)} do`);
     }
-    return { kind: "run", command, options: command.read(addDeployCommand(parsedFlags, commandArgs, context)) };
+    return { kind: "run", command, options: command.read(addDeployCommand(parsedFlags, deployCommand, context)) };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return {

@@ -1,5 +1,6 @@
 /** Reports the defaults of `apply` in the user's kuberc that change its result, and that only a deploy command follows. */
 
+import type { GivenFlag } from "../../../shared/deployCommand/command.ts";
 import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
 import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { isKubectlApplyManager } from "../../../shared/ownership/owners/appliers/applier.ts";
@@ -31,11 +32,26 @@ export function createKubercGapAdder(
   };
 }
 
-function listUnfollowedFlags(defaults: ReadonlyMap<string, string>, options: CheckOptions): readonly string[] {
-  const given = flagsByAction.apply.flatMap((flag) => {
+/** Names the flags that the kuberc adds to a deploy command, since the result cannot be understood without them. */
+export function noteKubercDefaults(
+  { deployCommand }: CheckOptions,
+  kuberc: KubercApplyFlags | undefined,
+): readonly string[] {
+  if (deployCommand?.action !== "apply" || kuberc === undefined) return [];
+  const added = toGivenFlags(kuberc.flags).filter(({ flag }) => !deployCommand.flags.some((own) => own.flag === flag));
+  const names = listFlagsWithEffect(added, "modelled");
+  return names.length === 0 ? [] : [`note: your kuberc adds ${formatList(names)} to the command`];
+}
+
+function toGivenFlags(defaults: ReadonlyMap<string, string>): readonly GivenFlag[] {
+  return flagsByAction.apply.flatMap((flag) => {
     const text = defaults.get(flag.name);
     return text === undefined ? [] : { flag, value: { text } };
   });
+}
+
+function listUnfollowedFlags(defaults: ReadonlyMap<string, string>, options: CheckOptions): readonly string[] {
+  const given = toGivenFlags(defaults);
   const unmodelled = listFlagsWithEffect(given, "unmodelled");
   const isRecursionMissed = listFlagsWithEffect(given, "modelled").includes("--recursive") && !options.recursive;
   const inputFlags = isRecursionMissed && options.inputs.length > 0 ? [...unmodelled, "--recursive"] : unmodelled;

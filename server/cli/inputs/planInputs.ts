@@ -24,7 +24,8 @@ import { createProgressLine } from "../terminal/progress.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
-import { createKubercGapAdder } from "./kubercGaps.ts";
+import { createKubercGapAdder, noteKubercDefaults } from "./kubercGaps.ts";
+import { addHelmMajor } from "./namedProgram.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { decideReleaseAccess } from "./releaseAccess.ts";
 import { describeSkippedDocuments, describeSyntaxErrors, parseLiveFiles } from "./savedContents.ts";
@@ -72,7 +73,10 @@ export async function planInputs(
   typedEnvironment: CliEnvironment,
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
-  const { options, environment } = await respellTypedPaths({ options: typedOptions, environment: typedEnvironment });
+  const { options, environment } = await respellTypedPaths({
+    options: await addHelmMajor(typedOptions, typedEnvironment),
+    environment: typedEnvironment,
+  });
   // Cache disk reads only if the process does nothing else, since that cache is process-wide. Exempt the source cache
   // folder, which downloads change during the plan.
   const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });
@@ -181,7 +185,8 @@ async function planWithSavedLiveFiles(
     definitions: [...crds.definitions, ...inputCrds],
   };
   const kuberc = readKubercForRun(environment);
-  const workspaceOptions = toWorkspaceOptions(options, filesOptions, environment, kuberc);
+  for (const note of noteKubercDefaults(options, kuberc)) (request.onNote ?? printNote)(note);
+  const workspaceOptions = toWorkspaceOptions(options, filesOptions, environment, kuberc, subject.remoteChart);
   const service = openOwnershipService({
     ...workspaceOptions,
     catalog: { ...workspaceOptions.catalog, ...request.renderCaches },
@@ -330,10 +335,10 @@ function listFlagWarnings({ chart, fetch, deployCommand }: CheckOptions): readon
   const lenientWarnings = (deployCommand?.lenientFlags ?? []).map(
     (flag) => `${flag} is not followed, so an unknown field may be reported that your command lets through`,
   );
-  if (downloadFlags === undefined || fetch === undefined) return lenientWarnings;
+  if (downloadFlags === undefined || (fetch ?? deployCommand) === undefined) return lenientWarnings;
   return [
     ...lenientWarnings,
-    `--fetch does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`,
+    `a download does not use ${downloadFlags.join(", ")}, only the repositories and logins that Helm has stored`,
   ];
 }
 

@@ -4,21 +4,21 @@ import path from "node:path";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatNextStep, type NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
-import { createCliSourceResolver } from "../flags/fetchFlags.ts";
 import type { CliEnvironment } from "../model.ts";
+import { createCliSourceResolver } from "./downloads.ts";
 import { type InputReadOptions, readInputs } from "./inputs.ts";
 import { findRepositoryRoots } from "./workspaceOptions.ts";
 
 export function createAddressReader(
-  { fetch }: CheckOptions,
+  options: CheckOptions,
   environment: CliEnvironment,
 ): NonNullable<InputReadOptions["readAddress"]> {
   return async (url) => {
-    const { cwd, variables, onHostNeeded } = environment;
+    const { cwd } = environment;
     const roots = findRepositoryRoots([path.join(cwd, "manifest.yaml")], cwd);
-    const resolver = createCliSourceResolver(fetch, roots, { ...process.env, ...variables }, onHostNeeded);
+    const source = { kind: "file", url, allowsHttp: options.deployCommand !== undefined } as const;
     const name = hideLogin(url);
-    const lookup = await resolver.resolve({ kind: "file", url });
+    const lookup = await createCliSourceResolver(options, environment, roots, source).resolve(source);
     const refuse = ({ reason, nextStep }: { readonly reason: string; readonly nextStep: NextStep }) => ({
       name,
       reason: `${reason}. ${formatNextStep(nextStep)}`,

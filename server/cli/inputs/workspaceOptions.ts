@@ -5,17 +5,13 @@ import { defaultSettings, settings } from "../../../shared/settings.ts";
 import type { WorkspaceOptions } from "../../commit/planner/public.ts";
 import { type KubercApplyFlags, readKubercApplyFlags, toKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
-import {
-  createRepositoryRootFinder,
-  findProgramOutsideRoots,
-  isWithin,
-  toolPathEnvVariables,
-  type WorkspaceFilesOptions,
-} from "../../io/files/public.ts";
+import { createRepositoryRootFinder, isWithin, type WorkspaceFilesOptions } from "../../io/files/public.ts";
+import type { RemoteSource } from "../../io/remoteSources/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
-import { createCliSourceResolver } from "../flags/fetchFlags.ts";
 import type { CliEnvironment } from "../model.ts";
+import { createCliSourceResolver, type DownloadEnvironment } from "./downloads.ts";
+import { createToolEnvironment } from "./namedProgram.ts";
 
 /**
  * Builds session or service options from the flags. With `--live`, no cluster is contacted; without it, `filesOptions`
@@ -24,17 +20,15 @@ import type { CliEnvironment } from "../model.ts";
 export function toWorkspaceOptions(
   options: Omit<CheckOptions, "inputs">,
   filesOptions: WorkspaceFilesOptions,
-  environment: Pick<CliEnvironment, "cluster" | "now" | "variables" | "onHostNeeded">,
+  environment: DownloadEnvironment & Pick<CliEnvironment, "cluster" | "now">,
   kuberc: KubercApplyFlags | undefined,
+  typedChart?: RemoteSource,
 ): WorkspaceOptions {
   const loadCluster = async (): Promise<Cluster> => {
     const client = await environment.cluster(options.requestTimeoutMs, options.impersonation);
     return options.allowsProjectConfigContext ? client : refuseProjectConfigContexts(client);
   };
-  const env = { ...process.env, ...environment.variables };
-  // With an explicit `--helm`, use the helm on the user's PATH wherever it is. For a chart that was only discovered, a
-  // helm binary inside the repository is never run.
-  if (options.chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
+  const roots = filesOptions.repositoryRoots ?? filesOptions.roots;
   return {
     settings: {
       ...defaultSettings,
@@ -58,13 +52,8 @@ export function toWorkspaceOptions(
     trusted: true,
     disk: filesOptions,
     catalog: {
-      env,
-      sources: createCliSourceResolver(
-        options.fetch,
-        filesOptions.repositoryRoots ?? filesOptions.roots,
-        env,
-        environment.onHostNeeded,
-      ),
+      env: createToolEnvironment(options, environment),
+      sources: createCliSourceResolver(options, environment, roots, typedChart),
     },
     ...(options.live === undefined ? { cluster: loadCluster } : {}),
     now: environment.now,

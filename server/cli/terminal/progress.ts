@@ -1,4 +1,4 @@
-/** A progress line on stderr, only on a terminal and only for runs of several units or kinds, or a chart's search. */
+/** A progress line on stderr, only on a terminal and only for runs of several units or kinds, a download or a search. */
 import type { CliEnvironment } from "../model.ts";
 
 export interface ProgressLine {
@@ -6,6 +6,7 @@ export interface ProgressLine {
   start(fileCount: number): void;
   show(done: number, total: number): void;
   showChartSearch(position: number, fieldCount: number): void;
+  showDownload(source: string): void;
   showListing(doneKinds: number, totalKinds: number, objectCount: number): void;
   /** Erases the line before other output. */
   clear(): void;
@@ -17,7 +18,8 @@ export function createProgressLine({
   stderr,
   stderrTerminal,
   variables,
-}: Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables">): ProgressLine {
+  columns,
+}: Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables" | "columns">): ProgressLine {
   let isShown = false;
   function print(line: string, isNeeded: boolean): void {
     if (stderrTerminal !== true || variables.TERM === "dumb" || !isNeeded) return;
@@ -29,6 +31,8 @@ export function createProgressLine({
     show: (done, total) => print(`Checked ${done} of ${total} apply units`, total > 1),
     showChartSearch: (position, fieldCount) =>
       print(`Searching the chart for field ${position} of ${fieldCount}`, true),
+    // A line that wraps could not be erased.
+    showDownload: (source) => print(`Downloading ${source}`.slice(0, (columns || 80) - 1), true),
     showListing: (doneKinds, totalKinds, objectCount) =>
       print(`Listed ${doneKinds} of ${totalKinds} kinds, ${objectCount} objects`, true),
     clear() {

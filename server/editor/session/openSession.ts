@@ -2,7 +2,7 @@
 
 import { openOwnershipService, openWorkspace, type WorkspaceOptions } from "../../commit/planner/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import { readKubercApplyFlags, toKubectlDefaults } from "../../io/cluster/config/kuberc.ts";
+import { createKubercReader } from "../../io/cluster/config/kubercSupport.ts";
 import type { RemoteSourceResolver } from "../../io/remoteSources/public.ts";
 import { createSharedKustomizeOutputs } from "../../repository/render/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
@@ -56,7 +56,7 @@ export function openSession(options: EditorOptions): Session {
     ...(liveReads && { sharedDryRuns: liveReads.dryRuns }),
     ...(options.followsChanges && { sharedNamespaceSearches: new LRUCache({ max: 256, ttl: 60_000 }) }),
     files,
-    readKubectlDefaults: () => toKubectlDefaults(readKubercApplyFlags(env)),
+    readKubectlDefaults: createKubercReader(() => ({ env, roots: files.getWorkspaceScope().repositoryRoots })),
     renderings: catalog,
     openService: (serviceOptions) => openOwnershipService(toWorkspaceOptions(serviceOptions, blockingResolver)),
   });

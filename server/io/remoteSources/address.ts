@@ -28,8 +28,10 @@ export const gitProtocols: readonly string[] = ["https:", "http:", "ssh:", "git:
 export const pinOciChartAdvice = "To have it checked, select the chart by its digest or version";
 
 export function parseSourceAddress(source: RemoteSource): SourceAddress {
-  if (source.kind === "file")
-    return { kind: "file", url: parseSourceUrl(source.url, ["https:"], true), chart: "", version: "" };
+  if (source.kind === "file") {
+    const protocols = source.allowsHttp ? ["https:", "http:"] : ["https:"];
+    return { kind: "file", url: parseSourceUrl(source.url, protocols, true), chart: "", version: "" };
+  }
   if (source.kind === "git") {
     const { ref = "", rangeOf } = source;
     if (rangeOf !== undefined && !isVersionRange(ref))

@@ -22,7 +22,8 @@ export type RemoteSource =
       readonly rangeOf?: "flux" | "argo";
       readonly cloneRoot?: string;
     }
-  | { readonly kind: "file"; readonly url: string };
+  /** `allowsHttp` is for an address that the user has typed. Any other needs HTTPS. */
+  | { readonly kind: "file"; readonly url: string; readonly allowsHttp?: boolean };
 
 export type SourceLookupResult =
   /**

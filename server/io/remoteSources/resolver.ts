@@ -34,6 +34,8 @@ import { authorizeAddress } from "./policy.ts";
 export interface SourceResolverOptions extends Pick<FetchContext, "policy" | "roots" | "env"> {
   /** Called when an uncached source needs a host that is not allowed. Returns how the user can allow it. */
   readonly onConsentNeeded: (host: string) => NextStep;
+  /** Called when a download starts, with the words for its source. */
+  readonly onDownload?: (source: string) => void;
   /** How long a fetched range, branch or file counts as current. By default each resolver refreshes it once. */
   readonly maxAgeMs?: number;
   /** Stops all fetches. */
@@ -106,6 +108,7 @@ export function createSourceResolver(options: SourceResolverOptions): FetchingSo
   /** Starts a download. Throws a `HostNotAllowedError` synchronously if the host is not allowed. */
   function fetchIntoCache(address: SourceAddress, onRedirect: (host: string) => void): Promise<CachedSource> {
     const authorizedAddress = authorizeAddress(policy, address);
+    options.onDownload?.(describeAddress(address));
     return fetchSemaphore.run(() =>
       cache.store(address, async (folders) => {
         if (authorizedAddress.kind === "git")

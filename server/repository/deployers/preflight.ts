@@ -3,7 +3,6 @@
  * release are applied.
  */
 
-import type { Conflict } from "../../../shared/apply/model.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import type {
@@ -11,6 +10,7 @@ import type {
   LiveLookupResult,
   LiveSource,
   ManagerNameSettings,
+  Snapshot,
 } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey, ReleaseRevision } from "../../io/cluster/ports.ts";
 import type { Release, UpgradeFlags } from "../render/helm/release.ts";
@@ -24,9 +24,7 @@ export interface PreflightRequest {
   readonly source: LiveSource | undefined;
   readonly managerNames: ManagerNameSettings;
   readonly dataKinds?: DataKindSettings | undefined;
-  /** See `UpgradeFlags.passed`. */
-  readonly passedFlags: readonly string[];
-  readonly requiredRelease?: UpgradeFlags["requiredRelease"];
+  readonly upgradeFlags: UpgradeFlags;
   /** How Helm last applied the release; undefined if it is new, or if that is not known. */
   readonly lastMethod: ApplyMethod | undefined;
   /** Undefined if the release's Secrets could not be listed. */
@@ -35,7 +33,7 @@ export interface PreflightRequest {
   readonly unservedObjects: readonly ObjectKey[];
   /** The CRDs of the chart's `crds/` folders that this upgrade does not apply. */
   readonly skippedCrds: readonly SkippedCrd[];
-  /** The CRDs of the chart's `crds/` folders that a first install applies server-side and without force. */
+  /** The CRDs of the chart's `crds/` folders that a first install applies server-side. */
   readonly installedCrds: readonly InstalledCrd[];
   /** Lists the live objects that the chart renders or has dropped. Lazy, because only a blocked release needs them. */
   listLiveObjects(): readonly LiveReleaseObject[];
@@ -58,7 +56,8 @@ export interface SkippedCrd {
 }
 
 export interface InstalledCrd extends SkippedCrd {
-  readonly conflicts: readonly Conflict[];
+  /** Set if the cluster has the CRD. */
+  readonly snapshot?: Snapshot | undefined;
 }
 
 export interface HookRequest {

@@ -87,7 +87,7 @@ function isReleaseInstalled(sources: SnapshotDependencies, file: OpenFile): bool
   );
 }
 
-type ParsedChartCrd = Omit<SkippedCrd, "live">;
+export type ParsedChartCrd = Omit<SkippedCrd, "live">;
 
 /** Cached by text, since each edit of a value renders the chart again, and large CRDs take seconds to parse. */
 const crdsByText = new LRUCache<string, readonly ParsedChartCrd[]>({ max: 128 });

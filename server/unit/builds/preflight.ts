@@ -16,7 +16,7 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import type { Gap } from "../types/plan.ts";
 import type { UnitBuild, UnitBuilds } from "./builds.ts";
 import { listChartCrds, listSkippedChartCrds } from "./chartCrds.ts";
-import { listInstalledCrds } from "./crdConflicts.ts";
+import { listInstalledCrds } from "./installedCrds.ts";
 
 export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): readonly UnitFindingDraft[] {
   const { file, release, rendering, unit } = build;
@@ -38,8 +38,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
   return preflight({
     managerNames: file.names,
     dataKinds: file.dataKinds,
-    passedFlags: upgradeFlags?.passed ?? [],
-    requiredRelease: upgradeFlags?.requiredRelease,
+    upgradeFlags: upgradeFlags ?? {},
     lastMethod: releaseMethod === "unknown" ? undefined : releaseMethod,
     release,
     rendering,

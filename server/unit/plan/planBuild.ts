@@ -56,7 +56,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       ...noteOnlyRelease(build),
       ...(rendering.notes ?? []),
       ...releaseReport.notes,
-      ...noteOtherHelmMajor(build, members),
+      ...(context.sources.options.isApplyGiven ? [] : noteOtherHelmMajor(build, members)),
       ...(fragment.notes ?? []),
     ],
     gaps: [

@@ -5,12 +5,15 @@ import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getToolProfile, type NotCheckedReason } from "../../repository/deployers/public.ts";
+import { summarizeOutcome } from "../analysis/objectOutcome.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { type ChartCrd, listChartCrds } from "../builds/chartCrds.ts";
+import { listInstalledCrds } from "../builds/installedCrds.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import type { PlanContext } from "./fragment.ts";
+import { predictBeforeAfterStates } from "./states.ts";
 
 export function planChartCrds(
   { sources }: PlanContext,
@@ -22,7 +25,7 @@ export function planChartCrds(
   const isServerSide = objects.some(({ applier }) => applier?.decided && applier.with === "server-side");
   // Tools differ on a CRD that already exists. Helm 3 skips it. With server-side apply, Helm 4 applies it on an
   // install, and Flux force-applies it on an upgrade too.
-  const appliesExistingCrds = unit.deployer === undefined && isServerSide;
+  const installedCrds = listInstalledCrds(sources, build);
   const overwritesCrds =
     getToolProfile(unit).charts.overwritesCrds === true && (isServerSide || build.release?.upgradesCrds === "replace");
 
@@ -71,15 +74,14 @@ export function planChartCrds(
         nextStep: "Check that kubectl can get this object",
       });
     if (!("live" in liveAnswer)) return [];
-    const crdWithoutStatus = isMap(crd.value) ? new Map([...crd.value].filter(([key]) => key !== "status")) : crd.value;
     if (overwritesCrds && hasOtherSpec(crd.value, liveAnswer.live.object)) return planCrdWrite(crd, liveAnswer.live);
-    if (appliesExistingCrds && !isSatisfiedByLive(crdWithoutStatus, liveAnswer.live.object)) {
-      const reason = "Helm 4 applies it over the cluster's different one, which may conflict";
-      return planAsNotChecked({
-        cause: "unsupported",
-        reason,
-        nextStep: "Try it with kubectl apply --server-side --dry-run=server",
-      });
+    const snapshot = installedCrds.find(({ key }) => key === crd.key)?.snapshot;
+    if (snapshot !== undefined) {
+      // The findings are the unit's: see `checkInstalledCrds`.
+      const outcome = summarizeOutcome(snapshot, true, true);
+      const states = options.states && { states: predictBeforeAfterStates(snapshot, () => undefined) };
+      if (outcome.action !== "unchanged")
+        return { ...outcome, object: crd.key, findings: [], ...unit.declaredAt, ...states };
     }
     const [dependentObject] = crd.dependents;
     if (dependentObject === undefined) return [];

@@ -53,12 +53,12 @@ const createChart = (fields: readonly string[]) => ({
 const newer = ["color", "shade"];
 
 test.each([
-  [4, newer, "", /^warning apply-conflict .*Apply the chart's CRDs yourself.* kubectl apply --server-side/],
+  [4, newer, "", /^error apply-conflict .*Apply the chart's CRDs yourself.* kubectl apply --server-side/],
   [4, newer, "--server-side", /^error apply-conflict Install of shop will fail/],
-  [4, [], "", /^warning apply-conflict .*Install with --skip-crds.*would drop color from all objects/],
+  [4, [], "", /^error apply-conflict .*Install with --skip-crds.*would drop color from all objects/],
   [4, ["color"], "", /^$/],
   [4, newer, "--skip-crds", /^$/],
-  [4, newer, "--server-side --force-conflicts", /^$/],
+  [4, newer, "--server-side --force-conflicts", /^warning takes-over .*lamps.example.org/],
   [4, newer, "--server-side=false", /^$/],
   [3, newer, "", /^$/],
 ])("Helm %i installs a CRD with the fields %j and the flags '%s'", async (major, fields, flags, expected) => {

@@ -1,4 +1,5 @@
 /** The user's own deploy command after `--`. The real Helm and kubectl are in test/cluster. */
+
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -8,6 +9,7 @@ import { parseCommandLine } from "../../../server/cli/flags/program.ts";
 import { cli } from "../../support/cli.ts";
 import { createFakeCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
+import { nameKubectl } from "../../support/kubectlVersion.ts";
 import { createSourceEnvironment, startHttpServer } from "../../support/remoteSources.ts";
 
 function parse(line: string, variables = {}, cwd = folderWith().root) {
@@ -18,6 +20,7 @@ function writeKuberc(defaults: Readonly<Record<string, string>>): { readonly KUB
   const options = Object.entries(defaults).map(([name, value]) => ({ name, default: value }));
   const preference = { apiVersion: "kubectl.config.k8s.io/v1beta1", kind: "Preference" };
   return {
+    ...nameKubectl(),
     KUBERC: folderWith().write("kuberc", JSON.stringify({ ...preference, defaults: [{ command: "apply", options }] })),
   };
 }
@@ -34,6 +37,7 @@ describe("the options", () => {
     ["helm upgrade -i web c -o json --verify --color never", { output: "text", verify: false, color: "auto" }],
     ["helm upgrade web c -n auto --server-side auto", { namespace: "auto", applyWith: undefined }],
     ["helm upgrade web c --server-side=false", { applyWith: "helm3", upgradeFlags: { requiredRelease: "present" } }],
+    ["oc apply -f a --server-side", { inputs: ["a"], fieldManager: "kubectl" }],
     ["helm install web c --version 1 --version=", { chart: { version: undefined } }],
     [
       "kubectl apply -Rf a --wait --timeout 5m --dry-run=client -o name",
@@ -92,6 +96,14 @@ test.each([
   ["check -- kubectl apply -f a --force-conflicts", "only with --server-side"],
   ["check --set a=planted -- helm upgrade web chart", "--set describes the apply"],
   ["check -n a -- kubectl apply -f a -n b", "--namespace differs"],
+  ["check -- kubectl apply -f a --timeout 300", "takes --timeout only with a duration"],
+  ["check -- kubectl apply -f a --server-side --dry-run=client", "only with a client-side apply"],
+  ["diff -- helmfile -e prod apply", "kubectl ownership diff --helmfile helmfile.yaml"],
+  ["check -- flux reconcile kustomization apps -n flux-system", "kubectl ownership check -R -f ."],
+  ["check -- argocd app sync web --auth-token planted", "kubectl ownership check -R -f ."],
+  ["check -- kustomize build .", "kubectl ownership check -k FOLDER"],
+  ["check -- TOKEN=planted deployer run", "COMMAND | kubectl ownership check -- kubectl apply -f -"],
+  ["check -- cat a.yaml", "COMMAND | kubectl ownership check -- kubectl apply -f -"],
   ["fix -- kubectl apply -f a", "fix takes no command after --"],
 ])("%s is a usage error", async (line, message) => {
   const { code, stderr } = await cli(line, { cwd: folderWith().root });
@@ -99,6 +111,20 @@ test.each([
   expect(stderr).toContain(message);
   expect(stderr).not.toContain("planted");
 });
+
+test("a quoted pipe is a usage error", () => {
+  expect(parseCommandLine(["check", "--", "envsubst < a.yaml | kubectl apply -f -"], commands)).toMatchObject({
+    message: expect.stringContaining("For a pipe, run"),
+  });
+});
+
+test.each(["flux argocd", "flux gone.yaml", "gone flux", "test gone", "flux *.yaml", "-odd.yaml -"])(
+  "-- %s are paths",
+  (paths) => {
+    const { root } = folderWith({ "flux/a.yaml": "", "argocd/a.yaml": "", "test/a.yaml": "", "-odd.yaml": "" });
+    expect(parse(`check -- ${paths}`, {}, root)).toMatchObject({ options: { inputs: paths.split(" ") } });
+  },
+);
 
 const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {mode: fast}\n";
 
@@ -157,6 +183,12 @@ describe("kubectl apply -f", () => {
   );
 });
 
+test("the flags that a kuberc adds to the command are named", async () => {
+  const variables = writeKuberc({ "server-side": "true", wait: "true" });
+  const { stderr } = await listObjects("-- kubectl apply -f a.yaml", { "a.yaml": settings }, variables);
+  expect(stderr).toContain("your kuberc adds --server-side to the command");
+});
+
 describe("a kuberc, without a command,", () => {
   const files = { "settings.yaml": settings };
 
@@ -188,11 +220,12 @@ describe("a file at an address", async () => {
     const questions: string[] = [];
     const requestCount = server.requests.length;
     const result = await cli(
-      `check --mirror https://files.example.test=${server.url} ${flags}-- kubectl apply -f https://files.example.test/all.yaml`,
+      `check --mirror https://files.example.test=${server.url} ${flags}-f https://files.example.test/all.yaml`,
       {
         cwd: folderWith().root,
         client: createFakeCluster().cluster,
         variables: { ...createSourceEnvironment(), ...variables },
+        stderrTerminal: true,
         async ask(question) {
           questions.push(question);
           return answer;
@@ -201,6 +234,32 @@ describe("a file at an address", async () => {
     );
     return { ...result, questions, requestCount: server.requests.length - requestCount };
   }
+
+  test.each([{}, { CI: "true" }])("is downloaded unasked if the command names it: %j", async (variables) => {
+    expect(await check("-- kubectl apply ", "", variables)).toMatchObject({
+      code: 0,
+      questions: [],
+      requestCount: 1,
+      stderr: expect.stringContaining("Downloading https://files.example.test/all.yaml"),
+    });
+  });
+
+  test("may use plain HTTP only in a command", async () => {
+    const run = (form: string) => listObjects(`${form} -f ${server.url}/all.yaml`, {}, createSourceEnvironment());
+    expect(await run("-- kubectl apply")).toMatchObject({ code: 0 });
+    expect(await run("--fetch")).toMatchObject({ code: 2 });
+  });
+
+  test("is not downloaded if only a file of the command names it", async () => {
+    const requestCount = server.requests.length;
+    const { stderr } = await listObjects(
+      `--mirror https://files.example.test=${server.url} -- kubectl apply -k .`,
+      { "kustomization.yaml": "resources: [https://files.example.test/all.yaml]\n" },
+      createSourceEnvironment(),
+    );
+    expect(stderr).toContain("Add --fetch");
+    expect(server.requests).toHaveLength(requestCount);
+  });
 
   test("is downloaded after a yes", async () => {
     expect(await check("", "y")).toMatchObject({
@@ -214,6 +273,8 @@ describe("a file at an address", async () => {
   test.each([
     ["Enter", "", {}, 1],
     ["--fetch=false", "--fetch=false ", {}, 0],
+    ["a command with --fetch=false", "--fetch=false -- kubectl apply ", {}, 0],
+    ["a command with other hosts", "--fetch=other.example.test -- kubectl apply ", {}, 0],
     ["-o json", "-o json ", {}, 0],
     ["in a pipeline", "", { CI: "true" }, 0],
   ])("is not downloaded: %s", async (_, flags, variables, questionCount) => {
@@ -269,14 +330,14 @@ describe("a conflict", () => {
   });
 });
 
-test("the program of the command is never run", async () => {
-  const { root, write } = folderWith({ "settings.yaml": settings });
-  const program = write("bin/kubectl", `#!/bin/sh\ntouch ${path.join(root, "ran")}\n`, 0o755);
-  const answer = await cli(`check -- ${program} apply -f settings.yaml`, {
+test("a program in the workspace is never run", async () => {
+  const { root, write } = folderWith({ "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" });
+  write("bin/helm", `#!/bin/sh\n: > ${path.join(root, "ran")}\n`, 0o755);
+  const { stderr } = await cli("check -- bin/helm install web chart", {
     cwd: root,
     client: createFakeCluster().cluster,
   });
-  expect(answer.code).toBe(0);
+  expect(stderr).toContain("bin/helm is in the workspace");
   expect(existsSync(path.join(root, "ran"))).toBe(false);
 });
 

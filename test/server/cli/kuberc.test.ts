@@ -1,10 +1,12 @@
 /** The defaults of `kubectl apply` in the user's kuberc, and the default manager of `--server-side`. */
+
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import { composeApplyCommand } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
+import { nameKubectl } from "../../support/kubectlVersion.ts";
 import { startWorkspace } from "../../support/workspace.ts";
 
 const manifest =
@@ -71,7 +73,7 @@ function check({ kuberc = serverSide, live = clientSideLive, flags = "", config,
   });
   return cli(`check -f settings.yaml --live live.json ${flags}`.trim(), {
     cwd: root,
-    variables: { KUBERC: path.join(home, ".kube", "kuberc"), ...variables },
+    variables: { KUBERC: path.join(home, ".kube", "kuberc"), HOME: home, ...nameKubectl(), ...variables },
   });
 }
 
@@ -115,8 +117,20 @@ test.each([serverSide, everything])("the stated reason names the kuberc: %#", as
   expect(stdout + stderr).toMatch(/by the defaults of apply in your kuberc, .*kuberc\)/);
 });
 
+test.each([
+  [32, { KUBECTL_KUBERC: "true" }, false],
+  [33, {}, false],
+  [33, { KUBECTL_KUBERC: "true" }, true],
+  [34, { KUBERC: "/absent" }, true],
+  [34, { HOME: "/absent" }, false],
+  [35, { HOME: "/absent" }, true],
+])("kubectl 1.%i with %j reads the kuberc: %s", async (minor, variables, isRead) => {
+  expect((await check({ variables: { ...nameKubectl(minor), ...variables } })).code).toBe(isRead ? 1 : 0);
+});
+
 test.each([true, false])("the editor reads the kuberc only in a trusted workspace (%s)", async (trusted) => {
   vi.stubEnv("KUBERC", folderWith().write("kuberc", serverSide));
+  vi.stubEnv("KUBECTL_OWNERSHIP_KUBECTL", nameKubectl().KUBECTL_OWNERSHIP_KUBECTL);
   onTestFinished(() => void vi.unstubAllEnvs());
   const files = { "settings.yaml": manifest, "live/settings.json": clientSideLive };
   const { editor, open } = await startWorkspace(files, { connected: [], trusted });

@@ -47,9 +47,8 @@ import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
  * command. That ends all conflicts with it, while force takes only the fields that change now.
  *
  * A first install by Helm 4 also applies the chart's `crds/`, and conflicts with whoever installed another version of
- * them. That is a warning unless you pass `--server-side`, since Helm 3 skips them. Apply them yourself, and install
- * with `--skip-crds`. To have Flux upgrade a chart's CRDs, set `upgrade.crds: CreateReplace` in the
- * HelmRelease.
+ * them. Apply them yourself, and install with `--skip-crds`. To have Flux upgrade a chart's CRDs, set
+ * `upgrade.crds: CreateReplace` in the HelmRelease.
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *

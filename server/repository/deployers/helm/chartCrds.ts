@@ -1,6 +1,6 @@
 /**
- * Reports two problems with the CRDs in a chart's `crds/` folders: an upgrade skips a CRD although it has changed, or a
- * first install conflicts on a CRD.
+ * Reports the problems with the CRDs in a chart's `crds/` folders: an upgrade skips a CRD although it has changed, or a
+ * first install applies it over another version.
  */
 
 import path from "node:path";
@@ -11,6 +11,7 @@ import type { AppliedCrd } from "../../../../shared/ownership/model/commandEffec
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type LiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { findKnownManager, getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
+import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   composeCommandLine,
   composeKubectlCommand,
@@ -20,9 +21,10 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import { memoize } from "../../../../shared/util/collections.ts";
 import { getShellSyntax } from "../../../../shared/util/shellQuoting.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
+import { checkSnapshot } from "../../../checks/resolutions/public.ts";
 import { applyConflict, skippedCrds as skippedCrdsRule } from "../../../checks/rules/public.ts";
 import type { Release } from "../../render/helm/release.ts";
-import type { PreflightRequest, SkippedCrd } from "../preflight.ts";
+import type { InstalledCrd, PreflightRequest, SkippedCrd } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
 
 export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFinding[] {
@@ -57,37 +59,58 @@ export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFin
   ];
 }
 
-/**
- * Reports the CRDs of a chart's `crds/` on which a first install with Helm 4 conflicts.
- * Counterpart in Go: `installCRDs`.
- */
-export function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFinding[] {
-  const { installedCrds, revisions = [], passedFlags, managerNames } = request;
-  const conflictingCrds = installedCrds.filter(({ conflicts }) => conflicts.length > 0);
-  if (conflictingCrds.length === 0 || revisions.some(({ status }) => status !== "uninstalled")) return [];
-  const conflicts = conflictingCrds.flatMap((crd) => crd.conflicts);
-  const owners = formatList([...new Set(conflicts.map(({ manager }) => getManagerDisplayName(manager, managerNames)))]);
+/** Reports what a first install with Helm 4 does to the cluster's CRDs. Counterpart in Go: `installCRDs`. */
+export function checkInstalledCrds(request: PreflightRequest): readonly UnitRuleFinding[] {
+  const otherCrds = request.installedCrds.filter((crd) => listConflicts(crd).length === 0);
+  return [...findCrdConflicts(request), ...otherCrds.flatMap((crd) => listCrdProblems(request, crd))];
+}
+
+const skipCrdsAdvice = "Install with --skip-crds, which keeps the cluster's CRDs and creates none";
+
+/** The rules' own advice is replaced, since no value or post-renderer reaches `crds/`. */
+function listCrdProblems(request: PreflightRequest, crd: InstalledCrd): readonly UnitRuleFinding[] {
+  return (crd.snapshot === undefined ? [] : checkSnapshot(crd.snapshot))
+    .filter(({ severity }) => severity === "error" || severity === "warning")
+    .map(({ code, severity, verdict, detail, dataLoss }) => ({
+      rule: { code, severity },
+      verdict,
+      operation: "Install",
+      detail: `${detail}, in ${crd.key.name} of the chart's crds/`,
+      dataLoss,
+      advice: skipCrdsAdvice,
+      ...locateFirstCrd(request, [crd]),
+    }));
+}
+
+function listConflicts({ snapshot }: InstalledCrd): readonly FieldConflict[] {
+  const prediction = snapshot && predict(snapshot);
+  return prediction?.verdict === "conflict" && prediction.uncertain.length === 0 ? prediction.conflicts : [];
+}
+
+/** One finding covers all conflicts, since one command ends them. */
+function findCrdConflicts(request: PreflightRequest): readonly UnitRuleFinding[] {
+  const { installedCrds, managerNames } = request;
+  const conflictingCrds = installedCrds.filter((crd) => listConflicts(crd).length > 0);
+  if (conflictingCrds.length === 0) return [];
+  const conflicts = conflictingCrds.flatMap(listConflicts);
+  const entries = conflicts.flatMap(({ managers }) => managers);
+  const owners = formatList([...new Set(entries.map((entry) => getManagerDisplayName(entry, managerNames)))]);
   const fields = formatList([...new Set(conflicts.map((conflict) => formatShortFieldPath(conflict.path)))]);
   const names = formatList(conflictingCrds.map(({ key }) => key.name));
   // The advised `--skip-crds` also stops Helm from creating the missing CRDs, so the command must apply those too.
-  const crdsToApply = installedCrds.filter((crd) => crd.conflicts.length > 0 || crd.live.state === "absent");
+  const crdsToApply = installedCrds.filter((crd) => conflictingCrds.includes(crd) || crd.live.state === "absent");
   const command = buildApplyCommand(request, crdsToApply, installedCrds);
-  const adviceWithoutCommand = "Install with --skip-crds, which keeps the cluster's CRDs and creates none";
   return [
     {
       rule: applyConflict,
-      // Helm 3 skips an existing CRD. Before the first install, only `--server-side` proves that the pipeline has Helm
-      // 4, so without it this is a warning.
-      ...(passedFlags.includes("--server-side")
-        ? { verdict: "fails" }
-        : { verdict: "possiblyFails", severity: "warning" }),
+      verdict: "fails",
       operation: "Install",
       detail: `Helm 4 applies the chart's crds/ over ${names}, where ${owners} set ${fields} differently`,
       advice:
         command === undefined
-          ? adviceWithoutCommand
+          ? skipCrdsAdvice
           : "Apply the chart's CRDs yourself, then install with --skip-crds. To keep the cluster's, pass only that flag",
-      adviceWithoutCommand,
+      adviceWithoutCommand: skipCrdsAdvice,
       command,
       ...locateFirstCrd(request, conflictingCrds),
     },

@@ -25,5 +25,7 @@ export function listRefusableFlags(flags: readonly GivenFlag[]): readonly string
   const passedFlags = names.filter((name) => isOn(flags, name)).map((name) => `--${name}`);
   if (findWord(flags, "server-side")?.text === "false") passedFlags.push("--server-side=false");
   if (!/^(?:|true|false)$/.test(findWord(flags, "wait")?.text ?? "")) passedFlags.push("--wait=STRATEGY");
-  return passedFlags;
+  if (findWord(flags, "server-side")?.text === "auto") passedFlags.push("--server-side=auto");
+  const valueNames = ["color", "colour", "content-cache"].filter((name) => findWord(flags, name) !== undefined);
+  return [...passedFlags, ...valueNames.map((name) => `--${name}`)];
 }

@@ -12,7 +12,7 @@ import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../
 import { isSameTrackingOwner } from "../deployer.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
-import { findCrdConflicts, findSkippedCrds } from "./chartCrds.ts";
+import { checkInstalledCrds, findSkippedCrds } from "./chartCrds.ts";
 import { findRefusedFlags } from "./refusedFlags.ts";
 import { describeUnknownRollbackEffects, listRolledBackObjects } from "./rollback.ts";
 
@@ -25,13 +25,14 @@ export function runHelmPreflight(request: PreflightRequest): readonly UnitRuleFi
     findOversizedRecord,
     findDroppedValues,
     findSkippedCrds,
-    findCrdConflicts,
+    checkInstalledCrds,
   ].flatMap((check) => check(request));
 }
 
 /** Counterparts in Go: `Install.availableName`, and the first lookup of `prepareUpgrade`. */
 function findWrongAction(request: PreflightRequest): readonly UnitRuleFinding[] {
-  const { requiredRelease, revisions, release, source } = request;
+  const { revisions, release, source } = request;
+  const { requiredRelease } = request.upgradeFlags;
   // A simulated or saved cluster does not show whether the release exists where the command will run.
   if (requiredRelease === undefined || revisions === undefined || source?.from !== "cluster" || source.isSimulated)
     return [];

@@ -1,4 +1,4 @@
-/** The flags of `helm upgrade` that one major version lacks, or that contradict how the release is applied. */
+/** The flags of `helm upgrade` that have a wrong value, that one major version lacks, or that contradict the method. */
 import { refusedFlag } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
@@ -9,13 +9,18 @@ const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
   ["--rollback-on-failure", "--atomic"],
   ["--wait=STRATEGY", "--wait"],
   ["--server-side", undefined],
+  ["--server-side=false", undefined],
+  ["--server-side=auto", undefined],
   ["--force-conflicts", undefined],
+  ["--color", undefined],
+  ["--colour", undefined],
+  ["--content-cache", undefined],
 ]);
 
 export function findRefusedFlags({
-  passedFlags: flags,
+  upgradeFlags: { passed: flags = [], refusedValue, programMajor },
   lastMethod,
-  rendering: { helmMajor },
+  rendering,
 }: PreflightRequest): readonly UnitRuleFinding[] {
   const refuse = (detail: string, advice: string, isCertain = true): readonly UnitRuleFinding[] => [
     {
@@ -26,6 +31,22 @@ export function findRefusedFlags({
       ...(isCertain ? { verdict: "fails" } : { verdict: "possiblyFails", severity: "warning" }),
     },
   ];
+  if (refusedValue !== undefined)
+    return refuse(`Helm takes ${refusedValue.flag} only with ${refusedValue.expected}`, "Correct the flag, or drop it");
+  const helmMajor = programMajor ?? rendering.helmMajor;
+  // Without a command, the local Helm may differ from the pipeline's, which has Helm 4 if it applied server-side. Users
+  // also pass the flags that have no equivalent to predict a move to Helm 4.
+  const unknownFlag = flags.find((flag) =>
+    programMajor === 3
+      ? helm4OnlyFlags.has(flag)
+      : helmMajor === 3 && lastMethod !== "server-side" && helm4OnlyFlags.get(flag) !== undefined,
+  );
+  if (unknownFlag !== undefined) {
+    const substitute = helm4OnlyFlags.get(unknownFlag);
+    const step = substitute === undefined ? "Drop it" : `Pass ${substitute}`;
+    return refuse(`Helm 3 has no ${unknownFlag}`, `${step}, or upgrade with Helm 4`);
+  }
+  if (programMajor === 3) return [];
   const force = flags.find((flag) => flag === "--force" || flag === "--force-replace");
   const forcesConflicts = flags.includes("--force-conflicts");
   const method = flags.includes("--server-side")
@@ -51,15 +72,7 @@ export function findRefusedFlags({
     return refuse(
       "Helm 4 has no --recreate-pods",
       "Drop it, and restart the pods with kubectl rollout restart",
-      method === "server-side",
+      programMajor === 4 || method === "server-side",
     );
-  // The local Helm may differ from the pipeline's. If the release was last applied server-side, the pipeline has Helm 4
-  // and accepts these flags.
-  const unknownFlag =
-    helmMajor === 3 && lastMethod !== "server-side" ? flags.find((flag) => helm4OnlyFlags.has(flag)) : undefined;
-  if (unknownFlag === undefined) return [];
-  const substitute = helm4OnlyFlags.get(unknownFlag);
-  // `--server-side` and `--force-conflicts` are not reported, since users also pass them to predict a move to Helm 4.
-  if (substitute === undefined) return [];
-  return refuse(`Helm 3 has no ${unknownFlag}`, `Pass ${substitute}, or upgrade with Helm 4`);
+  return [];
 }

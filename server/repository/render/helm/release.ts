@@ -2,6 +2,7 @@
  * A release is a chart with its name, namespace and values: the arguments of `helm upgrade --install`, as plain data.
  */
 
+import type { RefusedValue } from "../../../../shared/deployCommand/flagValues.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import type { HelmCapabilities } from "../../../io/cluster/ports.ts";
 import type { DeployerObject, ResolvedProjectConfig } from "../../../io/files/public.ts";
@@ -106,6 +107,9 @@ export interface UpgradeFlags {
   readonly requiredRelease?: "absent" | "present";
   /** The flags on the command line that some Helm versions refuse, such as "--force". */
   readonly passed?: readonly string[];
+  readonly refusedValue?: RefusedValue;
+  /** The major version of the program that a deploy command names. Without it, the pipeline may have any Helm. */
+  readonly programMajor?: number | undefined;
 }
 
 export interface RemoteChart {

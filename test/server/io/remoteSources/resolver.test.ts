@@ -12,7 +12,7 @@ import {
 import type { ServerResponse } from "node:http";
 import path from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { createCliSourceResolver } from "../../../../server/cli/flags/fetchFlags.ts";
+import { createCliSourceResolver } from "../../../../server/cli/inputs/downloads.ts";
 import type { RemoteSource, SourceLookupResult } from "../../../../server/io/remoteSources/model.ts";
 import { getSourceCacheFolder } from "../../../../server/io/remoteSources/resolver.ts";
 import { startApiServer } from "../../../support/apiServer.ts";
@@ -171,7 +171,11 @@ describe("files and the cache", () => {
     const hosts = servers.map(({ url }) => new URL(url).host);
     const mirrors = Object.fromEntries(hosts.map((host) => [`https://${host}`, `http://${host}`]));
     const resolve = (allowedHosts: readonly string[]) =>
-      createCliSourceResolver({ allowedHosts, mirrors }, [], createSourceEnvironment()).resolve({
+      createCliSourceResolver(
+        { fetch: { allowedHosts, mirrors }, chart: undefined },
+        { variables: createSourceEnvironment(), stderr: expect.unreachable },
+        [],
+      ).resolve({
         kind: "file",
         url: `https://${hosts[0]}/a`,
       });
