@@ -77,9 +77,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     await project.kubectl("scale deployment/web --replicas=4");
     const result = await project.check(`--helm ${chart} --release shop`);
     expect(result.findings).toEqual([
-      expect.stringContaining(
-        `${location} ${helm === "helm4" ? "error apply-conflict" : "information edited-by-hand"}`,
-      ),
+      expect.stringContaining(`${location} ${helm === "helm4" ? "error apply-conflict" : "warning edited-by-hand"}`),
     ]);
     expect(result.code).toBe((await project.tryHelm(`upgrade shop ${chart}`)).code);
     return result;

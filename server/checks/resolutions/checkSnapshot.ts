@@ -21,12 +21,14 @@ export const checkSnapshot: (snapshot: Snapshot) => readonly Finding[] = memoize
 });
 
 function adviseOnFinding(
-  { code, severity }: Pick<Finding, "code" | "severity">,
+  { code, severity, accountsForRow }: Pick<Finding, "code" | "severity" | "accountsForRow">,
   { snapshot, finding }: UnadvisedDraft["origin"],
 ): Partial<Finding> | undefined {
   if (finding.rows === undefined) return undefined;
-  // A note predicts nothing about this apply, so it leaves nothing to choose.
-  const dispute = finding.verdict === "note" ? undefined : findDisputeAt(snapshot, finding.path);
+  // A note predicts nothing about this apply, and a field that was handed over is settled. Neither leaves a choice.
+  const isSettled =
+    finding.verdict === "keeps" && finding.severity === "hint" && severity === "hint" && !accountsForRow;
+  const dispute = finding.verdict === "note" || isSettled ? undefined : findDisputeAt(snapshot, finding.path);
   const advice: Partial<Finding> | undefined = dispute && { ...adviseOnDispute(dispute), isDisputed: true };
   if (finding.missingInput !== undefined)
     return {

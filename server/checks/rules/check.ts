@@ -2,9 +2,8 @@
  * Runs the rules on one object, locates their findings in the text, and applies the user's severities and suppressions.
  * `checks/resolutions/checkSnapshot.ts` adds the advice.
  *
- * Invariants: only documents that parse have findings, and findings are in text order. A field has at most one finding:
- * the first error, or else the finding of the rule listed first. A later rule may append its `consequence` to that
- * finding. Each row of the ledger that matters has a finding, unless the user has silenced it.
+ * Invariants: only documents that parse have findings, and findings are in text order. `selectReports.ts` leaves a field
+ * at most one finding. Each row of the ledger that matters has one, unless the user has silenced it.
  */
 
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
@@ -33,7 +32,7 @@ import {
   pendingCrdAdvice,
 } from "../../../shared/ownership/refusals/outcome.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { memoize } from "../../../shared/util/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
 import { addRowRemarks } from "./ledger/rowRemarks.ts";
@@ -41,8 +40,9 @@ import { raiseToRows } from "./ledger/severity.ts";
 import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
 import { findDiagnosticRange } from "./locateFinding.ts";
 import { isOverruledByServer, restsOnWrongValues } from "./overruled.ts";
-import type { PlainFinding, RowFinding, Rule, RuleFinding, UnitRule } from "./rule.ts";
+import type { PlainFinding, RowFinding, Rule, RuleFinding, RuleReport, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
+import { selectReports, withoutSilencedRows } from "./selectReports.ts";
 import { isFindingSuppressed, type Suppressions } from "./suppression.ts";
 
 /** A finding whose message is not composed yet. */
@@ -99,7 +99,9 @@ function reportUnexplainedFailure(snapshot: Snapshot, findings: readonly Draft[]
   // A refusal is the snapshot's answer only if the rules did not predict it.
   const isUnpredicted = getServerAnswer(snapshot)?.kind === "refused";
   if (!isUnpredicted && findings.some(reportsFailure)) return [];
-  const failures = [...runRules(snapshot, [applyFails]).findingsByField.values()];
+  const failures = [...selectReports(snapshot, runRules(snapshot, [applyFails])).values()].flatMap(
+    (report) => toDraft(snapshot, report) ?? [],
+  );
   if (isUnpredicted || failures.length === 0) return failures;
   const snapshotsPerApplier = listSnapshotsPerApplier(snapshot);
   const isSuppressed =
@@ -162,59 +164,40 @@ function listPossibleLosses(
 
 /** Runs the rules, and adds a finding for each row that matters and that they neither report nor were told to ignore. */
 function accountForRows(snapshot: Snapshot, rulesToRun: readonly Rule[]): ReadonlyMap<string, UnadvisedDraft> {
-  const { findingsByField, silenced } = runRules(snapshot, rulesToRun);
-  const reported = [...findingsByField.values()].map(({ origin }) => origin.finding);
-  const rows = listUncoveredRows(snapshot, [...reported, ...silenced]);
-  for (const { rule, finding } of describeUncoveredRows(snapshot, rows)) {
-    const draft = toDraft(snapshot, rule, finding);
-    if (draft !== undefined) findingsByField.set(`${rule.code} ${printPath(finding.path)}`, draft);
-  }
-  return findingsByField;
+  const drafts = new Map<RuleReport, UnadvisedDraft | undefined>();
+  const getDraft = (report: RuleReport) => getOrCompute(drafts, report, () => toDraft(snapshot, report));
+  const isShown = (report: RuleReport): boolean => getDraft(report) !== undefined;
+  const allReports = runRules(snapshot, rulesToRun);
+  const silenced = allReports.filter((report) => !isShown(report)).map(({ finding }) => finding);
+  const ruleReports = withoutSilencedRows(snapshot, allReports.filter(isShown), silenced);
+  const chosen = selectReports(snapshot, ruleReports);
+  const rows = listUncoveredRows(snapshot, [...[...chosen.values()].map(({ finding }) => finding), ...silenced]);
+  const rowReports = describeUncoveredRows(snapshot, rows).filter(isShown);
+  const reports = rowReports.length === 0 ? chosen : selectReports(snapshot, [...ruleReports, ...rowReports]);
+  return new Map(
+    [...reports].flatMap(([key, report]) => {
+      const draft = getDraft(report);
+      return draft === undefined ? [] : [[key, draft] as const];
+    }),
+  );
 }
 
-interface RuleResults {
-  /** Keyed by field, so that each field keeps only one finding. */
-  readonly findingsByField: Map<string, UnadvisedDraft>;
-  /** The findings that the user has suppressed or switched off. */
-  readonly silenced: readonly RuleFinding[];
-}
-
-function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): RuleResults {
+function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): readonly RuleReport[] {
   const prediction = predict(snapshot);
-  const findingsByField = new Map<string, UnadvisedDraft>();
-  const silenced: RuleFinding[] = [];
+  const reports: RuleReport[] = [];
   for (const rule of rulesToRun) {
-    const { code } = rule;
     // A rule that the user has switched off still runs, or its rows would come back under another code.
-    if (rule.severity === "off" && (snapshot.levels[code] ?? "off") === "off") continue;
-    rule.check(snapshot, prediction, (ruleFinding) => {
-      if (isOverruledByServer(snapshot, rule, ruleFinding) || restsOnWrongValues(snapshot, ruleFinding)) return;
-      const finding = toDraft(snapshot, rule, ruleFinding);
-      if (finding === undefined) {
-        silenced.push(ruleFinding);
-        return;
-      }
-      const pathText = printPath(ruleFinding.path);
-      // Findings about the whole object are keyed by rule, so they do not displace each other.
-      const key = pathText === ".kind" ? `${code} ${ruleFinding.ordinal ?? 0}` : `${finding.ordinal} ${pathText}`;
-      const existingFinding = findingsByField.get(key);
-      if (existingFinding?.severity === "error") return;
-      const { consequence } = ruleFinding;
-      if (consequence !== undefined && existingFinding?.severity === "warning" && finding.severity !== "error")
-        findingsByField.set(key, {
-          ...existingFinding,
-          detail: `${existingFinding.detail}, so ${consequence}`,
-          briefDetail: existingFinding.briefDetail && `${existingFinding.briefDetail}, so ${consequence}`,
-        });
-      else if (existingFinding === undefined || finding.severity === "error" || consequence !== undefined)
-        findingsByField.set(key, finding);
+    if (rule.severity === "off" && (snapshot.levels[rule.code] ?? "off") === "off") continue;
+    rule.check(snapshot, prediction, (finding) => {
+      if (!isOverruledByServer(snapshot, rule, finding) && !restsOnWrongValues(snapshot, finding))
+        reports.push({ rule, finding });
     });
   }
-  return { findingsByField, silenced };
+  return reports;
 }
 
 /** Locates a finding, and gives it its severity. Undefined if it is suppressed. */
-function toDraft(snapshot: Snapshot, rule: Rule, ruleFinding: RuleFinding): UnadvisedDraft | undefined {
+function toDraft(snapshot: Snapshot, { rule, finding: ruleFinding }: RuleReport): UnadvisedDraft | undefined {
   const config = { levels: snapshot.levels, ignores: snapshot.ignores, text: snapshot.document.text };
   const statement = ruleFinding.rows === undefined ? ruleFinding : stateRowFinding(snapshot, rule, ruleFinding);
   const qualifiedFinding = softenFindingForUnknownInputs(

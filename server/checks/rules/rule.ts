@@ -29,6 +29,12 @@ export type UnitRule = Omit<Rule, "check">;
  */
 export type RuleFinding = PlainFinding | RowFinding;
 
+export interface RuleReport<F extends RuleFinding = RuleFinding> {
+  /** The rule under whose code the finding appears, and by which the user can silence it. */
+  readonly rule: Rule;
+  readonly finding: F;
+}
+
 /** A finding that is about no difference between the file and the cluster, such as one about syntax. */
 export interface PlainFinding extends FindingBase {
   readonly rows?: never;

@@ -64,11 +64,8 @@ import { writeOnlyField } from "./validity/writeOnlyField.ts";
 import { wrongType } from "./validity/wrongType.ts";
 import { yamlValue } from "./validity/yamlValue.ts";
 
-/**
- * All rules in priority order: if several report the same field, the first wins. Failures come first, then changes,
- * then advice.
- */
-export const rules: readonly Rule[] = [
+/** The rules that say that an apply fails, and then those that say what it does to a field. */
+const outcomeRules: readonly Rule[] = [
   invalidValues,
   unsetVariable,
   randomValue,
@@ -117,6 +114,10 @@ export const rules: readonly Rule[] = [
   staysOutOfSync,
   editedByHand,
   movedItem,
+];
+
+/** These yield to a finding about what the apply does to the same field, even to one that no rule has worded. */
+export const advisoryRules: readonly Rule[] = [
   reordersList,
   sameObjectTwice,
   sharedObject,
@@ -142,3 +143,6 @@ export const rules: readonly Rule[] = [
   serverWarning,
   applyFails,
 ];
+
+/** All rules in priority order: of equally grave findings about one field, the first wins. */
+export const rules: readonly Rule[] = [...outcomeRules, ...advisoryRules];

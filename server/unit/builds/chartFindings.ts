@@ -81,7 +81,7 @@ export function isChartNoise(traced: TracedFinding): boolean {
   // to the line that names the chart, even a field that the user's own values set.
   if (severity === "error" || object.sources.size === 1 || !isSetByRemoteOrPackedChart(traced)) return false;
   // A new chart version is expected to drop fields. Within one version, only the user's values can be the cause.
-  if (code === removesField.code) return severity === "information" && !keepsChartVersion(snapshot);
+  if (code === removesField.code) return severity !== "warning" && !keepsChartVersion(snapshot);
   if (severity === "hint") return true;
   // A chart prints `resources: {}` where nothing is set, and does not mean to empty what others have put there.
   if (code === nullValue.code && finding.verdict === "keeps") return true;

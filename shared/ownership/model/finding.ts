@@ -6,6 +6,17 @@ import type { CommandEffect } from "./commandEffect.ts";
 
 export type Severity = "error" | "warning" | "information" | "hint";
 
+const severitiesGravestFirst: readonly Severity[] = ["error", "warning", "information", "hint"];
+
+/** A comparator that puts the graver severity first. */
+export function compareSeverities(a: Severity, b: Severity): number {
+  return severitiesGravestFirst.indexOf(a) - severitiesGravestFirst.indexOf(b);
+}
+
+export function selectGraver(a: Severity, b: Severity): Severity {
+  return compareSeverities(a, b) <= 0 ? a : b;
+}
+
 /** The start of a finding's message for each verdict. `apply` is "Apply" or "Apply of overlays/prod". */
 const messagePrefixesByVerdict = {
   fails: (apply: string) => `${apply} will fail: `,

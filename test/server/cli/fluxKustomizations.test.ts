@@ -100,7 +100,7 @@ describe("an unknown field", () => {
     const { code, changes, findings } = await checkFleet("unknown-field-dropped");
     expect([code, changes]).toEqual([0, ["apps: update Deployment web"]]);
     expect(findings.toSorted()).toEqual([
-      expect.stringMatching(/^information removes-field: .*will delete containers\[web\]\.env/),
+      expect.stringMatching(/^hint removes-field: .*will delete containers\[web\]\.env/),
       expect.stringMatching(/^warning unknown-field: .*Flux will leave this out: envs .* Did you mean env\?/),
     ]);
   });

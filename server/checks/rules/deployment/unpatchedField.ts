@@ -10,14 +10,14 @@ import type { Rule } from "../rule.ts";
  * 3 compares a custom resource only with its last release, never with the live object. So does Helm 4 for a release
  * that is applied client-side.
  *
- * Until the last release is read, only Git can show that the chart's value is new, and this is information.
+ * Until the last release is read, only Git can show that the chart's value is new.
  *
  * What to do: nothing, if the live value is wanted, as an autoscaler's is. Otherwise correct the live object with
  * `kubectl edit`, or move the release to server-side apply.
  */
 export const unpatchedField: Rule = {
   code: "unpatched-field",
-  severity: "warning",
+  severity: "information",
   check(snapshot, _prediction, report) {
     const { live, kind, released } = snapshot;
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
@@ -32,7 +32,7 @@ export const unpatchedField: Rule = {
         detail: `restore ${formatShortFieldPath(path)} (${driftText})${unlessValueIsNewClause}: Helm 3 ignores drift in custom resources`,
         rows: [row],
         managers: holders,
-        ...((released === undefined || includesAutoscaler(snapshot, holders)) && { severity: "information" }),
+        ...(includesAutoscaler(snapshot, holders) && { severity: "hint" }),
       });
     }
   },

@@ -1,20 +1,28 @@
 /** Adds to a finding what follows from its rows, whichever rule has worded it. */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { DetailText } from "../../../../shared/ownership/model/finding.ts";
 import { verdictsOfChanges } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
+import { restartAnnotationPath } from "../../../../shared/ownership/owners/deployers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import {
+  podTemplatePath,
+  rollsOutTemplateChanges,
+} from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { readEntryTime } from "../../../../shared/ownership/prediction/history/lastWrite.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { admissionDoubt } from "../../../../shared/ownership/wording/admissionText.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { RowFinding } from "../rule.ts";
-import { isAdmissionInDoubt, restartsPodsAgain } from "./severity.ts";
+import { isAdmissionInDoubt } from "./severity.ts";
 export function addRowRemarks(snapshot: Snapshot, { detail, briefDetail, rows, verdict }: RowFinding): DetailText {
   const remarks = describeSecondDeployers(snapshot, rows);
   if (verdictsOfChanges.includes(verdict) && rows.some((row) => restartsPodsAgain(snapshot, row)))
@@ -41,4 +49,14 @@ export function isSecondDeployer(snapshot: Snapshot, entry: ManagedFieldsEntry):
   if (isSimulated(snapshot.live) || !isNewerThanLastApply(snapshot, entry)) return false;
   const { role, isGuess } = classifyManager(snapshot, entry);
   return role === "deployer" && !isGuess && (ownsLastAppliedAnnotation(entry) || hasDeployedManifest(snapshot, entry));
+}
+
+/** Whether undoing `kubectl rollout restart` is the only reason why the apply restarts the pods. */
+function restartsPodsAgain(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (!row.isChanged || !equalPaths(row.path, restartAnnotationPath)) return false;
+  const templateRows = findRowsOf(snapshot, [{ path: podTemplatePath }]);
+  return (
+    rollsOutTemplateChanges(predictObjectAfterApply(snapshot) ?? null) &&
+    templateRows.every((other) => other === row || !other.isChanged)
+  );
 }

@@ -2,7 +2,8 @@
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { valueAt } from "../../../../shared/fieldpath/value.ts";
+import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { listLeaves } from "../../../../shared/hunks/pairItems.ts";
 import { isAutoscaled } from "../../../../shared/ownership/consequences/controllers.ts";
 import {
   compareLiveValueWithDefault,
@@ -10,27 +11,28 @@ import {
   wasSentEmpty,
 } from "../../../../shared/ownership/model/defaults.ts";
 import type { Severity } from "../../../../shared/ownership/model/finding.ts";
+import { selectGraver } from "../../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
-import {
-  isEntryAdoptedByApplier,
-  restartAnnotationPath,
-  revisionAnnotation,
-} from "../../../../shared/ownership/owners/deployers.ts";
+import { revisionAnnotation } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
-import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
 import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import {
-  podTemplatePath,
-  rollsOutTemplateChanges,
-} from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isAddition, isScaleToZero, listAddedKeys } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
-import { wasInRecentCommits } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
-import { findRemoval, wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import {
+  listKnownValues,
+  wasInRecentCommits,
+} from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import {
+  findFieldBase,
+  findRemoval,
+  isSameValue,
+  wasNeverCommitted,
+} from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
 import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
@@ -38,12 +40,11 @@ import type { RowOutcome } from "../../../../shared/ownership/prediction/ledger/
 import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
-import { listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
+import { type FieldValueChange, listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { isEmptySecretValue, isSecretData } from "../advice/secrets.ts";
-import { categorizeField, destroysValue } from "../consequences/categories.ts";
+import { categorizeField } from "../consequences/categories.ts";
 
 interface SeverityLine {
   readonly outcomes: readonly RowOutcome[];
@@ -57,10 +58,10 @@ const severityTable: readonly SeverityLine[] = [
   { outcomes: ["not-arriving"], when: isAppliedRemoval, severity: "hint" },
   { outcomes: ["not-arriving"], when: isLeftToServer, severity: "information" },
   { outcomes: ["not-arriving"], when: isPendingRevocation, severity: "warning" },
-  { outcomes: ["not-arriving"], when: isHandedOver, severity: "information" },
+  { outcomes: ["not-arriving"], when: isHandedOver, severity: "hint" },
+  { outcomes: ["not-arriving"], when: mayBeAppliedRemoval, severity: "information" },
   { outcomes: ["not-arriving"], severity: "warning" },
   { outcomes: ["undone", "unattributed"], when: isControllersRecord, severity: "hint" },
-  { outcomes: ["undone", "unattributed"], when: isRoutineRevert, severity: "information" },
   {
     outcomes: ["undone"],
     when: (_, { written, theirs }) => (written ?? theirs) === undefined,
@@ -89,13 +90,17 @@ export const rateRow: (snapshot: Snapshot, row: LedgerRow) => Severity | undefin
   },
 );
 
-const severitiesGravestFirst: readonly Severity[] = ["error", "warning", "information", "hint"];
-
 /** The gravest of `severity` and those of the rows. */
 export function raiseToRows(snapshot: Snapshot, severity: Severity, rows: readonly LedgerRow[]): Severity {
   if (severity === "error" || severity === "warning") return severity;
-  const severities = new Set([severity, ...rows.map((row) => rateRow(snapshot, row))]);
-  return severitiesGravestFirst.find((candidate) => severities.has(candidate)) ?? severity;
+  return rows.flatMap((row) => rateRow(snapshot, row) ?? []).reduce(selectGraver, severity);
+}
+
+/** Whether the apply changes this field only as the user has edited it, and so undoes nobody's change. */
+export function makesOnlyOwnChange(snapshot: Snapshot, field: FieldValueChange): boolean {
+  const rows = findRowsOf(snapshot, [field]).filter(({ isChanged }) => isChanged);
+  const arrives = rows.length > 0 && rows.every((row) => judgeRow(snapshot, row) === "arrives");
+  return arrives || hasOnlyOwnChanges(snapshot, field);
 }
 
 /** Whether the file omits a field that is known to be filled in on every cluster, as replicas are by an autoscaler. */
@@ -136,38 +141,20 @@ function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): 
   return isSecretData(snapshot, path) || ["permissions", "traffic"].includes(categorizeField(snapshot, path));
 }
 
-/** Whether a removal leaves the field to its other holder, or may have been applied already. */
+/** Whether the user has removed a field that now holds only another manager's value, and nothing of the files'. */
 function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
-  if (row.written !== undefined) return false;
-  return listOtherHolders(snapshot, row).length > 0 || findRemoval(snapshot, row.path) === "unknown";
+  const { path, written, result = null } = row;
+  if (written !== undefined || listOtherHolders(snapshot, row).length === 0) return false;
+  const base = findFieldBase(snapshot, path);
+  const ownValues = base.kind === "proven" ? [base.value] : listKnownValues(snapshot, path);
+  const stayingLeaves = new Set(listLeaves(result));
+  const stays = (value: Value): boolean =>
+    isSameValue(snapshot, path, value, result) || listLeaves(value).some((leaf) => stayingLeaves.has(leaf));
+  return ownValues.some((value) => value !== null) && !ownValues.some(stays);
 }
 
-/**
- * Whether the apply reverts an edit by hand as its users expect: any with a client-side apply, and an addition with a
- * deployer that adopts kubectl's fields. A removal leaves no manager, and is most likely such an edit.
- */
-function isRoutineRevert(snapshot: Snapshot, row: LedgerRow): boolean {
-  const { applier } = snapshot;
-  const { path, theirs, result, written } = row;
-  const isClientSide = applier.decided && applier.with !== "server-side";
-  if (isAddition(row)) return isClientSide && judgeRow(snapshot, row) === "undone";
-  const holders = listOtherHolders(snapshot, row);
-  const isExpected =
-    written === undefined
-      ? holders.length > 0 && holders.every((holder) => isEntryAdoptedByApplier(snapshot, holder))
-      : isClientSide && isManualEdit(snapshot, holders);
-  if (!isExpected) return false;
-  return !destroysValue(snapshot, { path, before: theirs, after: result }) && !restartsPodsAgain(snapshot, row);
-}
-
-/** Whether undoing `kubectl rollout restart` is the only reason why the apply restarts the pods. */
-export function restartsPodsAgain(snapshot: Snapshot, row: LedgerRow): boolean {
-  if (!row.isChanged || !equalPaths(row.path, restartAnnotationPath)) return false;
-  const templateRows = findRowsOf(snapshot, [{ path: podTemplatePath }]);
-  return (
-    rollsOutTemplateChanges(predictObjectAfterApply(snapshot) ?? null) &&
-    templateRows.every((other) => other === row || !other.isChanged)
-  );
+function mayBeAppliedRemoval(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
+  return written === undefined && findRemoval(snapshot, path) === "unknown";
 }
 
 /** Whether only the deployer holds the live value, and it seems to patch the file before it applies it. */

@@ -39,13 +39,8 @@ import { describeFieldOverwrite, takesOver } from "../ownership/takesOver.ts";
 import { simulateKeepingFields } from "../removals/keepingAdvice.ts";
 import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
 import { removesField } from "../removals/removesField.ts";
-import type { RowFinding, RowStatement, Rule, RuleFinding } from "../rule.ts";
+import type { RowFinding, RowStatement, Rule, RuleFinding, RuleReport } from "../rule.ts";
 import { isAdmissionInDoubt, isLeftToServer, mayComeFromUnseenPatch, mayEditRemovedItem, rateRow } from "./severity.ts";
-export interface RowReport {
-  /** The rule under whose code the finding appears, and by which the user can silence it. */
-  readonly rule: Rule;
-  readonly finding: RowFinding;
-}
 
 /** The rows that have a severity, and that none of the findings covers. */
 export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFinding[]): readonly LedgerRow[] {
@@ -79,13 +74,16 @@ function listSilencedLeftovers(snapshot: Snapshot): readonly Leftover[] {
   return leftovers.filter((leftover) => !reported.has(leftover));
 }
 
-export function describeUncoveredRows(snapshot: Snapshot, rows: readonly LedgerRow[]): readonly RowReport[] {
+export function describeUncoveredRows(
+  snapshot: Snapshot,
+  rows: readonly LedgerRow[],
+): readonly RuleReport<RowFinding>[] {
   const rowsByTopic = groupBy(rows, (row) => chooseTopic(snapshot, row));
   return [...rowsByTopic].flatMap(([topic, topicRows]) => {
     const { rule, describe } = topics[topic];
     // The table of severities raises each finding to that of its rows.
     return describe(snapshot, joinRows(snapshot, topicRows)).map(
-      (finding): RowReport => ({ rule, finding: { ...finding, severity: "hint" } }),
+      (finding): RuleReport<RowFinding> => ({ rule, finding: { ...finding, severity: "hint" } }),
     );
   });
 }

@@ -5,8 +5,13 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
-import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { hasOnlyOwnChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import {
+  findLeftovers,
+  isNewerThanLastApply,
+  type Leftover,
+} from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findRemoval } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
@@ -14,6 +19,7 @@ import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/owner
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
+import { makesOnlyOwnChange, rateRow } from "../ledger/severity.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { describeDeletedSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeRemovalHarm } from "../retirement/protectedFields.ts";
@@ -30,8 +36,8 @@ import { locateConflict } from "./applyConflict.ts";
  * of the file. Flux removes such a field too where kubectl set it, unless `kustomize.toolkit.fluxcd.io/ssa: Merge`
  * tells it not to. Scaling is reported only where the file sets `replicas`.
  *
- * It is a warning if the apply removes a protection from deletion, or if it undoes `kubectl rollout restart` and
- * restarts the pods again for no other reason. Flux leaves what kubectl adds with
+ * It is a warning if the apply undoes the change, and information if an addition stays. A field that you have left to
+ * its editor, by removing it from the file, is a hint. Flux leaves what kubectl adds with
  * `--field-manager=flux-client-side-apply`.
  *
  * A `caBundle` that the file lacks is not reported, nor is a certificate that `kubectl patch`, `kubectl replace` or curl
@@ -47,7 +53,7 @@ export const editedByHand: Rule = {
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
     for (const field of listOverwrittenFields(snapshot))
-      if (isManualEdit(snapshot, field.managers) && !hasOnlyOwnChanges(snapshot, field))
+      if (isManualEdit(snapshot, field.managers) && !makesOnlyOwnChange(snapshot, field))
         report(describeRevertedManualEdit(snapshot, field));
     for (const change of findChangedKeys(snapshot))
       if (!change.failsApply) report(describeChangedKey(snapshot, change));
@@ -91,7 +97,17 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
   const fields = selectUnsuppressed(snapshot, editedByHand.code, unreported).toSorted(
     (a, b) => isProtected(a) - isProtected(b),
   );
-  return [...groupBy(fields, ({ owner, fate }) => `${fate} ${owner.manager}`).values()];
+  return [
+    ...groupBy(fields, (field) => `${field.fate} ${isLeftToEditor(snapshot, field)} ${field.owner.manager}`).values(),
+  ];
+}
+
+/** Whether the user has handed the field over. One that was set again after its removal was applied is an addition. */
+function isLeftToEditor(snapshot: Snapshot, leftover: Leftover): boolean {
+  if (findRemoval(snapshot, leftover.path) === "applied" && isNewerThanLastApply(snapshot, leftover.owner))
+    return false;
+  const rows = findRowsOf(snapshot, [leftover]);
+  return rows.length > 0 && rows.every((row) => rateRow(snapshot, row) === "hint");
 }
 
 function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>): RowFinding {
@@ -109,5 +125,5 @@ function describeAddedFields(snapshot: Snapshot, group: NonEmptyArray<Leftover>)
     subject,
     `: ${pluralize(group.length, "it is", "they are")} not in the file`,
   );
-  return { ...place, ...statement };
+  return { ...place, ...statement, ...(isLeftToEditor(snapshot, group[0]) && { severity: "hint" }) };
 }

@@ -8,6 +8,7 @@ import { forcesConflicts } from "../../../../shared/ownership/owners/managers.ts
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { isEditedByUser, listEarlierValues } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
@@ -55,7 +56,8 @@ export const imageRollback: Rule = {
       const owners = imageRows.flatMap(({ holders }) => holders);
       const isSetByOthers = owners.length > 0 && !owners.some((owner) => isEntryOfApplier(snapshot, owner));
       const isRollback = isSetByOthers
-        ? order < 0 || !isEditedByUser(snapshot, path)
+        ? imageRows.some((row) => judgeRow(snapshot, row) !== "arrives") &&
+          (order < 0 || !isEditedByUser(snapshot, path))
         : order < 0 && mayBeSetByPipeline(snapshot, path, running);
       if (!isRollback) continue;
       const [from, to] = shortenDifferingValues(running, applied);

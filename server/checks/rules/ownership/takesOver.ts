@@ -1,12 +1,10 @@
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { mayBeRewritten } from "../../../../shared/ownership/consequences/comparison/settling.ts";
 import { composeDetailWithValues } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import {
-  attributeCollectionChanges,
-  hasOnlyOwnChanges,
-} from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   compareCollections,
@@ -14,6 +12,7 @@ import {
   explainEquivalentValues,
 } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
+import { makesOnlyOwnChange } from "../ledger/severity.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
 import type { RowStatement, Rule } from "../rule.ts";
@@ -35,7 +34,7 @@ import { locateConflict } from "./applyConflict.ts";
  * were cleared, [admission](../admission.md) changed it, or somebody wrote it under your deployer's name. The finding
  * blames nobody.
  *
- * A list that has the other manager's items and differs only by your own edits is not reported.
+ * Your own edit of a value that you last applied is not reported, unless its other manager is known to restore it.
  *
  * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
  *
@@ -65,14 +64,20 @@ export const takesOver: Rule = {
         (isClientSideApply && isManualEdit(snapshot, managers))
       )
         continue;
-      // A list that differs only by the user's own edits overwrites nothing. It is still reported if another deployer
-      // owns it, since that deployer will restore its whole list.
-      if (
-        hasOnlyOwnChanges(snapshot, conflict) &&
-        !managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer")
-      )
-        continue;
-      report({ ...locateConflict(snapshot, conflict), ...describeFieldOverwrite(snapshot, conflict) });
+      // The user's own edit overwrites nothing. It is still reported if it will not last.
+      const isRestored = managers
+        .map((owner) => classifyManager(snapshot, owner))
+        .some(
+          ({ kind, revertsChanges }) =>
+            kind === "deployer" || (revertsChanges === "yes" && !isCollection(conflict.sent)),
+        );
+      if (!isRestored && makesOnlyOwnChange(snapshot, conflict)) continue;
+      const losesNothing = !isRestored && explainEquivalentValues(snapshot, conflict) !== undefined;
+      report({
+        ...locateConflict(snapshot, conflict),
+        ...describeFieldOverwrite(snapshot, conflict),
+        ...(losesNothing && { severity: "hint" }),
+      });
     }
   },
 };

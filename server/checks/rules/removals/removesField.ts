@@ -4,6 +4,7 @@ import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
+import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   describeRemovals,
@@ -25,6 +26,7 @@ import { formatOwnerNames, withVerbSet } from "../../../../shared/ownership/word
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isFromChart } from "../advice/charts.ts";
+import { categorizeField } from "../consequences/categories.ts";
 import { locateFieldGroup } from "../missingFields.ts";
 import type { RowFinding, Rule } from "../rule.ts";
 import { simulateKeepingFields } from "./keepingAdvice.ts";
@@ -34,9 +36,9 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * An earlier apply set this field and the file lacks it now, so the next apply deletes it from the live object or
  * resets it to the server's default. No other manager owns it.
  *
- * Usually that is intended. It is a warning where the default differs from the live value, where fields of other
- * managers disappear with a list item, and for finalizers and owner references. Fields that Flux or Argo CD take over
- * and then drop count too.
+ * Your own removal is a hint. It is a warning where a default takes over for replicas, traffic, permissions or storage,
+ * where fields of other managers disappear with it, and for finalizers and owner references. Fields that Flux or Argo CD
+ * take over and then drop count too.
  *
  * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example
  * from a generator. Then there is one conditional note, and its quick fixes record whether the file is partial.
@@ -65,7 +67,7 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  */
 export const removesField: Rule = {
   code: "removes-field",
-  severity: "information",
+  severity: "hint",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
     for (const finding of describeDeletedSecretKeys(snapshot)) report(finding);
@@ -80,6 +82,7 @@ export const removesField: Rule = {
     if (firstRemoval === undefined) return;
     report({
       path: firstRemoval.path,
+      severity: "information",
       verdict: "note",
       detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditionalRemovals, "s"))}`,
       rows: findRowsOf(snapshot, conditionalRemovals),
@@ -101,12 +104,12 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
   const unownedChanges = place.rows.filter(
     (row) => listOtherHolders(snapshot, row).length === 0 && judgeRow(snapshot, row) === "undone",
   );
-  const mayBeUnwanted = group.some(isRiskyFieldRemoval) || adoptedOwners.length > 0;
+  const isHarmful = group.some((field) => isHarmfulRemoval(snapshot, field));
   const finding: RowFinding = {
     ...place,
     verdict: "changes",
     detail: `${formatList(describeRemovals(snapshot, group))}: ${reason}${mentionUnownedChanges(snapshot, unownedChanges)}${removesFinalizer ? ". The object disappears with its last finalizer" : ""}`,
-    simulateAdvice: mayBeUnwanted ? () => simulateKeepingFields(snapshot, group) : undefined,
+    simulateAdvice: () => simulateKeepingFields(snapshot, group),
     managers: [...adoptedOwners, ...group.flatMap(({ others }) => others)],
     ...(fieldsWithUnknownDefault.length > 0 && {
       certainty: {
@@ -114,7 +117,7 @@ function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedF
         reason: `the default of ${formatFieldPaths(fieldsWithUnknownDefault)} is not known`,
       },
     }),
-    severity: group.some(isRiskyFieldRemoval) ? "warning" : "information",
+    severity: isHarmful ? "warning" : "hint",
   };
   return mayKeepEstimatedRemovals(snapshot) ? qualifyEstimatedRemoval(snapshot, finding, group.length) : finding;
 }
@@ -167,10 +170,12 @@ function mentionUnownedChanges(snapshot: Snapshot, rows: readonly LedgerRow[]): 
   return `. That includes ${formatFieldPaths(fields)}, whose live ${pluralize(fields.length, "value is", "values are")} not from your files`;
 }
 
-function isRiskyFieldRemoval({ path, becomes, others }: RemovedField): boolean {
+/** Whether a removal does harm even if it is the user's own. The ledger tells whether it undoes somebody's change. */
+function isHarmfulRemoval(snapshot: Snapshot, { path, becomes, others }: RemovedField): boolean {
+  const isReset = typeof becomes !== "string";
   return (
-    typeof becomes !== "string" ||
-    others.length > 0 ||
+    (isReset && ["data", "permissions", "traffic"].includes(categorizeField(snapshot, path))) ||
+    others.some((owner) => owner.operation === "Apply" || getManagerRole(snapshot, owner) === "controller") ||
     isAtOrBelow(path, finalizersPath) ||
     isAtOrBelow(path, ownerReferencesPath)
   );

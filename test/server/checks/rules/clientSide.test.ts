@@ -19,7 +19,7 @@ test("removing one of two protocols of a port deletes both", () =>
       '{"spec":{"ports":[{"name":"a","port":53,"protocol":"TCP"},{"name":"b","port":53,"protocol":"UDP"},{"name":"c","port":80}]}}',
       `spec:
   ports:
-  ^^^^^ information removes-field 💡 Apply will delete ports[53/UDP]: it is no longer in the file
+  ^^^^^ hint removes-field 💡 Apply will delete ports[53/UDP]: it is no longer in the file
     - { name: a, port: 53, protocol: TCP }
       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^ warning lost-item 💡 Apply will lose ports[53/TCP]: kubectl apply tells ports apart by number alone. Use --server-side
     - { name: c, port: 80 }`,

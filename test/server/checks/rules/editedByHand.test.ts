@@ -15,7 +15,7 @@ spec:
       containers:
         - name: web
           image: web:3
-          ^^^^^ information edited-by-hand 💡 undo a change … kubectl set: containers[web].image (live "web:2", file "web:3")
+          ^^^^^ warning edited-by-hand 💡 undo a change … kubectl set: containers[web].image (live "web:2", file "web:3")
 //- live age=3h
 spec:
   template:
@@ -49,7 +49,7 @@ spec:
 kind: Deployment
 spec:
   replicas: 2
-  ^^^^^^^^ information edited-by-hand 💡 Apply will undo a change made in the cluster with kubectl scale
+  ^^^^^^^^ warning edited-by-hand 💡 Apply will undo a change made in the cluster with kubectl scale
 //- live
 spec:
   replicas: 5        # @kubectl=Update/scale

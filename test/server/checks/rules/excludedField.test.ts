@@ -83,10 +83,7 @@ test("both fields in the file give invalid-field", () =>
 describe("no finding", () => {
   test("the apply removes the applier's own excluded field", () =>
     against(
-      container(from).replace(
-        "- name: A # @ci\n",
-        "- name: A # @ci\n              ^^^^^^^ information removes-field\n",
-      ),
+      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ hint removes-field\n"),
       container("value: a # @ci"),
     ));
   test("the live value is empty", () => against(container(from), container('value: "" # @ops=Update')));
@@ -98,10 +95,7 @@ describe("no finding", () => {
     ));
   test("client-side apply removes the field if it is in last-applied", () =>
     against(
-      container(from).replace(
-        "- name: A # @ci\n",
-        "- name: A # @ci\n              ^^^^^^^ information removes-field\n",
-      ),
+      container(from).replace("- name: A # @ci\n", "- name: A # @ci\n              ^^^^^^^ hint removes-field\n"),
       `metadata:
   name: app
   annotations:

@@ -10,7 +10,7 @@ describe("a co-owned field removed from the file", () => {
 //- manifest
 kind: ConfigMap
 data:
-^^^^ information keeps-field 💡 Apply won't delete 2 fields (data.b and data.c)
+^^^^ warning keeps-field 💡 Apply won't delete 2 fields (data.b and data.c)
   a: x
 //- live
 data:
@@ -24,7 +24,7 @@ data:
 //- manifest
 kind: ConfigMap
 data:
-^^^^ information keeps-field Apply won't delete data.b (live "x"): "ops" sets it too
+^^^^ warning keeps-field Apply won't delete data.b (live "x"): "ops" sets it too
   a: x
 //- live
 data:
@@ -42,7 +42,7 @@ spec:
       containers:
         - name: web
           env:
-          ^^^ information keeps-field 💡 Apply won't delete env[B]
+          ^^^ warning keeps-field 💡 Apply won't delete env[B]
             - name: A
 //- live
 spec:

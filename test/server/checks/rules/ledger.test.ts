@@ -51,7 +51,7 @@ describe("a change that the apply undoes", () => {
   );
 
   test("does not come back under another code once the user has silenced it", () => {
-    expect(check(changed("# @kubectl-edit=Update"))).toEqual(["information edited-by-hand .data.a"]);
+    expect(check(changed("# @kubectl-edit=Update"))).toEqual(["warning edited-by-hand .data.a"]);
     expect(check(changed("# @kubectl-edit=Update", "levels=edited-by-hand:off"))).toEqual([]);
     expect(check({ ...changed(""), ignores: [{ code: "takes-over", field: ".data.a" }] })).toEqual([]);
   });
@@ -147,8 +147,8 @@ describe("an item that was removed in the cluster", () => {
 describe("a removal that does not arrive", () => {
   const taken = read("", settings("a: x"), "data:\n  a: x # @ci\n  b: z # @script=Update");
 
-  test("is information until it is applied, and then a hint", () => {
-    expect(check(withCommits(taken, settings("a: x, b: x")))).toEqual(["information keeps-field .data.b"]);
+  test("is a hint if only their value stays, before and after the apply", () => {
+    expect(check(withCommits(taken, settings("a: x, b: x")))).toEqual(["hint keeps-field .data.b"]);
     expect(check(withCommits(taken, settings("a: x"), settings("a: x, b: x")))).toEqual(["hint keeps-field .data.b"]);
   });
 

@@ -84,7 +84,7 @@ ${printLastApplied('{"a":"x","legacy":"on"}')}data:
 //- manifest manager=kustomize-controller force=on
 kind: ConfigMap
 data:
-^^^^ information removes-field 💡 Apply will delete data.extra (live "manual"): kubectl apply set it, and Flux removes what kubectl set. To keep it, add it to the file
+^^^^ warning removes-field 💡 Apply will delete data.extra (live "manual"): kubectl apply set it, and Flux removes what kubectl set. To keep it, add it to the file
   a: x
 //- live
 data:
@@ -185,7 +185,7 @@ data:
 //- manifest manager=helm with=helm3
 kind: ConfigMap
 data:
-^^^^ information removes-field 💡 Apply will delete data.b (live "x")
+^^^^ hint removes-field 💡 Apply will delete data.b (live "x")
   a: x
 //- live
 data:

@@ -55,7 +55,7 @@ describe("no finding", () => {
 kind: Service
 spec:
   ports:
-  ^^^^^ information removes-field 💡 Apply will delete ports[80/TCP]
+  ^^^^^ hint removes-field 💡 Apply will delete ports[80/TCP]
     - name: metrics
       port: 9090
 //- live
@@ -72,7 +72,7 @@ spec:
 kind: Service
 spec:
   ports:
-  ^^^^^ information removes-field 💡 Apply will delete ports[80/TCP] and ports[81/TCP]
+  ^^^^^ hint removes-field 💡 Apply will delete ports[80/TCP] and ports[81/TCP]
     - { port: 82, appProtocol: http }
 //- live
 spec:

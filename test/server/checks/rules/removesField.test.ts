@@ -11,7 +11,7 @@ describe("a solely owned field removed from the file", () => {
 //- manifest
 kind: ConfigMap
 data:
-^^^^ information removes-field 💡 Apply will delete data.b and data.c
+^^^^ hint removes-field 💡 Apply will delete data.b and data.c
   a: x
 //- live
 data:
@@ -46,9 +46,9 @@ spec:
     spec:
       containers:
         - name: web
-          ^^^^^^^^^ information removes-field 💡 Apply will delete containers[web].resources
+          ^^^^^^^^^ hint removes-field 💡 Apply will delete containers[web].resources
           env:
-          ^^^ information removes-field 💡 Apply will delete env[B]
+          ^^^ hint removes-field 💡 Apply will delete env[B]
             - name: A
 //- live
 spec:
@@ -122,7 +122,7 @@ metadata:
 //- manifest
 kind: ConfigMap
 data:
-^^^^ information removes-field 💡 Apply will delete data.b (live "x")
+^^^^ hint removes-field 💡 Apply will delete data.b (live "x")
   a: x
   ^ error apply-conflict 💡 other
 //- live
@@ -137,7 +137,7 @@ data:
 apiVersion: v1
 kind: Node
 spec:
-^^^^ information removes-field 💡 Apply will delete podCIDR or reset it to a default
+^^^^ hint removes-field 💡 Apply will delete podCIDR or reset it to a default
   providerID: east/1
 //- live
 apiVersion: v1
@@ -156,7 +156,7 @@ spec:
 //- manifest manager=kustomize-controller force=on
 kind: ConfigMap
 data:
-^^^^ information removes-field 💡 Apply will delete data.b (live "x")
+^^^^ hint removes-field 💡 Apply will delete data.b (live "x")
   a: x
 //- live
 data:

@@ -62,7 +62,7 @@ describe("no finding, or only takes-over", () => {
 kind: NetworkPolicy
 spec:
   ingress: [{ ports: [{ port: 80 }] }]
-  ^^^^^^^ warning takes-over 💡 Apply will overwrite ingress, which "a" set, and change nothing but defaults
+  ^^^^^^^ hint takes-over 💡 Apply will overwrite ingress, which "a" set, and change nothing but defaults
 //- live
 spec:
   ingress:             # @a

@@ -37,8 +37,8 @@ test("Flux undoes a restart by kubectl, which restarts the pods again", () =>
 test("a restart under the field manager that Flux spares stays", () =>
   checkDiagnostics(printFixture({ restarter: "flux-client-side-apply" })));
 
-test("an apply that restarts the pods anyway only notes the deletion", () =>
-  checkDiagnostics(printFixture({ image: "web:2", marker: "\n  ^^^^^^^^ information edited-by-hand 💡 restartedAt" })));
+test("an apply that restarts the pods anyway reports only the deletion", () =>
+  checkDiagnostics(printFixture({ image: "web:2", marker: "\n  ^^^^^^^^ warning edited-by-hand 💡 restartedAt" })));
 
 test("an ignore comment at kind, where version 0.5.0 had the finding, still holds", () =>
   checkDiagnostics(

@@ -55,7 +55,7 @@ test.each<[string, string, string, ...Edit[]]>([
   [
     "argo-after-kubectl-ssa",
     "",
-    `client-side update; information edited-by-hand .spec.replicas; warning image-rollback ${web}.image`,
+    `client-side update; warning edited-by-hand .spec.replicas; warning image-rollback ${web}.image`,
   ],
   ["argo-ignore-in-cr-list", "", "client-side unchanged; warning ignored-field .spec.routes"],
   ["argo-instance-label-key", "", "client-side unchanged"],
@@ -76,7 +76,7 @@ test.each<[string, string, string, ...Edit[]]>([
   [
     "argo-instance-label-key",
     "after the switch to annotations",
-    "client-side update; information removes-field .metadata.labels",
+    "client-side update; hint removes-field .metadata.labels",
     settings({ "application.resourceTrackingMethod": "annotation" }),
   ],
   ["argo-jq-quoted", "", "client-side unchanged"],
@@ -124,7 +124,7 @@ test.each<[string, string, string, ...Edit[]]>([
     "",
     "replace replace; warning removes-field .metadata.annotations.argocd.argoproj.io/sync-options; warning immutable-field .spec.selector",
   ],
-  ["argo-migration-manager", "", "server-side update; information removes-field .data.old"],
+  ["argo-migration-manager", "", "server-side update; warning removes-field .data.old"],
   ["argo-roleref", "", "client-side replace; information immutable-field .roleRef"],
   [
     "argo-roleref",
@@ -173,7 +173,7 @@ chartTest.each<[string, string, string | RegExp, ...Edit[]]>([
   [
     "helmrelease-ssa-enabled",
     "by drift correction alone",
-    "helm3 update; information edited-by-hand .spec.size",
+    "helm3 update; warning edited-by-hand .spec.size",
     clientSide,
   ],
   [
