@@ -49,7 +49,7 @@ describe.each(readdirSync(root))("%s", (folder) => {
   const duplicates = (object: ManifestObject): Partial<Pick<Snapshot, "duplicates">> => {
     const at = mine.findIndex((candidate) => candidate.object === object);
     const before = mine[at - 1]?.object.value;
-    return mine.length < 2 ? {} : { duplicates: { before, after: mine.length - 1 - at } };
+    return mine.length < 2 ? {} : { duplicates: { before, after: mine[at + 1]?.object.value } };
   };
   const as = inferApplier({
     manifestObjects: mine.map(({ object }) => object.value),

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => editor.stop());
 
-test("a field is reported as contested once its owner has changed and changed back", async () => {
+test("a field is reported as contested once the other manager has written its value back", async () => {
   const { uri } = await show(editor, `# field-manager: ci\n${ours}`);
   const until = (words: RegExp): Promise<string> =>
     editor.until(
@@ -29,7 +29,7 @@ test("a field is reported as contested once its owner has changed and changed ba
   await playWrite(cluster, { by: "scaler", apply: theirs, force: true }, parse(ours));
   await until(/^apply-conflict Apply will fail: "scaler" sets replicas/);
   await playWrite(cluster, { by: "ci", apply: ours, force: true }, parse(ours));
-  await until(/^contested-field .* replicas \(2 times/);
+  await until(/^$/);
   await playWrite(cluster, { by: "scaler", merge: "spec: {replicas: 5}" }, parse(ours));
   await until(/^apply-conflict Apply will fail: "scaler" sets replicas/);
   await playWrite(cluster, { by: "ci", apply: ours, force: true }, parse(ours));

@@ -129,7 +129,7 @@ export function readFixture(source: string): Fixture {
     };
     return before === undefined
       ? given
-      : { ...given, duplicates: { before: objectOf(withFixtureDefaults(before.text)), after: 0 } };
+      : { ...given, duplicates: { before: objectOf(withFixtureDefaults(before.text)), after: undefined } };
   });
   return { text, document, snapshots, cursor, expected };
 }

@@ -13,8 +13,8 @@ import { escapeMarkdown, formatCode } from "../printers/markdown.ts";
  * empty for the whole object.
  */
 export function describeFlips(snapshot: Snapshot, hoveredPath: FieldPath): readonly string[] {
-  const { object, kind, live } = snapshot;
-  const [change, ...otherChanges] = listContestedChanges(live)
+  const { object, kind } = snapshot;
+  const [change, ...otherChanges] = listContestedChanges(snapshot)
     .filter(({ path }) => {
       const writtenPath = findExistingPathPrefix(object.value, path, kind.type);
       return equalPaths(writtenPath, hoveredPath) || (hoveredPath.length === 0 && writtenPath.length < path.length);

@@ -173,7 +173,7 @@ function toOwnerContext(
     applier: isExport ? noApplier : snapshot.applier,
     live: live.live,
     source: live.source,
-    ownershipChanges: listContestedChanges(live),
+    ownershipChanges: listContestedChanges(snapshot),
     now,
     findSourceObject,
     sourceLine,

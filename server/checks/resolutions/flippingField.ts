@@ -18,7 +18,7 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
  */
 export function findFlippingField(snapshot: Snapshot, path: FieldPath): FieldConflict | undefined {
   const { object, kind, live } = snapshot;
-  const managers = (listContestedChanges(live).find((change) => equalPaths(change.path, path))?.between ?? [])
+  const managers = (listContestedChanges(snapshot).find((change) => equalPaths(change.path, path))?.rewriters ?? [])
     .filter((manager) => {
       const { role, kind: managerKind } = classifyManager(snapshot, manager);
       return role !== "own" && managerKind !== "hand";

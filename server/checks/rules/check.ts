@@ -35,11 +35,12 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findCommandHarm } from "./commands/harm.ts";
 import { applyFails } from "./deployment/applyFails.ts";
+import { foldConditionalReports } from "./ledger/conditionalReport.ts";
 import { addRowRemarks } from "./ledger/rowRemarks.ts";
 import { raiseToRows } from "./ledger/severity.ts";
 import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
-import { findDiagnosticRange } from "./locateFinding.ts";
-import { isOverruledByServer, restsOnWrongValues } from "./overruled.ts";
+import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
+import { belongsToLaterCopy, isOverruledByServer, restsOnWrongValues } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, RuleReport, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { selectReports, withoutSilencedRows } from "./selectReports.ts";
@@ -172,7 +173,7 @@ function accountForRows(snapshot: Snapshot, rulesToRun: readonly Rule[]): Readon
   const ruleReports = withoutSilencedRows(snapshot, allReports.filter(isShown), silenced);
   const chosen = selectReports(snapshot, ruleReports);
   const rows = listUncoveredRows(snapshot, [...[...chosen.values()].map(({ finding }) => finding), ...silenced]);
-  const rowReports = describeUncoveredRows(snapshot, rows).filter(isShown);
+  const rowReports = foldConditionalReports(snapshot, describeUncoveredRows(snapshot, rows).filter(isShown));
   const reports = rowReports.length === 0 ? chosen : selectReports(snapshot, [...ruleReports, ...rowReports]);
   return new Map(
     [...reports].flatMap(([key, report]) => {
@@ -189,7 +190,11 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): readonly Rul
     // A rule that the user has switched off still runs, or its rows would come back under another code.
     if (rule.severity === "off" && (snapshot.levels[rule.code] ?? "off") === "off") continue;
     rule.check(snapshot, prediction, (finding) => {
-      if (!isOverruledByServer(snapshot, rule, finding) && !restsOnWrongValues(snapshot, finding))
+      if (
+        !isOverruledByServer(snapshot, rule, finding) &&
+        !restsOnWrongValues(snapshot, finding) &&
+        !belongsToLaterCopy(snapshot, finding)
+      )
         reports.push({ rule, finding });
     });
   }
@@ -210,7 +215,7 @@ function toDraft(snapshot: Snapshot, { rule, finding: ruleFinding }: RuleReport)
     rule.severity,
   );
   const draft = qualifiedFinding && draftUnlessSuppressed(config, rule, qualifiedFinding);
-  if (draft === undefined) return undefined;
+  if (draft === undefined || isIgnoredAtItem(snapshot, rule.code, draft.path)) return undefined;
   const causeTexts = draft.causeTexts ?? listHarmfulChanges(snapshot, draft);
   return { ...draft, ...(causeTexts && { causeTexts }), origin: { snapshot, finding: ruleFinding } };
 }

@@ -4,7 +4,9 @@ import { findFieldLocations } from "../../../shared/manifest/locate.ts";
 import { clipToFirstLine, type FieldLocation, type Range } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import type { RuleFinding } from "./rule.ts";
+import { hasIgnoreComment } from "./suppression.ts";
 
 /**
  * Finds the diagnostic's range: the field's key, a list item's first line, or the key of an absent field's nearest
@@ -36,9 +38,30 @@ export function findDiagnosticRange(
 function locateNearestAncestor(snapshot: Snapshot, path: FieldPath): FieldLocation | undefined {
   for (let length = path.length - 1; length > 0; length--) {
     const location = locateField(snapshot, path.slice(0, length));
-    if (location !== undefined) return location;
+    if (location === undefined) continue;
+    const keyPath = findItemKeyPath(path.slice(0, length));
+    const keyField = keyPath && locateField(snapshot, keyPath);
+    if (keyField?.key === undefined || keyField.anchor !== undefined) return location;
+    const keyLine = { start: keyField.key.start, end: keyField.value.end };
+    const firstLine = selectKeyRange(snapshot.document.text, location);
+    return keyLine.start < firstLine.end ? location : { ...location, key: keyLine };
   }
   return undefined;
+}
+
+/** The field that names a list item. It stands for the item, whose first line may have a finding of its own. */
+export function findItemKeyPath(path: FieldPath): FieldPath | undefined {
+  const element = path.at(-1);
+  const [key] = element?.kind === "key" ? element.keys : [];
+  return key && [...path, ...fieldPath(key.name)];
+}
+
+/** Whether an ignore comment stands on the first line of the list item that lacks this field. */
+export function isIgnoredAtItem(snapshot: Snapshot, code: string, path: FieldPath): boolean {
+  const { object, kind, document } = snapshot;
+  const parentPath = findExistingPathPrefix(object.value, path, kind.type);
+  if (parentPath.length === path.length || parentPath.at(-1)?.kind !== "key") return false;
+  return hasIgnoreComment(document.text, code, findDiagnosticRange(snapshot, { path: parentPath }).range);
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   type NonEmptyArray,
 } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
-import { findDiagnosticRange } from "./locateFinding.ts";
+import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
 import type { RowFinding, RuleFinding } from "./rule.ts";
 import { isFindingSuppressed } from "./suppression.ts";
 
@@ -98,6 +98,10 @@ export function selectUnsuppressed<T extends MissingField>(
       path.slice(existingLength).map((_, i) => printPath(path.slice(0, existingLength + i + 1))),
     );
     const isIgnored = config.ignores.some((ignore) => ignore.code === code && pathTexts.includes(ignore.field ?? ""));
-    return isIgnored || isFindingSuppressed(config, code, printPath(group[0].path), range) ? [] : group;
+    return isIgnored ||
+      isIgnoredAtItem(snapshot, code, group[0].path) ||
+      isFindingSuppressed(config, code, printPath(group[0].path), range)
+      ? []
+      : group;
   });
 }

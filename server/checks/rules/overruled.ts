@@ -1,10 +1,10 @@
-/** Decides which findings the cluster has disproved: by an accepted dry run, or by the values of a release. */
+/** Decides which findings are overruled: by an accepted dry run, the values of a release, or a later declaration. */
 
 import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts";
 import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { isAcceptedByServer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { contradictsGuessedValues } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { contradictsGuessedValues, isLeftToLaterCopy } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { excludedField } from "./deployment/excludedField.ts";
 import { annotationTooLarge } from "./ownership/lastAppliedAnnotation.ts";
 import { unreadableOwners } from "./ownership/unreadableOwners.ts";
@@ -53,4 +53,11 @@ export function isOverruledByServer(snapshot: Snapshot, rule: Rule, { verdict }:
 /** Whether the finding only says what a chart's defaults would do to a release that has other values. */
 export function restsOnWrongValues(snapshot: Snapshot, { rows = [] }: RuleFinding): boolean {
   return rows.length > 0 && rows.every((row) => contradictsGuessedValues(snapshot, row));
+}
+
+/** Whether a later declaration of the object gets this finding. A conflict fails the earlier one too. */
+export function belongsToLaterCopy(snapshot: Snapshot, { rows = [], verdict }: RuleFinding): boolean {
+  return (
+    rows.length > 0 && !verdictsOfFailures.includes(verdict) && rows.every((row) => isLeftToLaterCopy(snapshot, row))
+  );
 }

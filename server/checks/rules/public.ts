@@ -57,6 +57,7 @@ export { unusedValue } from "./deployment/unusedValue.ts";
 export { isLeftToItsWriter } from "./ledger/severity.ts";
 export { duplicateItem } from "./lists/duplicateItem.ts";
 export { missingMergeKey } from "./lists/missingMergeKey.ts";
+export { findItemKeyPath } from "./locateFinding.ts";
 export { applyConflict, describeConflict } from "./ownership/applyConflict.ts";
 export { controlledObject } from "./ownership/controlledObject.ts";
 export { editedByHand } from "./ownership/editedByHand.ts";

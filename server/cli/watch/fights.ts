@@ -1,14 +1,9 @@
-/**
- * Recognizes fields that are overwritten again and again. Changes of owner are counted as in the editor.
- * Invariant: it remembers a bounded number of fields, and no value.
- */
-import { serializeManagerIdentity } from "../../../shared/apply/managedFields.ts";
 import { printJson, sortKeysRecursively } from "../../../shared/fieldpath/json.ts";
 import { type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject, OwnershipChange } from "../../../shared/ownership/model/snapshot.ts";
-import { isContested, updateOwnershipHistory } from "../../../shared/ownership/owners/ownershipChanges.ts";
+import { updateOwnershipHistory } from "../../../shared/ownership/owners/ownershipChanges.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { Manager, WatchedValueChange } from "./attribution.ts";
@@ -84,25 +79,15 @@ export function createFightTracker(): FightTracker {
       (change) => !earlierHistory.includes(change) && changedPaths.has(printPath(change.path)),
     );
     return [
-      ...movedFields.flatMap((change) => findRetaking(change, earlierHistory) ?? []),
+      ...movedFields.flatMap((change) => findRetaking(change) ?? []),
       ...changes.flatMap((change) => trackAlternation(change) ?? []),
     ].filter(isDue);
   };
 }
 
-/**
- * Returns a fight if a manager takes back a field that it owned before. A field that merely passes from one manager to
- * the next is not fought over. Managers that lost the field before the returning manager last owned it are left out of
- * the fight.
- */
-function findRetaking(change: OwnershipChange, earlierHistory: readonly OwnershipChange[]): Fight | undefined {
-  const owner = change.between.map(serializeManagerIdentity).at(-1) ?? "";
-  const earlierChange = earlierHistory.find(({ path }) => printPath(path) === printPath(change.path));
-  const earlierOwners = (earlierChange?.between ?? []).map(serializeManagerIdentity);
-  if (!isContested(change) || !earlierOwners.includes(owner)) return undefined;
-  const bystanders = earlierOwners.slice(0, earlierOwners.indexOf(owner));
-  const between = change.between.filter((manager) => !bystanders.includes(serializeManagerIdentity(manager)));
-  return { type: "fight", ...change, between };
+/** Returns a fight if the new owner has written its value back. */
+function findRetaking({ path, changeCount, between, rewriters }: OwnershipChange): Fight | undefined {
+  return rewriters.at(-1) === between.at(-1) ? { type: "fight", path, changeCount, between } : undefined;
 }
 
 function digest(value: Value | undefined): string {

@@ -1,9 +1,11 @@
 /** Combines an open file's own findings, which are ready at once, with those of the commit's plans for that file. */
 
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, shiftRange } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import { compareSeverities } from "../../../shared/ownership/model/finding.ts";
+import { groupBy, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import {
   hasIgnoreComment,
   removesObject,
@@ -83,10 +85,25 @@ export function reviseFindings(
     (finding.code === unusedFile.code && keptFindings.some(({ code }) => code === undeployedFile.code)) ||
     (finding.object === undefined &&
       keptFindings.some(({ range, severity }) => severity === "error" && rangesTouch(range, finding.range)));
-  const added = planned.flatMap(({ plan, finding }) =>
-    finding.file === file && !isSaid(finding) ? toShownFinding(finding, plan) : [],
-  );
+  // The open file knows its earlier texts and the watched writes, so it may word a field under another code.
+  const keptByField = groupByEachKey(keptFindings, listRowFieldIds);
+  const added = planned.flatMap(({ plan, finding }) => {
+    if (finding.file !== file || isSaid(finding)) return [];
+    const rivalsPerField = listRowFieldIds(finding).map(
+      (id) => keptByField.get(id)?.filter((own) => mayBeOfUnit(own, plan)) ?? [],
+    );
+    const isAsGrave = (own: FileFinding): boolean => compareSeverities(own.severity, finding.severity) <= 0;
+    if (rivalsPerField.length > 0 && rivalsPerField.every((rivals) => rivals.some(isAsGrave))) return [];
+    for (const own of rivalsPerField.flat())
+      if (compareSeverities(own.severity, finding.severity) >= 0) overruled.add(identifyFinding(own));
+    return toShownFinding(finding, plan);
+  });
   return { text, added, overruled };
+}
+
+/** Identifies the fields of a finding about rows of the ledger. Empty for any other finding. */
+function listRowFieldIds({ isAboutRows, object, path, fields = [path] }: Finding): readonly string[] {
+  return isAboutRows && object ? fields.map((field) => `${getObjectId(object)} ${printPath(field)}`) : [];
 }
 
 function isSameFinding(own: FileFinding, finding: PlanFinding, file: string): boolean {

@@ -34,8 +34,8 @@ export interface DuplicateObject {
   readonly firstOccurrence: ObjectLocation;
   /** The previous occurrence; undefined for the first. */
   readonly previousOccurrence: ObjectLocation | undefined;
-  /** The number of later occurrences. */
-  readonly laterOccurrenceCount: number;
+  /** The next occurrence; undefined for the last. */
+  readonly nextOccurrence: ObjectLocation | undefined;
 }
 
 export const emptyApplySet: ApplySet = {
@@ -167,7 +167,7 @@ function indexDuplicates(
       getOrCompute(duplicates, documentCache.getDocumentToAnalyze(document), () => new Map()).set(objectIndex, {
         firstOccurrence: first,
         previousOccurrence: locations[index - 1],
-        laterOccurrenceCount: locations.length - 1 - index,
+        nextOccurrence: locations[index + 1],
       });
     }
   }
@@ -207,7 +207,7 @@ export function isSameDuplicate(a: DuplicateObject | undefined, b: DuplicateObje
   return (
     isSameLocation(a.firstOccurrence, b.firstOccurrence) &&
     isSameLocation(a.previousOccurrence, b.previousOccurrence) &&
-    a.laterOccurrenceCount > 0 === b.laterOccurrenceCount > 0
+    isSameLocation(a.nextOccurrence, b.nextOccurrence)
   );
 }
 

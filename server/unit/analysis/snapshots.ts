@@ -477,14 +477,13 @@ function fitSimulatedStatus(answer: LiveLookupResult, { type }: Snapshot["kind"]
 function findDuplicates(
   documentCache: DocumentCache,
   file: OpenFile,
-  { previousOccurrence, laterOccurrenceCount }: DuplicateObject,
+  { previousOccurrence, nextOccurrence }: DuplicateObject,
 ): NonNullable<Snapshot["duplicates"]> {
-  if (previousOccurrence === undefined) return { before: undefined, after: laterOccurrenceCount };
-  const value: Value =
-    documentCache.document(previousOccurrence.document).objects[previousOccurrence.objectIndex]?.value ?? null;
+  const read = (location: DuplicateObject["nextOccurrence"]): Value | undefined =>
+    location && (documentCache.document(location.document).objects[location.objectIndex]?.value ?? null);
   return {
-    before: value,
-    after: laterOccurrenceCount,
-    ...(previousOccurrence.file !== file && { beforeIn: previousOccurrence.file.uri }),
+    before: read(previousOccurrence),
+    after: read(nextOccurrence),
+    ...(previousOccurrence && previousOccurrence.file !== file && { beforeIn: previousOccurrence.file.uri }),
   };
 }

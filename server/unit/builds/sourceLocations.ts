@@ -15,7 +15,7 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { adviseOnDispute, findDispute } from "../../checks/resolutions/public.ts";
-import { invalidValues, namespaceMissing } from "../../checks/rules/public.ts";
+import { findItemKeyPath, invalidValues, namespaceMissing } from "../../checks/rules/public.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import {
@@ -265,7 +265,10 @@ function locateDeletedField(
     .flatMap(({ text }) => parseDocument(text).objects);
   if (!originalObjects.some(({ name, value }) => name === written.name && valueAtPath(value, path, type) !== undefined))
     return undefined;
-  const ancestor = path.flatMap((_, length) => findFieldLocations(written, path.slice(0, length), type)).at(-1);
+  const ancestor = path
+    .map((_, length) => path.slice(0, length))
+    .flatMap((ancestorPath) => findFieldLocations(written, findItemKeyPath(ancestorPath) ?? ancestorPath, type))
+    .at(-1);
   return ancestor && shiftRange(ancestor.key ?? ancestor.value, part.start);
 }
 
@@ -447,7 +450,10 @@ function findNearestSource(
   outsideFiles?: ReadonlySet<string>,
 ): FieldSource | undefined {
   for (let length = path.length; length > 0; length--) {
-    const source = findFieldSource(object, path.slice(0, length), type);
+    const ownSource = findFieldSource(object, path.slice(0, length), type);
+    const keyPath = length < path.length ? findItemKeyPath(path.slice(0, length)) : undefined;
+    const keySource = keyPath && findFieldSource(object, keyPath, type);
+    const source = keySource?.file === ownSource?.file ? keySource : ownSource;
     if (source !== undefined && !outsideFiles?.has(source.file)) return source;
     if (source?.writtenBy !== undefined) return { ...source, ...source.writtenBy };
   }

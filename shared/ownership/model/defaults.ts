@@ -247,9 +247,7 @@ function findFieldDefault(
   if (!isBuiltInKind(context.object)) return findCrdSchemaDefault(context, parentType, key);
   const label = context.object.kind === "Namespace" ? findNamespaceNameLabel(context, defaultsKey, key) : undefined;
   if (label !== undefined) return { value: label };
-  const entry =
-    getOwnProperty(getKindSpecificDefaults(context, defaultsKey), key) ??
-    getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key);
+  const entry = findDefaultRule(context, defaultsKey, key);
   if (entry !== undefined) return evaluateDefaultRule(entry, siblings);
   if (getOwnProperty(recordedServerDefaults.types, defaultsKey) !== undefined) return "none";
   const getCrdDefault = getOwnProperty(getOwnProperty(crdDefaultsByType, defaultsKey) ?? {}, key);
@@ -257,6 +255,13 @@ function findFieldDefault(
   if (defaultsKey.endsWith(".CustomResourceDefinitionNames")) return "none";
   // A free-form map has no defaults beyond the table's. For a struct that is not in the table, they are unknown.
   return resolveSchemaType(parentType)?.map?.fields.size === 0 ? "none" : "unknown";
+}
+
+function findDefaultRule(context: DefaultsContext, defaultsKey: string, key: string): DefaultRule | undefined {
+  return (
+    getOwnProperty(getKindSpecificDefaults(context, defaultsKey), key) ??
+    getOwnProperty(getOwnProperty(recordedServerDefaults.types, defaultsKey) ?? {}, key)
+  );
 }
 
 const crdTypePrefix = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition";
@@ -373,6 +378,22 @@ const recordedServerDefaults = data as unknown as RecordedServerDefaults;
 export function findDefaultOfLiveField(snapshot: Snapshot, path: FieldPath): FieldDefault {
   const siblings = getLiveSiblings(snapshot, path);
   return siblings === undefined ? "unknown" : findServerDefault(snapshot, path, siblings);
+}
+
+/** Whether the server fills in this value beside another value of a sibling, as it does `Always` for an untagged image. */
+export function mayBeEarlierDefault(context: DefaultsContext, path: FieldPath, value: Value): boolean {
+  const element = path.at(-1);
+  const parentPath = path.slice(0, -1);
+  const parentType = typeAtPath(context.kind.type, parentPath);
+  if (element?.kind !== "field" || parentType === undefined || !isBuiltInKind(context.object)) return false;
+  const canGiveValue = (rule: DefaultRule | undefined): boolean => {
+    if (rule === undefined || rule === "unknown") return false;
+    if ("is" in rule) return equalValues(fromPlainJson(rule.is), value);
+    return "by" in rule && Object.values(rule.cases).some(canGiveValue);
+  };
+  return canGiveValue(
+    findDefaultRule(context, getDefaultsKeyForType(parentType, parentPath, context.kind.type), element.name),
+  );
 }
 
 /** Compares the live value with the server's default; "unknown" if the default cannot be predicted. */

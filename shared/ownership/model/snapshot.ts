@@ -150,9 +150,13 @@ export interface Snapshot {
   readonly keepsLiveCrd?: true;
   /**
    * Set if the checked files declare the object more than once. `before`: the previous declaration, if any. `after`:
-   * the number of later ones. `beforeIn`: the previous declaration's file, if it is not this one.
+   * the next one, if any. `beforeIn`: the previous declaration's file, if it is not this one.
    */
-  readonly duplicates?: { readonly before: Value | undefined; readonly after: number; readonly beforeIn?: string };
+  readonly duplicates?: {
+    readonly before: Value | undefined;
+    readonly after: Value | undefined;
+    readonly beforeIn?: string;
+  };
   /** The current time in milliseconds since the epoch, for computing ages. */
   readonly now: number;
   /** The severities that the user chose, by the rule's code. */
@@ -337,6 +341,10 @@ export interface OwnershipChange {
   readonly changeCount: number;
   /** The managers that have owned the field, the current one last. */
   readonly between: readonly Omit<ManagedFieldsEntry, "fields">[];
+  /** The value that each earlier owner had when it lost the field, by its name. */
+  readonly lostValues: ReadonlyMap<string, Value | undefined>;
+  /** Those of `between` that have written their value back. */
+  readonly rewriters: OwnershipChange["between"];
 }
 
 /** Why the live object could not be refreshed, so that the cached copy may be out of date. */

@@ -31,7 +31,9 @@ const getMergedSecret = memoize((secret: ValueMap): ValueMap => {
   const data = secret.get("data");
   const stringDataMap = secret.get("stringData");
   if (!isMap(stringDataMap)) return secret;
-  return new Map(secret).set("data", new Map([...(isMap(data) ? data : []), ...stringDataMap]));
+  // Go reads a null as an empty string.
+  const texts = [...stringDataMap].map(([key, text]): [string, Value] => [key, text ?? ""]);
+  return new Map(secret).set("data", new Map([...(isMap(data) ? data : []), ...texts]));
 });
 
 /**

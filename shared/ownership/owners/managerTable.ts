@@ -366,7 +366,7 @@ const ambiguousNames: readonly ManagerProfile[] = [
   ...listRows("psf/requests", library, "python-requests"),
   ...listRows("kubernetes/client-go", { ...library, displayName: "an unnamed program" }, "unknown"),
   // Ansible uses this field manager name for its client-side applies.
-  ...listRows("kubernetes-client/python", { ...library, kind: "program" }, "OpenAPI-Generator"),
+  ...listRows("kubernetes-client/python", { ...library, applies: true }, "OpenAPI-Generator"),
   ...listRows("rancher/rancher", { kind: "program", displayName: "Rancher", settingsPlace: "Rancher" }, "rancher"),
   ...listRows(
     "rancher/fleet",

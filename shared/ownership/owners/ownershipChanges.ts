@@ -5,6 +5,8 @@
  */
 import { serializeManagerIdentity } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import {
   difference,
@@ -15,7 +17,10 @@ import {
   iteratePaths,
   leaves,
 } from "../../fieldpath/set.ts";
-import type { LiveLookupResult, LiveObject, OwnershipChange } from "../model/snapshot.ts";
+import { isList, type Value, valueAt } from "../../fieldpath/value.ts";
+import type { LiveObject, OwnershipChange, Snapshot } from "../model/snapshot.ts";
+import { findKnownManager } from "./managers.ts";
+import { isEntryOfApplier } from "./owners.ts";
 
 /** Updates the ownership history with a newer version of the object. */
 export function updateOwnershipHistory(
@@ -33,35 +38,68 @@ export function updateOwnershipHistory(
       if (oldOwner === newOwner) continue;
       for (const path of iteratePaths(leaves(intersection(oldOwner.lost, newOwner.gained)))) {
         const pathKey = printPath(path);
-        const earlierChange = changesByPath.get(pathKey);
-        const involvedManagers = [
-          ...(earlierChange?.between ?? []).filter(
-            (manager) => !isSameManager(manager, oldOwner.who) && !isSameManager(manager, newOwner.who),
-          ),
-          oldOwner.who,
-          newOwner.who,
-        ];
+        const change = recordChange(
+          changesByPath.get(pathKey) ?? { path, changeCount: 0, between: [], lostValues: new Map(), rewriters: [] },
+          { who: oldOwner.who, value: readOwnedValue(previousObject, path) },
+          { who: newOwner.who, value: readOwnedValue(currentObject, path) },
+        );
         // Reinsert to keep the most recent change last.
         changesByPath.delete(pathKey);
-        changesByPath.set(pathKey, {
-          path,
-          changeCount: (earlierChange?.changeCount ?? 0) + 1,
-          between: involvedManagers.slice(-maxManagersPerField),
-        });
+        changesByPath.set(pathKey, change);
       }
     }
   }
   return [...changesByPath.values()].slice(-maxTrackedFields);
 }
 
-/** Whether the field was taken more than once. One change of owner does not show that managers compete for it. */
-export function isContested({ changeCount }: OwnershipChange): boolean {
-  return changeCount >= 2;
+interface HeldValue {
+  readonly who: OwnershipChange["between"][number];
+  readonly value: Value | undefined;
 }
 
-/** The fields that were seen to change their owner repeatedly. */
-export function listContestedChanges(live: LiveLookupResult): readonly OwnershipChange[] {
-  return live.state === "live" ? (live.ownershipChanges ?? []).filter(isContested) : [];
+function recordChange(earlier: OwnershipChange, from: HeldValue, to: HeldValue): OwnershipChange {
+  const { manager } = to.who;
+  // An autoscaler or a controller computes its value anew, so any value of theirs counts.
+  const isWrittenBack =
+    earlier.lostValues.has(manager) &&
+    (equalValues(earlier.lostValues.get(manager) ?? null, to.value ?? null) ||
+      findKnownManager(to.who)?.revertsChanges === "yes");
+  // Whoever lost the field before the returning manager last had it takes no part in the fight.
+  const start = isWrittenBack ? earlier.between.findIndex((owner) => owner.manager === manager) + 1 : 0;
+  const others = earlier.between
+    .slice(start)
+    .filter((owner) => !isSameManager(owner, from.who) && !isSameManager(owner, to.who));
+  const between = [...others, from.who, to.who].slice(-maxManagersPerField);
+  const lostValues = [...earlier.lostValues].filter(([name]) => name !== from.who.manager);
+  return {
+    path: earlier.path,
+    changeCount: earlier.changeCount + 1,
+    between,
+    lostValues: new Map([...lostValues.slice(1 - maxManagersPerField), [from.who.manager, from.value]]),
+    rewriters: between.filter((owner) =>
+      owner === to.who ? isWrittenBack : earlier.rewriters.some((rewriter) => isSameManager(rewriter, owner)),
+    ),
+  };
+}
+
+/** Reads a path of managedFields. That needs no schema, since a stored item has all of its keys. */
+function readOwnedValue({ object }: LiveObject, path: FieldPath): Value | undefined {
+  return path.reduce<Value | undefined>((parent, element) => {
+    if (element.kind === "field") return valueAt(parent, element.name);
+    if (element.kind !== "key" || !isList(parent)) return undefined;
+    return parent.find((item) =>
+      element.keys.every(({ name, value }) => equalValues(valueAt(item, name) ?? null, value)),
+    );
+  }, object);
+}
+
+/** The fields to which another manager was seen to write its value back. That the file's apply does so is no fight. */
+export function listContestedChanges(
+  snapshot: Pick<Snapshot, "live" | "applier" | "names">,
+): readonly OwnershipChange[] {
+  const { live } = snapshot;
+  const changes = live.state === "live" ? (live.ownershipChanges ?? []) : [];
+  return changes.filter(({ rewriters }) => rewriters.some((rewriter) => !isEntryOfApplier(snapshot, rewriter)));
 }
 
 const maxTrackedFields = 32;

@@ -22,6 +22,7 @@ import {
   intersection,
   size,
 } from "../../fieldpath/set.ts";
+import { stringAt } from "../../fieldpath/value.ts";
 import type { ConfigurableRole } from "../../manifest/pathRules.ts";
 import { getOrCompute, memoize } from "../../util/collections.ts";
 import { replicasPath } from "../model/defaults.ts";
@@ -44,7 +45,6 @@ import {
 import type { ManagerKind } from "./managerTable.ts";
 import { kubectlReplaceManager } from "./managerTable.ts";
 import { computeAppliedLeafFields, isEntryOfApplier, ownsLastAppliedAnnotation } from "./owners.ts";
-import { listContestedChanges } from "./ownershipChanges.ts";
 import type { RoleEvidence } from "./roleEvidence.ts";
 import {
   findControllerEvidence,
@@ -224,8 +224,8 @@ function readLiveObject({ live }: RoleContext): LiveObject | undefined {
 }
 
 function wasSeenRewriting({ live, ownershipChanges }: RoleContext, { manager }: ManagerEntry): boolean {
-  const changes = live !== undefined && "state" in live ? listContestedChanges(live) : (ownershipChanges ?? []);
-  return changes.some(({ between }) => between.some((other) => other.manager === manager));
+  const changes = live !== undefined && "ownershipChanges" in live ? live.ownershipChanges : ownershipChanges;
+  return changes?.some(({ rewriters }) => rewriters.some((other) => other.manager === manager)) === true;
 }
 
 /** A known tool has its typical role, unless the table says that its name has several uses, and the entry shows which. */
@@ -243,10 +243,25 @@ function judgeKnownTool(context: RoleContext, entry: ManagerEntry): Judgement {
     (ownsLastAppliedAnnotation(entry) || hasCreatedObject(toFullEntry(entry), readLiveObject(context)))
   )
     return { role: "deployer" };
+  // Any pipeline can choose the name of a hand tool. One that applied the whole object first has deployed it.
+  if (typicalRole === "hand" && hasCreatedByApply(context, entry))
+    return { role: "deployer", text: "applied most of this file" };
   // Creating an object from a file counts as deploying it. `kubectl replace` does not count, because its entry owns
   // only the fields that it changed, like that of a manual edit.
   if (writesWholeObjects(manager) && manager !== kubectlReplaceManager) return { role: "deployer" };
   return { role: typicalRole === "deployer" && isReconcilingItsOwnKind(entry) ? "controller" : typicalRole };
+}
+
+function hasCreatedByApply(context: RoleContext, entry: ManagerEntry): boolean {
+  const { manager, operation, time, fields = emptySet } = entry;
+  if (operation !== "Apply" || !looksLikeEarlierApply(context, manager, fields)) return false;
+  const live = readLiveObject(context);
+  const others = live?.managedFields.filter((other) => other.manager !== manager && other.subresource === "") ?? [];
+  const isFirst = time !== undefined && time === stringAt(live?.object, "metadata", "creationTimestamp");
+  return (
+    hasCreatedObject(toFullEntry(entry), live) &&
+    others.every((other) => (isFirst && other.time !== time) || !hasCreatedObject(other, live))
+  );
 }
 
 /**

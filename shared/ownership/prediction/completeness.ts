@@ -6,9 +6,9 @@
 import { kubectlManager } from "../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
+import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
-import type { Value } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
@@ -22,6 +22,7 @@ import { forcesConflicts } from "../owners/managers.ts";
 import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../owners/owners.ts";
 import { classifyManager } from "../owners/roles.ts";
 import { readLastSentManifest } from "./clientSideApply.ts";
+import { listKnownValues } from "./history/earlierVersions.ts";
 
 /**
  * Finds the fields that the applier sent last time. For a server-side apply they come from the applier's managedFields
@@ -92,7 +93,7 @@ function addSecretDataPaths({ object }: Snapshot, set: FieldSet): FieldSet {
  */
 export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "partial" | "unknown" = memoize(
   (snapshot) => {
-    const { applier, kind, earlier, object } = snapshot;
+    const { applier, object } = snapshot;
     if (!applier.decided) return "complete";
     if (applier.partial !== undefined) return applier.partial ? "partial" : "complete";
     if (isDeployerDeclared(applier) || applier.with !== "server-side") return "complete";
@@ -113,11 +114,10 @@ export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "part
         ? []
         : listOwnedPathsNotInManifest(snapshot, previouslySent).filter(createExternalFieldFilter(snapshot));
     if (unexplainedPaths.length === 0) return "complete";
-    // A missing field does not suggest a partial manifest if the user removed it in this editor session, or if it has
+    // A missing field does not suggest a partial manifest if the user removed it, in the editor or in Git, or if it has
     // its default value, which some tools send explicitly.
-    const earlierManifestFields = addSecretDataPaths(snapshot, getCachedLeafFields(earlier?.() ?? noManifests)(kind));
     return unexplainedPaths.some(
-      (path) => !hasAtOrBelow(earlierManifestFields, path) && compareLiveValueWithDefault(snapshot, path) !== "default",
+      (path) => compareLiveValueWithDefault(snapshot, path) !== "default" && !wasEverWritten(snapshot, path),
     )
       ? "unknown"
       : "complete";
@@ -146,14 +146,17 @@ function createExternalFieldFilter({ rendered, applier, object }: Snapshot): (pa
   return (path) => path.some((element) => element.kind === "field" && element.name === "metadata");
 }
 
-const noManifests: readonly Value[] = [];
-/**
- * Returns the leaf fields of earlier versions of the manifest. Cached, because computing them is slow and those
- * versions do not change while the user types.
- */
-const getCachedLeafFields = memoize((manifests: readonly Value[]) =>
-  memoize((kind: Snapshot["kind"]) => computeAppliedLeafFields(manifests, kind)),
-);
+/** Whether any known version of the user's files had the field. */
+export function wasEverWritten(snapshot: Snapshot, path: FieldPath): boolean {
+  return listKnownValues(snapshot, path).some((value) => value !== null);
+}
+
+/** Whether the manifest alone decides the result: it is the object's only one, or the last of equal copies. */
+export function isDecisiveCopy({ duplicates, object }: Snapshot): boolean {
+  return (
+    duplicates === undefined || (duplicates.after === undefined && equalValues(duplicates.before ?? null, object.value))
+  );
+}
 
 /** Whether the field or an ancestor is a placeholder that is substituted before the apply. */
 function isAtOrBelowPlaceholder({ object, kind }: Snapshot, path: FieldPath): boolean {

@@ -57,7 +57,7 @@ export function squiggles(document: vscode.TextDocument): string[] {
   return findings(document).map(({ range }) => `${range.start.line + 1}: ${document.getText(range)}`);
 }
 
-/** Our findings, apart from the notes that every field gets which was left to another manager. */
+/** Our findings, apart from the hint that every field gets which was left to another manager. */
 export function findings(document: vscode.TextDocument): vscode.Diagnostic[] {
   return listDiagnostics(document).filter((diagnostic) => !isHandOverNote(diagnostic));
 }
@@ -70,8 +70,7 @@ export function listHandOverNotes(document: vscode.TextDocument): string[] {
 
 function isHandOverNote({ code, severity }: vscode.Diagnostic): boolean {
   return (
-    (typeof code === "object" ? code.value : code) === "keeps-field" &&
-    severity >= vscode.DiagnosticSeverity.Information
+    (typeof code === "object" ? code.value : code) === "keeps-field" && severity === vscode.DiagnosticSeverity.Hint
   );
 }
 

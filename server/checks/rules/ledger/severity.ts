@@ -15,12 +15,18 @@ import { selectGraver } from "../../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
-import { revisionAnnotation } from "../../../../shared/ownership/owners/deployers.ts";
+import { mergeStringDataIntoData } from "../../../../shared/ownership/model/stringData.ts";
+import { isEntryAdoptedByApplier, revisionAnnotation } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
-import { classifyManager } from "../../../../shared/ownership/owners/roles.ts";
+import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
-import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
+import {
+  getManifestCompleteness,
+  isPartialManifest,
+  wasEverWritten,
+} from "../../../../shared/ownership/prediction/completeness.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { listRemovalsInDoubt } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isAddition, isScaleToZero, listAddedKeys } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import {
@@ -39,10 +45,11 @@ import { isRowInDoubt } from "../../../../shared/ownership/prediction/ledger/dou
 import type { RowOutcome } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf, readRowValue } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import { type FieldValueChange, listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { isEmptySecretValue, isSecretData } from "../advice/secrets.ts";
 import { categorizeField } from "../consequences/categories.ts";
 
@@ -67,7 +74,6 @@ const severityTable: readonly SeverityLine[] = [
     when: (_, { written, theirs }) => (written ?? theirs) === undefined,
     severity: "information",
   },
-  { outcomes: ["undone"], when: mayComeFromUnseenPatch, severity: "information" },
   { outcomes: ["undone"], severity: "warning" },
   { outcomes: ["unattributed"], when: mayEditRemovedItem, severity: "information" },
   { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
@@ -76,6 +82,7 @@ const severityTable: readonly SeverityLine[] = [
   { outcomes: ["unattributed"], when: restoresRemovedValue, severity: "information" },
   { outcomes: ["arrives", "unattributed"], when: isAdmissionInDoubt, severity: "information" },
   { outcomes: ["arrives", "unattributed"], when: replacesUncommittedValue, severity: "information" },
+  { outcomes: ["arrives", "unattributed"], when: mayRemoveUnseenField, severity: "information" },
   { outcomes: ["differs"], when: mayKeepManualAddition, severity: "information" },
 ];
 
@@ -86,7 +93,8 @@ export const rateRow: (snapshot: Snapshot, row: LedgerRow) => Severity | undefin
     const line = severityTable.find(
       ({ outcomes, when }) => outcomes.includes(outcome) && (when?.(snapshot, row) ?? true),
     );
-    return line === undefined || isRowInDoubt(snapshot, row) ? undefined : line.severity;
+    if (line === undefined || isRowInDoubt(snapshot, row) || isDeclaredElsewhere(snapshot, row)) return undefined;
+    return line.severity === "warning" && needsWholeFile(snapshot, row) ? "information" : line.severity;
   },
 );
 
@@ -157,11 +165,40 @@ function mayBeAppliedRemoval(snapshot: Snapshot, { path, written }: LedgerRow): 
   return written === undefined && findRemoval(snapshot, path) === "unknown";
 }
 
-/** Whether only the deployer holds the live value, and it seems to patch the file before it applies it. */
-export function mayComeFromUnseenPatch(snapshot: Snapshot, row: LedgerRow): boolean {
-  const isOwn = row.holders.length > 0 && listOtherHolders(snapshot, row).length === 0;
-  return isOwn && isPartialManifest(snapshot) && !losesSecretValue(snapshot, row);
+/** Whether the row's outcome holds only if the file is all that its deployer applies, and that is in doubt. */
+export function needsWholeFile(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, written, theirs, holders, isChanged } = row;
+  if (!isPartialManifest(snapshot)) return false;
+  const others = listOtherHolders(snapshot, row);
+  if (written !== undefined)
+    return (
+      isChanged &&
+      (theirs === undefined || (holders.length > 0 && others.length === 0)) &&
+      !losesSecretValue(snapshot, row)
+    );
+  // What a person has added goes or stays whatever else is sent.
+  if (judgeRow(snapshot, row) === "differs") return false;
+  if (isManualEdit(snapshot, holders) && holders.every((holder) => isEntryAdoptedByApplier(snapshot, holder)))
+    return false;
+  // A field that the user has removed may have moved to an overlay, but one that stays does so either way.
+  return isChanged || !wasEverWritten(snapshot, path);
 }
+
+/** Whether the file lacks a field that comes from the rest of a file marked as partial, or from an earlier copy. */
+function isDeclaredElsewhere(snapshot: Snapshot, row: LedgerRow): boolean {
+  if (row.written !== undefined) return false;
+  if (readRowValue(snapshot, mergeStringDataIntoData(snapshot.duplicates?.before ?? null), row) !== undefined)
+    return true;
+  return getManifestCompleteness(snapshot) === "partial" && needsWholeFile(snapshot, row);
+}
+
+function mayRemoveUnseenField(snapshot: Snapshot, row: LedgerRow): boolean {
+  return row.written === undefined && getRowsOfRemovalsInDoubt(snapshot).has(row);
+}
+
+const getRowsOfRemovalsInDoubt = memoize(
+  (snapshot: Snapshot) => new Set(findRowsOf(snapshot, listRemovalsInDoubt(snapshot))),
+);
 
 /** Whether the file has all changes of the live list, unless its new item is one that was removed there. */
 export function mayEditRemovedItem(snapshot: Snapshot, row: LedgerRow): boolean {

@@ -40,7 +40,7 @@ import { simulateKeepingFields } from "../removals/keepingAdvice.ts";
 import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
 import { removesField } from "../removals/removesField.ts";
 import type { RowFinding, RowStatement, Rule, RuleFinding, RuleReport } from "../rule.ts";
-import { isAdmissionInDoubt, isLeftToServer, mayComeFromUnseenPatch, mayEditRemovedItem, rateRow } from "./severity.ts";
+import { isAdmissionInDoubt, isLeftToServer, mayEditRemovedItem, needsWholeFile, rateRow } from "./severity.ts";
 
 /** The rows that have a severity, and that none of the findings covers. */
 export function listUncoveredRows(snapshot: Snapshot, findings: readonly RuleFinding[]): readonly LedgerRow[] {
@@ -78,9 +78,9 @@ export function describeUncoveredRows(
   snapshot: Snapshot,
   rows: readonly LedgerRow[],
 ): readonly RuleReport<RowFinding>[] {
-  const rowsByTopic = groupBy(rows, (row) => chooseTopic(snapshot, row));
-  return [...rowsByTopic].flatMap(([topic, topicRows]) => {
-    const { rule, describe } = topics[topic];
+  const groups = groupBy(rows, (row) => `${chooseTopic(snapshot, row)} ${needsWholeFile(snapshot, row)}`);
+  return [...groups.values()].flatMap((topicRows) => {
+    const { rule, describe } = topics[chooseTopic(snapshot, topicRows[0])];
     // The table of severities raises each finding to that of its rows.
     return describe(snapshot, joinRows(snapshot, topicRows)).map(
       (finding): RuleReport<RowFinding> => ({ rule, finding: { ...finding, severity: "hint" } }),
@@ -285,11 +285,6 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
   if (judgeRow(snapshot, row) !== "undone" && verb === "overwrite")
     return describe(`overwrite ${name}, whose live value is in no commit`);
   if (judgeRow(snapshot, row) !== "undone") return describe(`${verb} ${name}, whose live value may have no other copy`);
-  if (mayComeFromUnseenPatch(snapshot, row))
-    return {
-      ...describe(`${verb} ${name}`, ", unless a patch outside this file sets the live value"),
-      verdict: "possiblyChanges",
-    };
   if (isAdmissionInDoubt(snapshot, row)) return describe(`${verb} ${name}, whose live value is not from your files`);
   const origin =
     row.holders.length === 0

@@ -6,6 +6,7 @@ import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
+import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import {
   type FieldKeptByOtherOwners,
   findDroppedExceptRekeyed,
@@ -110,7 +111,7 @@ function describeFieldsKeptByOthers(snapshot: Snapshot, group: NonEmptyArray<Fie
 function describeUnownedListItems(snapshot: Snapshot): readonly RowFinding[] {
   const { kind, object } = snapshot;
   const applierEntry = findAppliersManagedFieldsEntry(snapshot);
-  if (applierEntry?.operation !== "Apply") return [];
+  if (applierEntry?.operation !== "Apply" || isPartialManifest(snapshot)) return [];
   const isOwnedAsWhole = (path: FieldPath): boolean =>
     has(applierEntry.fields, path) && subsetAt(applierEntry.fields, path) === undefined;
   const isInSuchList = ({ path }: LedgerRow): boolean =>

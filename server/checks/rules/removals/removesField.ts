@@ -9,13 +9,11 @@ import { listOtherHolders } from "../../../../shared/ownership/prediction/contes
 import {
   describeRemovals,
   findDroppedExceptRekeyed,
-  listRemovalsInDoubt,
   type RemovedField,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
@@ -77,18 +75,6 @@ export const removesField: Rule = {
     );
     for (const removals of removalsByCause.values())
       for (const group of groupByExistingAncestor(snapshot, removals)) report(describeRemovedFields(snapshot, group));
-    const conditionalRemovals = listRemovalsInDoubt(snapshot);
-    const [firstRemoval] = conditionalRemovals;
-    if (firstRemoval === undefined) return;
-    report({
-      path: firstRemoval.path,
-      severity: "information",
-      verdict: "note",
-      detail: `If this file is all that ${snapshot.applier.manager} applies, the apply ${formatList(describeRemovals(snapshot, conditionalRemovals, "s"))}`,
-      rows: findRowsOf(snapshot, conditionalRemovals),
-      missingInput: "completeness",
-      managers: conditionalRemovals.flatMap(({ others }) => others),
-    });
   },
 };
 

@@ -3,6 +3,8 @@ import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { isList, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { mayDifferByAdmission } from "../../../../shared/ownership/prediction/admission/changes.ts";
+import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { maySendLiveValue } from "../../../../shared/ownership/prediction/placeholderValues.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import { hasUnmodelledDeployerOptions } from "../../../../shared/ownership/refusals/outcome.ts";
@@ -103,7 +105,10 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
       severity: "warning",
       advice: "Keep the live value, or back up the data first",
     };
-  if (!recreation.dependsOnDeployerVersion) return { verdict: "changes", detail, severity: "information" };
+  if (!recreation.dependsOnDeployerVersion)
+    return findRowsOf(snapshot, [change]).some((row) => judgeRow(snapshot, row) === "undone")
+      ? { verdict: "changes", detail, severity: "warning", advice: "To keep the live value, write it into the file" }
+      : { verdict: "changes", detail, severity: "information" };
   return {
     verdict: "changes",
     detail,

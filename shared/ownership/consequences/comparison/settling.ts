@@ -221,7 +221,7 @@ function listRewrittenFields(
   snapshot: Snapshot,
   { wasJustCorrected }: ComparisonPolicy,
 ): readonly RemainingDifference[] {
-  const contestedPaths = new Set(listContestedChanges(snapshot.live).map(({ path }) => printPath(path)));
+  const contestedPaths = new Set(listContestedChanges(snapshot).map(({ path }) => printPath(path)));
   const writesAgain = (owner: ManagedFieldsEntry): boolean => {
     const revertsChanges = classifyManager(snapshot, owner).revertsChanges;
     return revertsChanges === "yes" || (revertsChanges === "maybe" && wasJustCorrected === true);

@@ -34,6 +34,7 @@ import { formatOwnerNames, formatShortFieldPath, formatShortValue, withVerbSet }
 import {
   findPreviouslySentFields,
   getManifestCompleteness,
+  isDecisiveCopy,
   isOmittedFromManifest,
   isPartialManifest,
 } from "../completeness.ts";
@@ -70,8 +71,8 @@ export function listRemovalsInDoubt(snapshot: Snapshot): readonly RemovedField[]
 
 /** Joins rows that the file lacks into the largest fields that go or stay as a whole. */
 function groupDroppedRows(snapshot: Snapshot, rows: readonly LedgerRow[]): DroppedFields {
-  const { kind, live, object, duplicates } = snapshot;
-  if (rows.length === 0 || duplicates !== undefined || live.state !== "live" || kind.schemaSource === "deduced")
+  const { kind, live, object } = snapshot;
+  if (rows.length === 0 || !isDecisiveCopy(snapshot) || live.state !== "live" || kind.schemaSource === "deduced")
     return noDroppedFields;
   // A misspelled or duplicated field does not count as removed.
   const duplicateErrors = findValidationErrors(snapshot).filter(({ kind }) => kind === "duplicate");
@@ -220,7 +221,7 @@ function listMapEntriesNotInDefault(
 export const findPossibleHelm3ReplicaResets: (snapshot: Snapshot) => readonly RemovedField[] = memoize((snapshot) => {
   const { applier, kind, live, released } = snapshot;
   if (!applier.decided || applier.with !== "helm3" || released !== undefined || live.state !== "live") return [];
-  if (kind.schemaSource === "deduced" || snapshot.duplicates !== undefined) return [];
+  if (kind.schemaSource === "deduced" || !isDecisiveCopy(snapshot)) return [];
   return listOmittedRows(snapshot).flatMap(({ path, theirs = null, holders }) => {
     const others = holders.filter(({ subresource }) => subresource === "scale");
     const becomes = others.length === 0 ? "none" : findReplacingDefault(snapshot, live.live.object, path);

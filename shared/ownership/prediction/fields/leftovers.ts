@@ -14,10 +14,15 @@ import { has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isCollection, isList, type Value } from "../../../fieldpath/value.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
-import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
+import {
+  compareLiveValueWithDefault,
+  findDefaultOfLiveField,
+  mayBeEarlierDefault,
+  wasSentEmpty,
+} from "../../model/defaults.ts";
 import { withIgnoredFieldsFromLive } from "../../model/ignoredFields.ts";
 import { type DecidedApplier, getUpToDateLiveObject, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
-import { mergeStringDataIntoData } from "../../model/stringData.ts";
+import { mergeStringDataIntoData, renameStringDataToData } from "../../model/stringData.ts";
 import {
   isBookkeepingField,
   isDeployerMetadata,
@@ -25,9 +30,15 @@ import {
   isMetadataAddedByManager,
 } from "../../owners/deployers.ts";
 import { getForceConflictsOption, getManagerTool } from "../../owners/managers.ts";
-import { isApplyEntryOf, ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
+import {
+  findAppliersManagedFieldsEntry,
+  isApplyEntryOf,
+  ownsLastAppliedAnnotation,
+  readLastAppliedObject,
+} from "../../owners/owners.ts";
 import { getManagerRole, hasDeployedManifest } from "../../owners/roles.ts";
-import { isPartialManifest } from "../completeness.ts";
+import { getManifestCompleteness, isDecisiveCopy, isPartialManifest } from "../completeness.ts";
+import { wasInFiles } from "../history/fieldBase.ts";
 import type { LedgerRow } from "../ledger/rows.ts";
 import { listOmittedRows } from "../ledger/rows.ts";
 import { predictObjectAfterApply, withoutFields } from "../predict.ts";
@@ -85,11 +96,17 @@ export const findLeftovers: (snapshot: Snapshot) => readonly Leftover[] = memoiz
         leftoversByPath.set(printPath(leftover.path), leftover);
     }
   const leftovers = [...leftoversByPath.values()];
-  // If the manifest may be partial, a deployer's leftover may be in another file. Edits by hand are in no file, so they
-  // are always reported.
-  return leftovers.every(({ role }) => role === "hand") || isWholeObjectKnown(snapshot)
-    ? leftovers
-    : leftovers.filter(({ role }) => role === "hand");
+  if (leftovers.every(({ role }) => role === "hand") || isWholeObjectKnown(snapshot)) return leftovers;
+  // A deployer's leftover may be in another file, unless the applier's entry shows that it sends no such field.
+  const hasEntryOfAllFiles =
+    getManifestCompleteness(snapshot) === "unknown" &&
+    snapshot.kind.schemaSource !== "deduced" &&
+    isDecisiveCopy(snapshot);
+  const sentFields = hasEntryOfAllFiles ? findAppliersManagedFieldsEntry(snapshot)?.fields : undefined;
+  return leftovers.filter(
+    ({ role, path }) =>
+      role === "hand" || (sentFields !== undefined && !hasAtOrBelow(renameStringDataToData(sentFields), path)),
+  );
 });
 
 /** The value to copy into a file to keep a leftover: the live value, without the injected certificates inside it. */
@@ -106,7 +123,7 @@ export function findDeployerLeftovers(snapshot: Snapshot): readonly Leftover[] {
 
 /** Whether the manifest is known to be all that the applier sends, with a schema that tells its list items apart. */
 export function isWholeObjectKnown(snapshot: Snapshot): boolean {
-  return snapshot.kind.schemaSource !== "deduced" && snapshot.duplicates === undefined && !isPartialManifest(snapshot);
+  return snapshot.kind.schemaSource !== "deduced" && isDecisiveCopy(snapshot) && !isPartialManifest(snapshot);
 }
 
 interface LeftoverContext {
@@ -216,7 +233,7 @@ function isMissingFromManifest({ snapshot, manifest }: LeftoverContext, leaf: Fi
  */
 function wasChosenByOwner(
   context: LeftoverContext,
-  { path: leaf, isChanged }: LedgerRow,
+  { path: leaf, isChanged, theirs = null }: LedgerRow,
   owner: ManagedFieldsEntry,
   role: Leftover["role"],
 ): boolean {
@@ -243,6 +260,9 @@ function wasChosenByOwner(
     return (
       isMissingFromManifest(context, alias) && (has(owner.fields, alias) || getEntryFate(snapshot, owner) === "stays")
     );
+  const mayOwnDefaults = role !== "hand" && owner.operation === "Update" && !ownsLastAppliedAnnotation(owner);
+  if (mayOwnDefaults && mayBeEarlierDefault(snapshot, leaf, theirs) && !wasInFiles(snapshot, leaf, theirs))
+    return false;
   const comparison = compareLiveValueWithDefault(snapshot, leaf);
   return (
     comparison === "other" ||

@@ -14,8 +14,8 @@ import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField } from "../../model/defaults.ts";
 import { restsOnGuessedValues, type Snapshot } from "../../model/snapshot.ts";
+import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
-import { isPartialManifest } from "../completeness.ts";
 import { wasInFiles } from "../history/fieldBase.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { predictObjectAfterApply, widenMergeKeyToListItem } from "../predict.ts";
@@ -28,13 +28,13 @@ import {
 import { isAddedByDeployer } from "../sentObject.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 import type { LedgerRow } from "./rows.ts";
+import { readRowValue } from "./rows.ts";
 export const isRowInDoubt: (snapshot: Snapshot, row: LedgerRow) => boolean = memoizeByHistory(computeDoubt);
 
 function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
-  const { kind, duplicates } = snapshot;
-  const { path, written, mine, theirs } = row;
-  // Another declaration of the object may overwrite any field.
-  if (duplicates !== undefined || predictObjectAfterApply(snapshot) === undefined) return true;
+  const { kind } = snapshot;
+  const { path, mine, theirs } = row;
+  if (isLeftToLaterCopy(snapshot, row) || predictObjectAfterApply(snapshot) === undefined) return true;
   const invalidFields = getInvalidFields(snapshot);
   const isInvalid = (_: unknown, index: number): boolean => has(invalidFields, path.slice(0, index + 1));
   if (!isEmpty(invalidFields) && (path.some(isInvalid) || hasAtOrBelow(invalidFields, path))) return true;
@@ -42,7 +42,14 @@ function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
   if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
     return true;
   if (contradictsGuessedValues(snapshot, row)) return true;
-  return dependsOnUnknownValue(snapshot, row) || (written === undefined && isPartialManifest(snapshot));
+  return dependsOnUnknownValue(snapshot, row);
+}
+
+/** Whether a later declaration of the same object decides the row, and so has its finding. */
+export function isLeftToLaterCopy(snapshot: Snapshot, row: LedgerRow): boolean {
+  const laterCopy = snapshot.duplicates?.after;
+  if (laterCopy === undefined) return false;
+  return row.written === undefined || readRowValue(snapshot, mergeStringDataIntoData(laterCopy), row) !== undefined;
 }
 
 /** Whether the row shows that the release has other values than the chart's defaults, with which it was rendered. */

@@ -21,16 +21,16 @@ spec:
 const mark = "  ^^^^^^^^ warning contested-field 💡";
 
 describe("observed changes of owner", () => {
-  test("taken and taken back", () =>
+  test("a value that is written back", () =>
     checkDiagnostics(
-      seen(["2 # @ci", "5 # @ops"], "2 # @ci", `${mark} "ops" and this file overwrite … replicas (2 times`),
+      seen(["5 # @ops", "2 # @ci", "5 # @ops"], "2 # @ci", `${mark} "ops" and this file overwrite … replicas (3 times`),
     ));
   test("three writers, one of them through scale", () =>
     checkDiagnostics(
       seen(
-        ["2 # @a", "3 # @b=Update", "4 # @hpa=Update/scale"],
+        ["2 # @a", "4 # @hpa=Update/scale", "3 # @b=Update", "4 # @hpa=Update/scale"],
         "2 # @ci",
-        `${mark} "a", "b", "hpa" and this file … 3 times`,
+        `${mark} last: "b", "hpa" and this file … 4 times`,
       ),
     ));
 });
@@ -38,6 +38,13 @@ describe("observed changes of owner", () => {
 describe("no finding", () => {
   test.each([
     ["taken once", ["5 # @ops"], "2 # @ci"],
+    [
+      "a hotfix that the apply has undone",
+      ["1 # @kubectl-create=Update", "2 # @ci", "5 # @kubectl-set=Update"],
+      "2 # @ci",
+    ],
+    ["two different hotfixes", ["5 # @kubectl-edit=Update", "2 # @ci", "7 # @kubectl-edit=Update"], "2 # @ci"],
+    ["the same value by two managers", ["5 # @a", "2 # @ci", "5 # @b"], "2 # @ci"],
     ["changed by the same manager", ["2 # @ci", "3 # @ci"], "2 # @ci"],
     ["co-owned for a while", ["2 # @ci", "2 # @ci @ops"], "2 # @ci"],
     ["dropped, and later written by another", ["2 # @ops", "2"], "2 # @ci"],
@@ -73,7 +80,7 @@ test("the ownership history of an object is bounded", () => {
 });
 
 describe("the count of flips", () => {
-  const heldByFile = seen(["2 # @ci", "5 # @scaler=Update"], "2 # @ci");
+  const heldByFile = seen(["5 # @scaler=Update", "2 # @ci", "5 # @scaler=Update"], "2 # @ci");
   const heldByOther = (options: string): string =>
     seen(["5 # @scaler=Update", "2 # @ci"], "5 # @scaler=Update", "", options);
   const hoverAt = (source: string, word: string): string | undefined => {
@@ -82,7 +89,7 @@ describe("the count of flips", () => {
   };
 
   test("is in the hover, whichever finding the field has", () => {
-    expect(hoverAt(heldByFile, "replicas")).toContain('Flipped 2 times between "scaler" and this file');
+    expect(hoverAt(heldByFile, "replicas")).toContain('Flipped 3 times between "scaler" and this file');
     expect(hoverAt(heldByOther("manager=ci"), "replicas")).toContain('Flipped 2 times between this file and "scaler"');
   });
   test.each(["spec", "kind"])("of a field that the file lacks is in the hover of %s", (word) => {
@@ -102,6 +109,6 @@ describe("the count of flips", () => {
         .snapshots.flatMap(checkSnapshot)
         .flatMap(({ contested }) => contested?.offers.map(({ intent }) => intent) ?? []);
     expect(listIntents(heldByFile)).toContain("leave");
-    expect(listIntents(heldByFile.replace("@scaler", "@kubectl-edit"))).not.toContain("leave");
+    expect(listIntents(heldByFile.replaceAll("@scaler", "@kubectl-edit"))).not.toContain("leave");
   });
 });

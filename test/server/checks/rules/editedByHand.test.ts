@@ -286,7 +286,7 @@ metadata:
   namespace: shop
   annotations: {note: a${annotation}}
 data:
-^^^^ information edited-by-hand 💡 ${outcome}
+^^^^ ${outcome.startsWith("will") ? "warning" : "information"} edited-by-hand 💡 ${outcome}
   mode: fast
 //- live
 metadata:

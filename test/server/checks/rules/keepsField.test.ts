@@ -24,7 +24,7 @@ data:
 //- manifest
 kind: ConfigMap
 data:
-^^^^ warning keeps-field Apply won't delete data.b (live "x"): "ops" sets it too
+^^^^ information keeps-field Apply won't delete data.b (live "x"): "ops" sets it too
   a: x
 //- live
 data:

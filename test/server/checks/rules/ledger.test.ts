@@ -4,31 +4,8 @@ import { assert, describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { listDraftsOfRules } from "../../../../server/checks/rules/check.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
-import type { Finding } from "../../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { historyOf, shallowHistoryOf } from "../../../support/commitHistory.ts";
-import { readFixture } from "../../../support/fixture.ts";
-
-function read(options: string, manifest: string, live: string): Snapshot {
-  const [snapshot] = readFixture(`\n//- manifest ${options}\n${manifest}\n//- live age=3h\n${live}\n`).snapshots;
-  assert(snapshot);
-  return snapshot;
-}
-
-function withCommits(snapshot: Snapshot, ...manifests: string[]) {
-  const commits = manifests.map((text) => ({ manifest: read("", text, "data: { a: x }").object.value }));
-  return { ...snapshot, committed: historyOf(commits) };
-}
-
-function record(object: object) {
-  const annotation = `kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify(object)}'`;
-  return `metadata:\n  annotations:\n    ${annotation} # @ci=Update\n`;
-}
-
-const summarize = (findings: readonly Pick<Finding, "severity" | "code" | "path">[]) =>
-  findings.map(({ severity, code, path }) => `${severity} ${code} ${printPath(path)}`);
-const check = (snapshot: Snapshot) => summarize(checkSnapshot(snapshot));
-const settings = (data: string) => `kind: ConfigMap\ndata: { ${data} }`;
+import { check, read, record, settings, summarize, withCommits } from "./ledgerFixtures.ts";
 
 describe("a change that the apply undoes", () => {
   const changed = (owner: string, options = "") =>
@@ -45,9 +22,7 @@ describe("a change that the apply undoes", () => {
   test.each(["kubectl-edit", "kube-controller-manager", "Terraform", "unheard-of", "ci"])(
     "by %s is reported with every rule removed",
     (name) =>
-      expect(summarize(listDraftsOfRules(changed(`# @${name}=Update`), []))).toEqual([
-        expect.stringMatching(/^(warning|information) takes-over .data.a$/),
-      ]),
+      expect(summarize(listDraftsOfRules(changed(`# @${name}=Update`), []))).toEqual(["warning takes-over .data.a"]),
   );
 
   test("does not come back under another code once the user has silenced it", () => {
@@ -78,7 +53,9 @@ describe("a change that the apply undoes", () => {
     const withPartial = (partial: boolean) => ({ ...snapshot, applier: { ...snapshot.applier, partial } });
     expect(check(withPartial(false))).toEqual(["warning takes-over .data.a"]);
     expect(check(withPartial(true))).toEqual(["information takes-over .data.a"]);
-    expect(checkSnapshot(withPartial(true))[0]?.message).toMatch(/may overwrite .*unless a patch outside this file/);
+    expect(checkSnapshot(withPartial(true))[0]?.message).toMatch(
+      /If this file is all that ci applies.* overwrites data.a/,
+    );
   });
 
   test("is a warning if Flux deletes a protection, which can be written into the file", () => {
@@ -173,11 +150,14 @@ describe("a removal that does not arrive", () => {
 describe("an addition that the apply leaves", () => {
   const added = (owner: string) => read("", settings("a: x"), `data:\n  a: x # @ci\n  b: z # @${owner}=Update`);
 
-  test.each(["node-fetch", "python-requests"])("by %s, which may be a person's tool, is a plain note", (owner) => {
-    expect(check(added(owner))).toEqual(["information keeps-field .data.b"]);
-    expect(checkSnapshot(added(owner))[0]?.message).toContain(`which some "${owner}" script or UI set`);
-    expect(checkSnapshot(added(owner))[0]?.command).toBeUndefined();
-  });
+  test.each(["node-fetch", "python-requests", "OpenAPI-Generator"])(
+    "by %s, which may be a person's tool, is a plain note",
+    (owner) => {
+      expect(check(added(owner))).toEqual(["information keeps-field .data.b"]);
+      expect(checkSnapshot(added(owner))[0]?.message).toContain(`which some "${owner}" script or UI set`);
+      expect(checkSnapshot(added(owner))[0]?.command).toBeUndefined();
+    },
+  );
 
   test.each(["kube-controller-manager", "unheard-of"])("by %s has no finding", (owner) =>
     expect(check(added(owner))).toEqual([]),

@@ -193,7 +193,10 @@ data:
   test("a definite removal if an earlier version had it", () =>
     expect(found("data: { a: x, b: y }")).toEqual(["changes"]));
   test("no finding if another document defines the same object", () => {
-    const given = snapshots.map((snapshot) => ({ ...snapshot, duplicates: { before: undefined, after: 1 } }));
+    const given = snapshots.map((snapshot) => ({
+      ...snapshot,
+      duplicates: { before: undefined, after: snapshot.object.value },
+    }));
     expect(given.flatMap(checkSnapshot)).toEqual([]);
   });
 });

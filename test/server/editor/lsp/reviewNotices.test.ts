@@ -84,7 +84,7 @@ test.each([
 const settings = "kind: ConfigMap\ndata:\n  mode: plain\n";
 
 test("a finding without resolutions has a row beside a decided conflict", async () => {
-  const { editor, uri } = await open(settings, "data:\n  mode: fast # @kubectl-edit=Update\n  old: x # @ci\n");
+  const { editor, uri } = await open(settings, "data:\n  mode: fast # @kubectl-edit=Update\n  old: x # @ci @tuner\n");
   const review = await chooseInReview(editor, { uri }, { "data.mode": "take-theirs" });
   expect(review).toMatchObject({
     heading: "1 conflict is decided · 1 finding to check",
@@ -94,7 +94,7 @@ test("a finding without resolutions has a row beside a decided conflict", async 
 });
 
 test("such a finding is enough for a review", async () => {
-  const { editor, uri } = await open(settings, "data:\n  mode: plain # @ci\n  old: x # @ci\n");
+  const { editor, uri } = await open(settings, "data:\n  mode: plain # @ci\n  old: x # @ci @tuner\n");
   expect(await requestReview(editor, { uri })).toMatchObject({
     heading: "1 finding to check",
     rows: [{ name: "data.old" }],
