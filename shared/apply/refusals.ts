@@ -14,6 +14,7 @@ import { findUnparsableValues } from "./goValues.ts";
 import { withoutManagedFields } from "./liveObject.ts";
 import { isInSameApiGroup } from "./managedFields.ts";
 import type { ApplyOutcome, ServerSideApplyRequest } from "./model.ts";
+import { isZeroResourceVersion, requiresResourceVersion } from "./unconditionalUpdate.ts";
 
 type ApplyRefusal = Extract<ApplyOutcome, { verdict: "refused" }>;
 
@@ -71,7 +72,10 @@ export function refuseFailedPrecondition({
     const reason = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
     return uid === "" ? undefined : createRefusal(409, formatPreconditionError(objectRef, reason));
   }
-  if (resourceVersion !== "" && resourceVersion !== stringAt(live.object, "metadata", "resourceVersion")) {
+  if (isZeroResourceVersion(resourceVersion)) {
+    if (requiresResourceVersion(objectRef.apiVersion, objectRef.kind))
+      return createRefusal(422, formatMissingVersionError(objectRef));
+  } else if (resourceVersion !== "" && resourceVersion !== stringAt(live.object, "metadata", "resourceVersion")) {
     return createRefusal(409, formatPreconditionError(objectRef, objectModifiedMessage));
   }
   if (uid === "" || uid === stringAt(live.object, "metadata", "uid") || has(resetFields, fieldPath("metadata")))
@@ -87,6 +91,12 @@ export function formatInvalidObjectError(object: Value, reasons: string): string
   const kind = stringAt(object, "kind") ?? "";
   const name = stringAt(object, "metadata", "name") ?? "";
   return `${kind}${formatGroupSuffix(stringAt(object, "apiVersion") ?? "")} "${name}" is invalid: ${reasons}`;
+}
+
+/** The server's error message for an update without the resourceVersion that its kind requires. */
+export function formatMissingVersionError(object: ObjectRef): string {
+  const reason = "metadata.resourceVersion: Invalid value: 0: must be specified for an update";
+  return `${getQualifiedResourceName(object)} "${object.name}" is invalid: ${reason}`;
 }
 
 /** The server's error message for a stale resourceVersion. */

@@ -4,6 +4,11 @@
  */
 import { findBundledKind } from "../schema/bundled.ts";
 
+/** The server parses a resourceVersion as a number, and takes zero for none. */
+export function isZeroResourceVersion(resourceVersion: string): boolean {
+  return /^0+$/.test(resourceVersion);
+}
+
 export function requiresResourceVersion(apiVersion: string, kind: string): boolean {
   const [group = ""] = apiVersion.split("/");
   return (

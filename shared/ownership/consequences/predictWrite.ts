@@ -16,6 +16,7 @@ import { predictUpdate } from "../../apply/predictUpdate.ts";
 import {
   createRefusal,
   formatInvalidObjectError,
+  formatMissingVersionError,
   formatPreconditionError,
   getQualifiedResourceName,
   objectModifiedMessage,
@@ -23,7 +24,7 @@ import {
 import { getResetFields } from "../../apply/resetFields.ts";
 import { fromScaleManagedFields, toScaleManagedFields } from "../../apply/scaleManagedFields.ts";
 import { withServerSetFields } from "../../apply/serverFields.ts";
-import { requiresResourceVersion } from "../../apply/unconditionalUpdate.ts";
+import { isZeroResourceVersion, requiresResourceVersion } from "../../apply/unconditionalUpdate.ts";
 import { applyJsonMergePatch } from "../../clientside/jsonMerge.ts";
 import { applyJsonPatch } from "../../clientside/jsonPatch.ts";
 import type { PatchProblem } from "../../clientside/patching.ts";
@@ -288,7 +289,8 @@ function refuseStaleWrite(
   if (live === undefined) return undefined;
   const uid = stringAt(fullObject, "metadata", "uid") ?? "";
   const liveUid = stringAt(live.object, "metadata", "uid") ?? "";
-  const sentResourceVersion = stringAt(fullObject, "metadata", "resourceVersion") ?? "";
+  const writtenVersion = stringAt(fullObject, "metadata", "resourceVersion") ?? "";
+  const sentResourceVersion = isZeroResourceVersion(writtenVersion) ? "" : writtenVersion;
   const liveResourceVersion = stringAt(live.object, "metadata", "resourceVersion") ?? "";
   const hasUidMismatch = uid !== "" && liveUid !== "" && uid !== liveUid;
   if (hasUidMismatch && writeMethod === "replace")
@@ -300,10 +302,8 @@ function refuseStaleWrite(
       ),
     );
   const isUnconditional = sentResourceVersion === "" && (writeMethod === "replace" || liveResourceVersion !== "");
-  if (isUnconditional && requiresResourceVersion(object.apiVersion, object.kind)) {
-    const reason = "metadata.resourceVersion: Invalid value: 0: must be specified for an update";
-    return createRefusal(422, `${getQualifiedResourceName(object)} "${object.name}" is invalid: ${reason}`);
-  }
+  if (isUnconditional && requiresResourceVersion(object.apiVersion, object.kind))
+    return createRefusal(422, formatMissingVersionError(object));
   if (sentResourceVersion !== "" && liveResourceVersion !== "" && sentResourceVersion !== liveResourceVersion)
     return createRefusal(409, formatPreconditionError(object, objectModifiedMessage));
   return hasUidMismatch

@@ -15,7 +15,7 @@ import { equalValues } from "../../fieldpath/compare.ts";
 import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import { emptySet, fieldSetFromPaths, iteratePaths, leaves } from "../../fieldpath/set.ts";
-import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -26,6 +26,7 @@ import { groupBy, memoize } from "../../util/collections.ts";
 import { withDefaults } from "../model/defaults.ts";
 import { getServerAnswer } from "../model/serverAnswer.ts";
 import type { LiveObject, Snapshot } from "../model/snapshot.ts";
+import { getUpToDateLiveObject } from "../model/snapshot.ts";
 import { convertMaskedStringData } from "../model/stringData.ts";
 import { getLiveWithAdoptedEntries } from "../owners/deployers.ts";
 import { describeStaleness, formatShortFieldPath } from "../wording/words.ts";
@@ -140,6 +141,10 @@ function computePrediction(
       snapshot,
       createUndecidedPrediction("the tool that applies this file is not known"),
     );
+  // Only the server can convert an object to the manifest's version.
+  const savedVersion = live.source.from === "file" ? stringAt(getUpToDateLiveObject(live), "apiVersion") : undefined;
+  if (savedVersion !== undefined && savedVersion !== snapshot.object.apiVersion)
+    return createUndecidedPrediction(`the live object was saved at ${savedVersion}, and not at the file's version`);
   const isPatch = applier.with !== "server-side";
   const annotationSizeError = isPatch ? findAnnotationSizeError(snapshot) : undefined;
   if (annotationSizeError !== undefined) return { ...createPrediction("refused"), serverMessage: annotationSizeError };

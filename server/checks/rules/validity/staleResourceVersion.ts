@@ -1,3 +1,4 @@
+import { isZeroResourceVersion, requiresResourceVersion } from "../../../../shared/apply/unconditionalUpdate.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
@@ -38,8 +39,10 @@ export const staleResourceVersion: Rule = {
     }
     const manifestVersion = stringAt(object.value, "metadata", "resourceVersion") ?? "";
     const liveVersion = stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion");
+    const isZero = isZeroResourceVersion(manifestVersion);
     if (
       manifestVersion === "" ||
+      (isZero && !requiresResourceVersion(object.apiVersion, object.kind)) ||
       liveVersion === undefined ||
       manifestVersion === liveVersion ||
       hasPlaceholderAtOrBelow(object, path, kind.type)
@@ -48,7 +51,9 @@ export const staleResourceVersion: Rule = {
     report({
       path,
       verdict: "failsEvenForced",
-      detail: "resourceVersion is out of date",
+      detail: isZero
+        ? "resourceVersion 0 counts as none, and this kind can't be updated without one"
+        : "resourceVersion is out of date",
       ...(lastAppliedPinsResourceVersion(snapshot)
         ? {
             ...adviseFieldRemoval(`, and ${lastAppliedRemovalInstruction}`),

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { checkDiagnostics, checkFix, fixIds } from "../../../support/check.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
@@ -239,3 +240,41 @@ function found(fixture: string): string[] {
     .filter(({ code }) => known.includes(code))
     .map(({ severity, path, code }) => `${severity} ${code === "server-set-field" ? printPath(path) : code}`);
 }
+
+describe.each(["server-side", "client-side"])("a %s apply", (method) => {
+  test.each([
+    ["v1", "ConfigMap", []],
+    ["coordination.k8s.io/v1", "Lease", [expect.stringContaining("resourceVersion 0 counts as none")]],
+  ])("takes resourceVersion 0 for none in %s %s", (apiVersion, kind, errors) => {
+    const [snapshot = expect.unreachable()] = readFixture(`//- manifest with=${method}
+apiVersion: ${apiVersion}
+kind: ${kind}
+metadata: {name: web, resourceVersion: "0", labels: {app: web}}
+//- live
+metadata:
+  resourceVersion: "7"
+  labels:
+    app: web # @ci
+`).snapshots;
+    const findings = checkSnapshot(snapshot).filter(({ severity }) => severity === "error");
+    expect(findings.map(({ message }) => message)).toEqual(errors);
+  });
+
+  test("is not predicted from an object that was saved at another version", () => {
+    const [snapshot = expect.unreachable()] = readFixture(`//- manifest with=${method}
+apiVersion: example.com/v1beta1
+kind: Queue
+spec: {size: 1}
+//- live
+apiVersion: example.com/v1
+spec:
+  size: 1 # @ci
+`).snapshots;
+    const answer = snapshot.live.state === "live" ? snapshot.live : expect.unreachable();
+    const saved = { ...snapshot, live: { ...answer, source: { from: "file", file: "live.yaml" } as const } };
+    expect(predict(saved)).toMatchObject({
+      verdict: "undecided",
+      uncertain: [expect.stringContaining("saved at example.com/v1,")],
+    });
+  });
+});
