@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { publicFiles } from "./support/publicFiles.ts";
+import { annotationReadersByReason, historyCaches } from "./support/recordReaders.ts";
 import { toolBranchesByReason } from "./support/toolBranches.ts";
 
 /** What every group above `checks` may import. Only the front ends see more of the cluster module than its ports. */
@@ -210,6 +211,19 @@ test("the ledger knows no manager's name or role", () => {
     const code = readFileSync(path.join(root, file), "utf8").replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, "");
     expect(code, file).not.toMatch(/manager|role|\bnames\b|OfApplier/i);
   }
+});
+
+test("only findBase reads commits and records to learn what was applied", () => {
+  const history = "shared/ownership/prediction/history";
+  const base = `${history}/base.ts`;
+  const listMatching = (pattern: RegExp): string[] =>
+    sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).sort();
+  expect(sources.filter((file) => importsOf(file).includes(`${history}/appliedCommits.ts`))).toEqual([base]);
+  expect(listMatching(/\.findVersion\(/)).toEqual([`${history}/appliedCommits.ts`, base]);
+  expect(listMatching(/\b(?:committed|earlier)\?\.\(/)).toEqual([base, ...historyCaches].sort());
+  expect(listMatching(/import \{[^}]*\b(?:readLastAppliedObject|parseLastApplied)\b/)).toEqual(
+    [base, ...Object.values(annotationReadersByReason).flat()].sort(),
+  );
 });
 
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {

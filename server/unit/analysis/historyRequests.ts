@@ -9,17 +9,9 @@ import type { HistoryRequest } from "../../../shared/ownership/model/history.ts"
 import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners/owners.ts";
 import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
-import { listCommitsSinceLastWrite } from "../../../shared/ownership/prediction/history/appliedCommits.ts";
-import {
-  listUnreadRecentCommits,
-  readStoredValue,
-} from "../../../shared/ownership/prediction/history/earlierVersions.ts";
-import {
-  findHistoryRequest,
-  findUnappliedBase,
-  readRecordedManifest,
-  wasInFiles,
-} from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
+import { readStoredValue } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { findUnappliedBase, wasInFiles } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { contradictsGuessedValues, isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
@@ -77,8 +69,8 @@ function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: Led
       wasInFiles(snapshot, path, theirs)
     );
   if (findUnappliedBase(snapshot, path) !== undefined) return true;
-  const [opened] = snapshot.earlier?.() ?? [];
-  return opened !== undefined && readStoredValue(snapshot, opened, path) === null;
+  const { candidates } = findBase(snapshot).files;
+  return candidates.length > 0 && candidates.every((manifest) => readStoredValue(snapshot, manifest, path) === null);
 }
 
 /**
@@ -88,7 +80,7 @@ function isPlainEdit(snapshot: Snapshot, { path, theirs, holders, isUnmet }: Led
 function mayBeLostEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   const { live } = snapshot;
   const { path, written, holders } = row;
-  const hasRecord = readRecordedManifest(snapshot) !== undefined;
+  const hasRecord = findBase(snapshot).record !== undefined;
   if (written !== undefined) return !hasRecord;
   if (isLeftToItsWriter(snapshot, row)) return false;
   const tracksOwners = live.state === "live" && live.live.managedFields.length > 0;
@@ -118,27 +110,21 @@ export function requestHistory(snapshots: readonly Snapshot[]): HistoryRequest |
 }
 
 function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
-  const request = findHistoryRequest(snapshot);
-  // The recent commits are read after the search for the base. They stand in for a base that was not found, and show
-  // a list that was removed before the last apply.
+  const { record, files } = findBase(snapshot);
+  const request = record === undefined ? files.request : { versions: [], origins: [] };
+  // The recent commits are read after the search for the base. They show what was removed before the last apply.
   if (request.versions.length > 0) return request;
-  const history = snapshot.committed?.();
   const rows = listLedgerRows(snapshot).filter((row) => !isRowInDoubt(snapshot, row));
-  if (rows.some((row) => needsRecentCommits(snapshot, row)) && listUnreadRecentCommits(history).length > 0)
-    return { ...request, versions: listUnreadRecentCommits(history) };
+  if (rows.some((row) => needsRecentCommits(snapshot, row)) && files.unreadRecent.length > 0)
+    return { ...request, versions: files.unreadRecent };
   // Each commit of a chart costs a rendering, so they are read one by one, until one explains the recorded values.
   const hasUnexplainedRecord =
-    readRecordedManifest(snapshot) !== undefined &&
+    record !== undefined &&
     rows.some(({ path, isChanged, theirs = null }) => isChanged && !wasInFiles(snapshot, path, theirs));
-  const unreadIds = hasUnexplainedRecord
-    ? listCommitsSinceLastWrite(snapshot, history).filter((id) => history?.findVersion(id) === undefined)
-    : [];
-  return { ...request, versions: unreadIds.slice(-1) };
+  return { ...request, versions: hasUnexplainedRecord ? files.unreadSinceLastWrite.slice(-1) : [] };
 }
 
 function needsRecentCommits(snapshot: Snapshot, row: LedgerRow): boolean {
-  if (row.theirs === undefined)
-    return judgeRow(snapshot, row) === "unattributed" && !wasInFiles(snapshot, row.path, null);
   if (row.written !== undefined || judgeRow(snapshot, row) !== "differs") return false;
   return row.holders.some(
     (holder) => mayHaveOnlyCopied(snapshot, holder, row) || hasDeployedManifest(snapshot, holder),

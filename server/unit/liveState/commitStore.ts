@@ -47,10 +47,12 @@ interface Reading {
   readonly source: VersionSource;
   readonly git: GitHistory;
   readonly trackedFiles: ReadonlySet<string>;
-  readonly savedAt: number | undefined;
+  readonly timeline: Timeline;
   readonly objectsByCommit: ReadonlyMap<string, CommittedObjects>;
   readonly removesLinesByCommit: ReadonlyMap<string, boolean>;
 }
+
+type Timeline = Pick<CommitHistory, "commits" | "savedAt">;
 
 interface Entry {
   readonly published: GraphInput<Reading | undefined>;
@@ -156,7 +158,7 @@ export function createCommitStore({
       source,
       git,
       trackedFiles: new Set(lastTexts.keys()),
-      savedAt: await findSaveTime(source.texts, lastTexts),
+      timeline: await readTimeline(git, source.texts, lastTexts),
       objectsByCommit: new Map(),
       removesLinesByCommit: new Map(),
     };
@@ -243,33 +245,40 @@ async function addVersions(
 
 const maxSavedFileBytes = maxFileBytes.commitStore;
 
-async function findSaveTime(
+/** Dates the working tree's texts. A commit leaves the times of the files alone, so it does not change that date. */
+async function readTimeline(
+  { commits }: GitHistory,
   texts: ReadonlyMap<string, string>,
   committedTexts: ReadonlyMap<string, string>,
-): Promise<number | undefined> {
+): Promise<Timeline> {
+  const undated = { commits, savedAt: undefined };
   let savedAt: number | undefined;
+  let isCommitted = true;
   for (const [file, text] of texts) {
-    if (committedTexts.get(file) === text) continue;
     const stats = await findStats(file);
     if (stats === undefined) continue;
-    if ((await readTextFile(file, maxSavedFileBytes).catch(() => undefined)) !== text) return undefined;
     savedAt = Math.max(savedAt ?? 0, stats.mtimeMs);
+    if (committedTexts.get(file) === text) continue;
+    if ((await readTextFile(file, maxSavedFileBytes).catch(() => undefined)) !== text) return undated;
+    isCommitted = false;
   }
-  return savedAt;
+  const [last, ...older] = commits;
+  if (!isCommitted || last === undefined || savedAt === undefined) return { commits, savedAt };
+  // Files that are newer than their commit were written by a checkout. Git rounds its times down to seconds.
+  return savedAt < last.authoredAt + 1_000 ? { ...undated, commits: [{ ...last, savedAt }, ...older] } : undated;
 }
 
 const getHistoriesById = memoize((_: Reading) => new Map<VersionedId, CommitHistory>());
 
 function toHistory(
-  { source, git, savedAt, objectsByCommit, removesLinesByCommit }: Reading,
+  { source, git, timeline, objectsByCommit, removesLinesByCommit }: Reading,
   id: VersionedId,
 ): CommitHistory {
   const versionsByCommit = new Map<string, CommittedVersion | undefined>();
   return {
-    commits: git.commits,
+    ...timeline,
     isComplete: git.isComplete,
     isPinned: source.isPinned,
-    savedAt,
     findVersion: (commitId) => getOrCompute(versionsByCommit, commitId, () => objectsByCommit.get(commitId)?.(id)),
     removesLines: (commitId) => removesLinesByCommit.get(commitId),
   };

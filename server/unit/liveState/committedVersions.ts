@@ -10,6 +10,7 @@ import type { CommittedVersion } from "../../../shared/ownership/model/history.t
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { decodeText, findRepositoryRoot, findStats, isWithin, readRegularFile } from "../../io/files/public.ts";
+import { isVersionRange, normalizeVersion, type RemoteSource } from "../../io/remoteSources/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
 import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
@@ -142,14 +143,13 @@ async function usesOnlyCommittedInputs(
   texts: ReadonlyMap<string, string>,
 ): Promise<boolean> {
   const { unit, release, rendering } = rendered;
-  // If only a helm command line describes the release, Git records neither its flags nor its remote chart. A commit
-  // then cannot be rendered exactly.
-  if (
-    unit.declaration === undefined &&
-    release !== undefined &&
-    (release.flags.length > 0 || release.remote !== undefined)
-  )
-    return false;
+  if (rendering.storedValues === "read" || followsNewVersions(release?.remote?.source)) return false;
+  // If only a helm command line describes the release, Git records neither its flags nor its remote chart.
+  if (unit.declaration === undefined && release !== undefined) {
+    if (release.flags.length > 0 || release.remote !== undefined) return false;
+    const inputs = [release.chart, ...release.values];
+    if (inputs.some((input) => typeof input === "string" && !isWithin(input, root))) return false;
+  }
   // A packed chart is always rendered as it is on disk.
   if (release?.chart.endsWith(".tgz") && !(await isSameOnDisk(release.chart, texts.get(release.chart)))) return false;
   // The rendering is inexact if it read a repository file that is on disk but not in the commit. A file that is not on
@@ -157,6 +157,13 @@ async function usesOnlyCommittedInputs(
   for (const file of rendering.files.keys())
     if (!texts.has(file) && isWithin(file, root) && (await findStats(file)) !== undefined) return false;
   return true;
+}
+
+/** Whether a chart's version is left open, so that an earlier commit may have deployed another one. */
+function followsNewVersions(source: RemoteSource | undefined): boolean {
+  if (source?.kind !== "chart") return false;
+  const { version } = source;
+  return !version || (isVersionRange(version) && normalizeVersion(version) === undefined);
 }
 
 const maxArchiveBytes = maxFileBytes.committedArchive;

@@ -10,6 +10,8 @@ export interface HistoryCommit {
    */
   readonly authoredAt: number;
   readonly committedAt: number;
+  /** When its files were saved, if it was made in this working tree and they have not changed since. */
+  readonly savedAt?: number | undefined;
   /** Whether the default branch has the commit. Any other may never have been deployed. */
   readonly isMerged: boolean;
   readonly isRoot: boolean;

@@ -20,42 +20,22 @@ import { createStrategicPatch } from "../../clientside/strategicDiff.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
-import {
-  difference,
-  emptySet,
-  type FieldSet,
-  fieldSetFromPaths,
-  isEmpty,
-  iteratePaths,
-  leaves,
-  recursiveDifference,
-  union,
-} from "../../fieldpath/set.ts";
-import {
-  asMap,
-  hasChildren,
-  isList,
-  isMap,
-  mapValues,
-  type Value,
-  type ValueMap,
-  withEntry,
-} from "../../fieldpath/value.ts";
+import { fieldSetFromPaths, union } from "../../fieldpath/set.ts";
+import { asMap, isList, isMap, mapValues, type Value, type ValueMap } from "../../fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
-import { getChildValue, listValueChildren, valueAtPath } from "../../typed/atPath.ts";
-import { extractItems, removeItems } from "../../typed/remove.ts";
+import { getChildValue, listValueChildren } from "../../typed/atPath.ts";
+import { removeItems } from "../../typed/remove.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
-import { compareLiveValueWithDefault, wasSentEmpty } from "../model/defaults.ts";
 import { copyFieldsFromLive, listIgnoredPaths, removeFieldsAt } from "../model/ignoredFields.ts";
 import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "../model/snapshot.ts";
-import { mergeStringDataIntoData } from "../model/stringData.ts";
-import { getTrackingLabelManager, isMetadataAddedByManager } from "../owners/deployers.ts";
+import { getTrackingLabelManager } from "../owners/deployers.ts";
 import { findKnownManager, getManagerDisplayName } from "../owners/managers.ts";
 import { findAppliersManagedFieldsEntry, readLastAppliedObject } from "../owners/owners.ts";
+import { withOwnedValues } from "./history/ownedValues.ts";
 import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 import { addTrackingMetadata, getSentObject } from "./sentObject.ts";
 
@@ -168,7 +148,7 @@ export function computeClientPatch(snapshot: Snapshot, live: LiveObject): PatchR
   const isHelm = applier.decided && applier.with === "helm3";
   const isBuiltIn = isBuiltInKind(object);
   const current = asMap(withoutManagedFields(live.object));
-  const original = readLastSentManifest(snapshot) ?? new Map<string, Value>();
+  const original = getPatchOriginal(snapshot) ?? new Map<string, Value>();
   // Helm adds its tracking labels to the request but does not store them in the release, so for Helm they are copied
   // from the live object.
   const trackingSource = isHelm ? current : original;
@@ -204,114 +184,21 @@ function isAdoptedByInstall({ policy, released, releaseHistory = "none" }: Snaps
 }
 
 /**
- * Returns the manifest that the last client-side apply sent, if any. kubectl and Argo CD store it in the last-applied
- * annotation, and Helm stores it in the release.
- *
- * If Helm's release was not read, the manifest is estimated from the live values of the fields that Helm owns, without
- * possible server defaults. Fields that other managers have since taken can be missing from that estimate.
+ * Returns the `original` of the client's three-way patch: the last-applied annotation, whoever wrote it, or Helm's
+ * release. In place of an unread release stands the base from Git, or else the manifest, with the values that Helm owns.
  */
-export const readLastSentManifest: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
-  const { applier, live, kind, object, released, likelyReleased } = snapshot;
+export const getPatchOriginal: (snapshot: Snapshot) => ValueMap | undefined = memoize((snapshot) => {
+  const { applier, live, object, released, likelyReleased } = snapshot;
   if (!applier.decided || live.state !== "live") return undefined;
   if (applier.with !== "helm3") return readLastAppliedObject(live.live);
-  if (released !== undefined) return asMap(getSentObject({ ...snapshot, object: { ...object, value: released } }));
-  const helmEntry = findAppliersManagedFieldsEntry(snapshot);
-  const isBuiltIn = isBuiltInKind(object);
-  const liveValue = withoutManagedFields(live.live.object);
-  const manifest = asMap(
-    getSentObject(
-      likelyReleased === undefined ? snapshot : { ...snapshot, object: { ...object, value: likelyReleased } },
-    ),
-  );
+  const toSent = (value: Value | undefined): ValueMap =>
+    asMap(getSentObject(value === undefined ? snapshot : { ...snapshot, object: { ...object, value } }));
   // When Helm adopts an object, it uses the new manifest as the previous one too, and so deletes nothing.
-  if (!isBuiltIn && helmEntry === undefined && readReleaseAnnotations(liveValue) === undefined)
-    return asMap(getSentObject(snapshot));
-  const estimate = (found: ValueMap, recorded: Value): ValueMap =>
-    estimateLastSentManifest(manifest, { found, recorded: asMap(recorded), live: asMap(liveValue) });
-  // If the applier has no managedFields entry, a Helm client with another manager name made the release. A custom
-  // resource still needs an estimate, since Helm computes its patch from the last manifest.
-  if (helmEntry === undefined) return isBuiltIn ? undefined : estimate(new Map(), liveValue);
-  // The server records some empty maps, such as a container's `resources`, for a creator that never sent them. Taking
-  // one for part of the release would predict the deletion of what others have since put into it.
-  const mayBeEmptyInRelease = (path: FieldPath): boolean =>
-    !hasChildren(valueAtPath(liveValue, path, kind.type) ?? null) ||
-    valueAtPath(manifest, path, kind.type) !== undefined;
-  const likelySentPaths = [...iteratePaths(leaves(helmEntry.fields))].filter(
-    (path) =>
-      isMetadataAddedByManager(getTrackingLabelManager(applier), path) ||
-      (wasSentEmpty(snapshot, path)
-        ? mayBeEmptyInRelease(path)
-        : compareLiveValueWithDefault(snapshot, path) === "other"),
-  );
-  // A field that another manager has taken is gone from Helm's entry but is still in the release. Restore such fields
-  // from `likelyReleased`, if it is available.
-  const storedManifest = mergeStringDataIntoData(manifest);
-  const takenFields =
-    likelyReleased === undefined
-      ? emptySet
-      : recursiveDifference(
-          difference(leaves(computeFieldSet(storedManifest, kind.type)), helmEntry.fields),
-          findDuplicatedItems(helmEntry.fields),
-        );
-  // If another manager has duplicated an item, the copies in the live object are not the release's.
-  const takenLiveFields = isEmpty(takenFields)
-    ? takenFields
-    : recursiveDifference(takenFields, findDuplicatedItems(computeFieldSet(liveValue, kind.type)));
-  const sentFields = union(fieldSetFromPaths(likelySentPaths), takenLiveFields);
-  const liveValues = extractItems(liveValue, sentFields, kind.type, true);
-  const likelySentValues = asMap(copyFieldsFromLive(liveValues, storedManifest, takenFields, kind.type));
-  return isBuiltIn
-    ? withoutKeysOfStringData(likelySentValues, manifest)
-    : estimate(likelySentValues, extractItems(liveValue, leaves(helmEntry.fields), kind.type, true));
+  const isAdopted =
+    findAppliersManagedFieldsEntry(snapshot) === undefined && readReleaseAnnotations(live.live.object) === undefined;
+  if (released !== undefined || isAdopted) return toSent(released);
+  return withOwnedValues(snapshot, live.live, toSent(likelyReleased), likelyReleased !== undefined);
 });
-
-/** Finds the list items whose key occurs more than once. A field set records such an item without its fields. */
-function findDuplicatedItems(fields: FieldSet): FieldSet {
-  return fieldSetFromPaths([...iteratePaths(leaves(fields))].filter((path) => path.at(-1)?.kind === "key"));
-}
-
-/**
- * Removes from the estimated release's `data` the keys that the manifest sets in `stringData`. The estimate comes from
- * managedFields, which records these keys under `data`. The chart does not have them there, so the predicted patch
- * would otherwise delete them.
- */
-function withoutKeysOfStringData(estimate: ValueMap, manifest: ValueMap): ValueMap {
-  const stringData = manifest.get("stringData");
-  if (!isMap(stringData) || !estimate.has("data")) return estimate;
-  const data = mapValues(asMap(estimate.get("data")), (value, key) => (stringData.has(key) ? undefined : value));
-  return withEntry(estimate, "data", data.size > 0 ? data : undefined);
-}
-
-/**
- * Estimates the manifest of Helm's last release while that release has not been read. The estimate matters for a custom
- * resource, for which Helm 3 sends only what changed in the chart.
- *
- * If Helm does not own a live field, another manager has set that field since the release. The release is assumed to
- * have had the same value for it as `manifest`.
- */
-function estimateLastSentManifest(
-  manifest: ValueMap,
-  { found, recorded, live }: Record<"found" | "recorded" | "live", ValueMap>,
-): ValueMap {
-  const estimatedLastSent = new Map(found);
-  for (const [key, value] of manifest) {
-    const helmOwnedValue = recorded.get(key);
-    const liveValue = live.get(key);
-    if (liveValue === undefined) continue;
-    if (helmOwnedValue !== undefined && equalValues(helmOwnedValue, liveValue)) estimatedLastSent.set(key, liveValue);
-    else if (!isMap(value) || !isMap(liveValue)) estimatedLastSent.set(key, value);
-    else
-      estimatedLastSent.set(
-        key,
-        estimateLastSentManifest(value, {
-          found: asMap(found.get(key)),
-          recorded: asMap(helmOwnedValue),
-          live: liveValue,
-        }),
-      );
-  }
-  return estimatedLastSent;
-}
 
 /** The server's error if the last-applied annotation exceeds the size limit, otherwise undefined. */
 export const findAnnotationSizeError: (snapshot: Snapshot) => string | undefined = memoize((snapshot) => {

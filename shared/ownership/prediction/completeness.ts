@@ -8,7 +8,7 @@ import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { stripMeta } from "../../apply/stripMeta.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import { difference, emptySet, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
+import { difference, type FieldSet, hasAtOrBelow, iteratePaths, leaves, union } from "../../fieldpath/set.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { computeFieldSet } from "../../typed/toFieldSet.ts";
@@ -17,42 +17,10 @@ import { compareLiveValueWithDefault, wasSentEmpty } from "../model/defaults.ts"
 import type { Snapshot } from "../model/snapshot.ts";
 import { isDeployerDeclared } from "../model/standing.ts";
 import { renameStringDataToData } from "../model/stringData.ts";
-import { getTrackingLabelManager, isMetadataAddedByManager } from "../owners/deployers.ts";
+import { isMetadataAddedByManager } from "../owners/deployers.ts";
 import { forcesConflicts } from "../owners/managers.ts";
-import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../owners/owners.ts";
-import { classifyManager } from "../owners/roles.ts";
-import { readLastSentManifest } from "./clientSideApply.ts";
+import { findAppliersManagedFieldsEntry } from "../owners/owners.ts";
 import { listKnownValues } from "./history/earlierVersions.ts";
-
-/**
- * Finds the fields that the applier sent last time. For a server-side apply they come from the applier's managedFields
- * entry. For a client-side apply they come from the last-applied configuration, because the entry also includes server
- * defaults. For a replace, the fields of all managers count, except those of controllers, which were never in a
- * manifest.
- */
-export function findPreviouslySentFields(
-  snapshot: Snapshot,
-): Pick<ManagedFieldsEntry, "manager" | "fields"> | undefined {
-  const { applier, kind, live } = snapshot;
-  if (applier.decided && applier.with === "replace") {
-    const nonControllerEntries =
-      live.state === "live"
-        ? live.live.managedFields.filter((owner) => classifyManager(snapshot, owner).kind !== "controller")
-        : [];
-    return {
-      manager: applier.manager,
-      fields: nonControllerEntries.reduce((set, { fields }) => union(set, fields), emptySet),
-    };
-  }
-  if (!applier.decided || applier.with === "server-side") return findAppliersManagedFieldsEntry(snapshot);
-  const lastSentObject = readLastSentManifest(snapshot);
-  return (
-    lastSentObject && {
-      manager: getTrackingLabelManager(applier),
-      fields: computeAppliedLeafFields([lastSentObject], kind),
-    }
-  );
-}
 
 /**
  * Lists the leaf fields that a manager owns but the manifest lacks. Empty maps are excluded, because deployers write
@@ -108,7 +76,7 @@ export const getManifestCompleteness: (snapshot: Snapshot) => "complete" | "part
       isFullyRendered
     )
       return "complete";
-    const previouslySent = findPreviouslySentFields(snapshot);
+    const previouslySent = findAppliersManagedFieldsEntry(snapshot);
     const unexplainedPaths =
       previouslySent === undefined
         ? []

@@ -8,7 +8,7 @@ import { fromPlainJson, isList, isMap, mapValues, type Value, valueAt } from "..
 import { withValueAtKeyPath } from "../../manifest/setValue.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import type { FieldValueChange } from "../wording/changeText.ts";
-import { readLastSentManifest } from "./clientSideApply.ts";
+import { getPatchOriginal } from "./clientSideApply.ts";
 
 const emptyTemplate = fromPlainJson({ metadata: {}, spec: { destination: {}, project: "" } });
 
@@ -26,7 +26,7 @@ export function overwritesOnlyEmptyTemplates(
 ): boolean {
   if (snapshot.object.kind !== "ApplicationSet" || printPath(path) !== ".spec.generators") return false;
   const liveGenerators = withoutEmptyTemplates(live);
-  const appliedGenerators = [sent, valueAt(readLastSentManifest(snapshot), "spec", "generators")];
+  const appliedGenerators = [sent, valueAt(getPatchOriginal(snapshot), "spec", "generators")];
   return appliedGenerators.some(
     (generators) => generators !== undefined && equalValues(withoutEmptyTemplates(generators), liveGenerators),
   );

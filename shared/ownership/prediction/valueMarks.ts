@@ -25,7 +25,7 @@ import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } fr
 import { findNotationDifferences } from "../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../owners/owners.ts";
-import { listEarlierValues } from "./history/earlierVersions.ts";
+import { listKnownValues } from "./history/earlierVersions.ts";
 import { findUnknownInputAffecting } from "./unknownInputs.ts";
 
 /**
@@ -93,7 +93,7 @@ function mayHoldFilledText(snapshot: Snapshot, write: FieldValueWrite): boolean 
   const newText = newLines.join("\n");
   if (filledTexts.length > maxSearches || filledTexts.some((text) => newText.includes(text))) return true;
   if (mayBeRenamedPlaceholder(snapshot, write.path)) return true;
-  const earlierLines = collectLines(listEarlierValues(snapshot, write.path));
+  const earlierLines = collectLines(listKnownValues(snapshot, write.path));
   const unseenLines = newLines.filter((line) => !earlierLines.has(line));
   const formerTemplates = [...earlierLines].filter((line) => containsVariable(line) && !writtenLines.has(line));
   return fitsAnyTemplate(unseenLines, formerTemplates) || (unseenLines.length > 0 && wasSubstituted(snapshot, write));
@@ -101,7 +101,7 @@ function mayHoldFilledText(snapshot: Snapshot, write: FieldValueWrite): boolean 
 
 function hasOrHadPlaceholder(snapshot: Snapshot, path: FieldPath): boolean {
   return (
-    mayHavePlaceholder(snapshot.object) || [...collectLines(listEarlierValues(snapshot, path))].some(containsVariable)
+    mayHavePlaceholder(snapshot.object) || [...collectLines(listKnownValues(snapshot, path))].some(containsVariable)
   );
 }
 

@@ -30,7 +30,7 @@ import {
   type DifferingField,
   splitDifference,
 } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { readRecordedManifest } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
 import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
@@ -283,6 +283,6 @@ function wasRemovedInCluster(snapshot: Snapshot, { path, before }: DifferingFiel
   return (
     isTruthy(before) &&
     !isAtOrBelow(path, fieldPath("metadata", "namespace")) &&
-    valueAtPath(readRecordedManifest(snapshot), path, snapshot.kind.type) !== undefined
+    valueAtPath(findBase(snapshot).record, path, snapshot.kind.type) !== undefined
   );
 }

@@ -4,12 +4,12 @@ import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { compareAsDeployer } from "../../../../shared/ownership/consequences/comparison/compareAsDeployer.ts";
 import { findIgnoredField, listIgnoredPaths } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   findListIgnoredForManager,
   type ListIgnoredForManager,
 } from "../../../../shared/ownership/prediction/fields/hiddenListEdits.ts";
+import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
@@ -94,12 +94,12 @@ function listUnseenFields(snapshot: Snapshot): readonly FieldPath[] {
  * cluster. Decided by the last-applied annotation, or else by who owns the field.
  */
 function isEdited(snapshot: Snapshot, path: FieldPath): boolean {
-  const { live, kind, object, applier } = snapshot;
+  const { live, kind, object } = snapshot;
   if (live.state !== "live") return false;
   const differsIn = (a: Value | undefined, b: Value | undefined): boolean =>
     !equalValues(valueAtPath(a ?? null, path, kind.type) ?? null, valueAtPath(b ?? null, path, kind.type) ?? null);
   if (!differsIn(live.live.object, predict(snapshot).result?.object)) return false;
-  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
+  const lastApplied = findBase(snapshot).record;
   // For a list that `managedFieldsManagers` ignores, ownership does not show who changed it: the ignored manager owns
   // the whole list, even if the difference is the user's edit.
   if (lastApplied === undefined && findListIgnoredForManager(snapshot, path) !== undefined) return false;

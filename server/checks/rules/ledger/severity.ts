@@ -31,7 +31,7 @@ import { isInjectedCertificate } from "../../../../shared/ownership/prediction/f
 import { isAddition, isScaleToZero, listAddedKeys } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import {
   listKnownValues,
-  wasInRecentCommits,
+  wasInFilesAtLastWrite,
 } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import {
   findFieldBase,
@@ -229,7 +229,7 @@ function losesSecretValue(snapshot: Snapshot, { path, theirs, result }: LedgerRo
 /** An addition that is no recent edit of the user's was either removed in the cluster, or never applied. */
 function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
   const paths = row.theirs === undefined ? [row.path] : listAddedKeys(row);
-  return !isSimulated(snapshot.live) && paths.some((path) => wasInRecentCommits(snapshot, path));
+  return !isSimulated(snapshot.live) && paths.some((path) => wasInFilesAtLastWrite(snapshot, path));
 }
 
 /** The user's own apply of an uncommitted edit looks the same as a colleague's apply under the same name. */

@@ -7,7 +7,8 @@ import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapsh
 import { forcesConflicts } from "../../../../shared/ownership/owners/managers.ts";
 import { isEntryOfApplier } from "../../../../shared/ownership/owners/owners.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
-import { isEditedByUser, listEarlierValues } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { listKnownValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
@@ -82,7 +83,7 @@ function mayBeSetByPipeline(snapshot: Snapshot, path: FieldPath, runningImage: s
     (policy !== undefined && !policy.isCommand) || (applier.decided && forcesConflicts(applier.manager, "server-side"));
   // Skip a partial manifest, whose image is usually set by an overlay, and an image that the file had earlier, since
   // the user then rolled back on purpose.
-  return !isReconciler && !isPartialManifest(snapshot) && !listEarlierValues(snapshot, path).includes(runningImage);
+  return !isReconciler && !isPartialManifest(snapshot) && !listKnownValues(snapshot, path).includes(runningImage);
 }
 
 function changesOnlyTag(running: string, applied: string): boolean {

@@ -18,7 +18,7 @@ import {
   type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
-import { listEarlierValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { listKnownValues } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { isOnlyNormalized } from "../../../../shared/ownership/prediction/history/normalization.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
@@ -123,7 +123,7 @@ export function mayHaveOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry
 function hasOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, row: LedgerRow): boolean {
   if (!mayHaveOnlyCopied(snapshot, holder, row)) return false;
   if (holder.operation === "Apply") return true;
-  const lastWritten = listEarlierValues(snapshot, row.path).find((value) => value !== null);
+  const lastWritten = listKnownValues(snapshot, row.path).find((value) => value !== null);
   return lastWritten !== undefined && isOnlyNormalized(snapshot, row.path, lastWritten, row.theirs ?? null);
 }
 

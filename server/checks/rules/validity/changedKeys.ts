@@ -11,12 +11,12 @@ import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholder
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import {
   findRekeyedItems,
   listItemsOnlyInManifest,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
@@ -103,8 +103,8 @@ function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }
 
 /** Whether the user has added the item, or changed its key, since the last apply. Then the cluster never had it. */
 function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
-  const { released, live, kind } = snapshot;
-  const lastApplied = released ?? (live.state === "live" ? readLastAppliedObject(live.live) : undefined);
+  const { kind } = snapshot;
+  const lastApplied = findBase(snapshot).record;
   const wasNotApplied = lastApplied !== undefined && valueAtPath(lastApplied, path, kind.type) === undefined;
   return wasNotApplied || findRekeyedItems(snapshot).some(({ to }) => equalPaths(to, path));
 }

@@ -3,7 +3,7 @@ import { field } from "../../../../shared/fieldpath/pathElement.ts";
 import { emptySet, has } from "../../../../shared/fieldpath/set.ts";
 import { findAppliersManagedFieldsEntry } from "../../../../shared/ownership/owners/owners.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import { readRecordedManifest } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
@@ -30,7 +30,7 @@ export const writeOnlyField: Rule = {
     const toStringDataPath = ({ path }: LedgerRow): FieldPath => [field("stringData"), ...path.slice(1)];
     const wasInStringData = (row: LedgerRow): boolean =>
       has(applierEntry?.fields ?? emptySet, toStringDataPath(row)) ||
-      valueAtPath(readRecordedManifest(snapshot), toStringDataPath(row), snapshot.kind.type) !== undefined;
+      valueAtPath(findBase(snapshot).record, toStringDataPath(row), snapshot.kind.type) !== undefined;
     const stayingRows = listOmittedRows(snapshot).filter(
       (row) => isSecretData(snapshot, row.path) && judgeRow(snapshot, row) === "not-arriving" && wasInStringData(row),
     );

@@ -12,6 +12,7 @@ import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { getPatchOriginal } from "../../../../shared/ownership/prediction/clientSideApply.ts";
 import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { holdsPrivateValue } from "../../../../shared/ownership/prediction/valueMarks.ts";
@@ -262,7 +263,7 @@ function tryObject(
     };
   }
   const commands = ownCommands && [...(earlier.commands.get(object.located.summary.id) ?? []), ...ownCommands];
-  const likelyReleased = snapshot.likelyReleased ?? snapshot.object.value;
+  const likelyReleased = getPatchOriginal(snapshot);
   const commanded =
     commands && withCommands(editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased }, commands);
   if (ownCommands === undefined || commands === undefined || commanded === undefined)

@@ -18,12 +18,13 @@ import type { ComparisonPolicy, DeployerComparison, FieldDifference } from "../.
 import { findListsWithLostEdits, listIgnoredPaths } from "../../model/ignoredFields.ts";
 import { decodeLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { isSetWriteBack } from "../../owners/managers.ts";
-import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
+import { isEntryOfApplier } from "../../owners/owners.ts";
 import { listContestedChanges } from "../../owners/ownershipChanges.ts";
 import { classifyManager } from "../../owners/roles.ts";
 import { findAdmissionChange } from "../../prediction/admission/changes.ts";
 import { listOverwrittenFields } from "../../prediction/contestedFields.ts";
 import { isEmptyGeneratorTemplate } from "../../prediction/generatorTemplates.ts";
+import { findBase } from "../../prediction/history/base.ts";
 import type { FieldConflict } from "../../prediction/predict.ts";
 import { getDecisiveSnapshot } from "../../refusals/decisiveWrite.ts";
 import { getFinalApplyOutcome } from "../../refusals/outcome.ts";
@@ -286,7 +287,7 @@ export function listSuspectedMutations(
     !applier.decided
   )
     return [];
-  const lastApplied = applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
+  const lastApplied = findBase(snapshot).record;
   const differences = getDifferences(compareAsDeployer(snapshot));
   const ownDifferences = differences.filter(({ path, live: liveValue, expected }) => {
     const owners = live.live.managedFields.filter((entry) => ownsField(entry, path));
@@ -339,10 +340,10 @@ function isNewInManifest(snapshot: Snapshot, { path, cause }: RemainingDifferenc
     const otherValue = valueAtPath(other, path, kind.type);
     return value === undefined || otherValue === undefined ? value !== otherValue : !equalValues(value, otherValue);
   };
-  const lastApplied = applier.with === "server-side" ? undefined : readLastAppliedObject(live.live);
+  const lastApplied = findBase(snapshot).record;
   if (lastApplied !== undefined) return differsFrom(lastApplied);
   const isOwned = live.live.managedFields.some((entry) => isEntryOfApplier(snapshot, entry) && ownsField(entry, path));
   // If the applier still co-owns the field, it last applied the live value, so the manifest's different value is new.
   if (cause === "rewritten") return isOwned;
-  return (applier.with === "server-side" && !isOwned) || (snapshot.earlier?.() ?? []).some(differsFrom);
+  return (applier.with === "server-side" && !isOwned) || findBase(snapshot).files.candidates.some(differsFrom);
 }

@@ -17,7 +17,8 @@ import { isSimulated, type LiveObject, restsOnGuessedValues, type Snapshot } fro
 import { findAppliersManagedFieldsEntry, findAtomicAncestor } from "../../owners/owners.ts";
 import { isPartialManifest } from "../completeness.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
-import { isSameValue, listManifestsAtLastWrite, readRecordedManifest, wasInFiles } from "../history/fieldBase.ts";
+import { findBase } from "../history/base.ts";
+import { isSameValue, wasInFiles } from "../history/fieldBase.ts";
 import { isSentAsWritten } from "../history/lastWrite.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { getStoredManifest } from "../ledger/storedForm.ts";
@@ -87,10 +88,11 @@ function listSuspectedChanges(snapshot: Snapshot, live: LiveObject, path: FieldP
 function findLastSent(snapshot: Snapshot): Pick<AdmissionChange, "evidence"> & { manifests: readonly Value[] } {
   // A failed upgrade may have sent values that neither the deployed release nor Git has.
   if (snapshot.failedRevision === undefined) {
-    const record = readRecordedManifest(snapshot);
+    const { record } = findBase(snapshot);
     if (record !== undefined) return { manifests: [record], evidence: "record" };
-    const manifests = listManifestsAtLastWrite(snapshot);
-    if (manifests.length > 0) return { manifests, evidence: "git" };
+    const { candidates, successor, evidence, isContradicted } = findBase(snapshot).files;
+    const manifests = successor === undefined ? candidates : [successor, ...candidates];
+    if (evidence !== undefined || isContradicted) return { manifests, evidence: "git" };
   }
   return { manifests: [snapshot.object.value], evidence: "assumed" };
 }

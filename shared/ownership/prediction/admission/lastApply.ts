@@ -5,7 +5,8 @@ import { memoize } from "../../../util/collections.ts";
 import type { AdmissionChange } from "../../model/admissionChange.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { declaredStandings } from "../../model/standing.ts";
-import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
+import { ownsLastAppliedAnnotation } from "../../owners/owners.ts";
+import { findBase } from "../history/base.ts";
 import { findAdmissionChange } from "./changes.ts";
 
 export function findChangeOfLastApply(snapshot: Snapshot, path: FieldPath): AdmissionChange | undefined {
@@ -17,12 +18,10 @@ export function findChangeOfLastApply(snapshot: Snapshot, path: FieldPath): Admi
 const toRecordedApply = memoize((snapshot: Snapshot): Snapshot | undefined => {
   const { live, object } = snapshot;
   if (live.state !== "live" || snapshot.isInLastRelease) return undefined;
-  const value = readLastAppliedObject(live.live);
   const entry = live.live.managedFields.find(ownsLastAppliedAnnotation);
-  if (value === undefined || entry === undefined) return undefined;
-  return {
+  if (entry === undefined) return undefined;
+  const clientSide: Snapshot = {
     ...snapshot,
-    object: { ...object, value },
     applier: {
       decided: true,
       manager: entry.manager,
@@ -32,4 +31,6 @@ const toRecordedApply = memoize((snapshot: Snapshot): Snapshot | undefined => {
       evidence: "",
     },
   };
+  const { record } = findBase(clientSide);
+  return record === undefined ? undefined : { ...clientSide, object: { ...object, value: record } };
 });

@@ -9,7 +9,7 @@ import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { equalPaths, type FieldPath, field, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
-import { emptySet, hasAtOrBelow } from "../../../fieldpath/set.ts";
+import { hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../../manifest/placeholders.ts";
 import { hasSecretValues } from "../../../masking/writtenText.ts";
@@ -28,16 +28,11 @@ import {
   isAppliersSecondaryEntry,
   ownsLastAppliedAnnotation,
 } from "../../owners/owners.ts";
-import { getManagerRole } from "../../owners/roles.ts";
+import { classifyManager, getManagerRole } from "../../owners/roles.ts";
 import { describeFieldGroup, formatFieldPaths } from "../../wording/groupByAncestor.ts";
 import { formatOwnerNames, formatShortFieldPath, formatShortValue, withVerbSet } from "../../wording/words.ts";
-import {
-  findPreviouslySentFields,
-  getManifestCompleteness,
-  isDecisiveCopy,
-  isOmittedFromManifest,
-  isPartialManifest,
-} from "../completeness.ts";
+import { getPatchOriginal } from "../clientSideApply.ts";
+import { getManifestCompleteness, isDecisiveCopy, isOmittedFromManifest, isPartialManifest } from "../completeness.ts";
 import { listContestedFields } from "../contestedFields.ts";
 import type { LedgerRow } from "../ledger/rows.ts";
 import { listOmittedRows } from "../ledger/rows.ts";
@@ -53,13 +48,22 @@ import { isRequiredField } from "../withoutField.ts";
 export const findDroppedFields: (snapshot: Snapshot) => DroppedFields = memoize((snapshot) => {
   const rows = listOmittedRows(snapshot);
   if (rows.length === 0 || isPartialManifest(snapshot)) return noDroppedFields;
-  const sentFields = findPreviouslySentFields(snapshot)?.fields ?? emptySet;
-  const wasSent = ({ path }: LedgerRow): boolean => hasAtOrBelow(sentFields, path);
+  const wasSent = (row: LedgerRow): boolean => isWithdrawn(snapshot, row);
   return groupDroppedRows(snapshot, [
     ...rows.filter(wasSent),
     ...rows.filter((row) => !wasSent(row) && isDeletedByAdoption(snapshot, row)),
   ]);
 });
+
+/** Whether the apply withdraws a field by omitting it. A replace does so for all but the controllers' fields. */
+function isWithdrawn(snapshot: Snapshot, { path, holders }: LedgerRow): boolean {
+  const { applier, kind } = snapshot;
+  if (!applier.decided || applier.with === "server-side")
+    return holders.some((holder) => holder === findAppliersManagedFieldsEntry(snapshot));
+  if (applier.with === "replace")
+    return holders.some((holder) => classifyManager(snapshot, holder).kind !== "controller");
+  return valueAtPath(getPatchOriginal(snapshot), path, kind.type) !== undefined;
+}
 
 /** What the apply removes if the manifest is all that its field manager applies. Empty unless that is in doubt. */
 export function listRemovalsInDoubt(snapshot: Snapshot): readonly RemovedField[] {

@@ -11,8 +11,9 @@ import { listHunks } from "../../../hunks/hunks.ts";
 import { pairEqualItems } from "../../../hunks/pairItems.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
-import { listEarlierValues, showsRecentEdits } from "../history/earlierVersions.ts";
+import { isEntryOfApplier } from "../../owners/owners.ts";
+import { findBase } from "../history/base.ts";
+import { listKnownValues } from "../history/earlierVersions.ts";
 
 export interface ListIgnoredForManager {
   /** The managedFields entries that own the list and whose manager an ignore rule names. */
@@ -36,7 +37,7 @@ export interface ListIgnoredForManager {
  * not such a list.
  */
 export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): ListIgnoredForManager | undefined {
-  const { live, object, kind, policy, applier, committed } = snapshot;
+  const { live, object, kind, policy } = snapshot;
   const ignoredNames = policy?.ignore?.rules.flatMap((rule) => rule.managers) ?? [];
   if (live.state !== "live" || ignoredNames.length === 0) return undefined;
   const managers = live.live.managedFields.filter(
@@ -49,9 +50,9 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   const sentChanges = compareWithLive(sent);
   if (countEdits(sentChanges) === 0) return { managers, edit: "none", editedIndex: 0, narrowerPaths: [] };
 
-  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(live.live) : undefined;
+  const lastApplied = findBase(snapshot).record;
   const versions =
-    lastApplied === undefined ? listEarlierValues(snapshot, path) : [valueAtPath(lastApplied, path, kind.type)];
+    lastApplied === undefined ? listKnownValues(snapshot, path) : [valueAtPath(lastApplied, path, kind.type)];
   const [base] = versions
     .filter(isList)
     .map((list) => ({ list, changes: compareWithLive(list) }))
@@ -62,7 +63,7 @@ export function findListIgnoredForManager(snapshot: Snapshot, path: FieldPath): 
   const unchangedItems = pairEqualItems(sent, base?.list ?? liveList);
   const editedIndex = sent.findIndex((_, index) => !unchangedItems.has(index));
   const narrowerPaths = selectPaths([...knownPaths, ...(base?.changes ?? []).map(({ jqPath }) => jqPath)]);
-  const hasHistory = lastApplied !== undefined || showsRecentEdits(committed?.());
+  const hasHistory = lastApplied !== undefined || findBase(snapshot).files.showsRecentEdits;
   let edit: ListIgnoredForManager["edit"] = "proven";
   if (base === undefined) edit = hasHistory ? "none" : weighWithoutHistory(sentChanges, knownPaths);
   return { managers, edit, editedIndex: Math.max(editedIndex, 0), narrowerPaths };

@@ -1,24 +1,35 @@
 /**
- * Finds the commits whose version of an object the deployer may have applied last.
+ * The part of `findBase` that searches Git for the versions of an object that the deployer may have applied last.
  *
- * Invariant: a version that was committed after the deployer's last write is never the only candidate, unless it is the
- * first version of the object.
+ * Invariant: a version counts by when it was written, and not by whether it is committed. One that is newer than the
+ * deployer's last write is never the only proof, unless it is the first version of the object.
  */
 
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import type { CommitHistory, HistoryCommit, HistoryRequest } from "../../model/history.ts";
-import type { Snapshot } from "../../model/snapshot.ts";
+import { isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
 
-export interface AppliedCommits {
+export interface AppliedVersions {
   /**
-   * The versions of the manifest that may have been applied last. If they all agree on a field, its last applied value
-   * is known.
+   * The versions of the manifest that may have been applied last, newest first. With `evidence`, a field on which they
+   * all agree has a known base.
    */
   readonly candidates: readonly Value[];
+  /**
+   * Set if the last apply came from uncommitted changes: the next version, which has those and perhaps further edits.
+   * It must agree with the candidates too.
+   */
+  readonly successor?: Value;
   /** Names the candidate commits for a message. Undefined if the last applied version may be none of them. */
   readonly evidence: string | undefined;
+  /**
+   * Whether the candidates show the files as they were at the last write, with all their inputs. Otherwise they may
+   * hold unapplied edits, so that only a difference from them means anything.
+   */
+  readonly isDated: boolean;
   /** Set if the candidates are those of the time of the last write, but none has the values that it still owns. */
   readonly isContradicted?: true;
   /**
@@ -26,7 +37,16 @@ export interface AppliedCommits {
    * known to have applied the object.
    */
   readonly listAllVersions: () => readonly Value[] | undefined;
+  /** The versions down to the newest one before the last write. Empty unless Git has them all, with all inputs. */
+  readonly sinceLastWrite: readonly { readonly name: string; readonly manifest: Value }[];
+  /** What must still be read for `candidates`. */
   readonly request: HistoryRequest;
+  /** The commits that must still be read for `sinceLastWrite`. */
+  readonly unreadSinceLastWrite: readonly string[];
+  /** Whether the last few commits have been read, and reach far enough back to show a recent edit. */
+  readonly showsRecentEdits: boolean;
+  /** The last few commits, as far as they have not been read. */
+  readonly unreadRecent: readonly string[];
 }
 
 /** The state of a search through one object's Git history. It collects the commits that are needed but not read yet. */
@@ -37,18 +57,43 @@ interface Search {
   readonly unreadOrigins: Set<string>;
 }
 
-type Candidates = Pick<AppliedCommits, "candidates" | "evidence" | "isContradicted"> &
-  Partial<Pick<AppliedCommits, "listAllVersions">>;
+type Candidates = Pick<AppliedVersions, "candidates" | "evidence"> &
+  Partial<Pick<AppliedVersions, "successor" | "isDated" | "isContradicted" | "listAllVersions">>;
 
-const nothingFound: Candidates = { candidates: [], evidence: undefined };
+export const nothingFound: Omit<AppliedVersions, "request"> = {
+  candidates: [],
+  evidence: undefined,
+  isDated: false,
+  listAllVersions: () => undefined,
+  sinceLastWrite: [],
+  unreadSinceLastWrite: [],
+  showsRecentEdits: false,
+  unreadRecent: [],
+};
 
-export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
+const recentCommitCount = 4;
+
+export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedVersions {
   const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
-  const { listAllVersions = () => undefined, ...found } = findByRevision(search) ?? findByTime(search);
+  const found = findByRevision(search) ?? findByTime(search);
+  const laterCommits = listCommitsSinceLastWrite(search);
+  const laterVersions = laterCommits.flatMap(({ id }) => {
+    const { manifest, isExact } = history.findVersion(id) ?? {};
+    return isExact && isManifest(manifest) ? { name: nameCommit(id), manifest } : [];
+  });
+  const listUnread = (commits: readonly HistoryCommit[]): readonly string[] =>
+    commits.map(({ id }) => id).filter((id) => history.findVersion(id) === undefined);
+  const recentCommits = selectSinceCreation(history, history.commits.slice(0, recentCommitCount));
+  const reachesBack = recentCommits.length > 1 || (history.isComplete && found.evidence !== undefined);
   return {
+    ...nothingFound,
+    isDated: found.evidence !== undefined,
     ...found,
-    listAllVersions,
+    sinceLastWrite: laterVersions.length === laterCommits.length ? laterVersions : [],
     request: { versions: [...search.unreadVersions], origins: [...search.unreadOrigins] },
+    unreadSinceLastWrite: listUnread(laterCommits),
+    showsRecentEdits: reachesBack && listManifests(history, recentCommits).length === recentCommits.length,
+    unreadRecent: listUnread(recentCommits),
   };
 }
 
@@ -92,21 +137,21 @@ function selectFittingVersions(
 }
 
 /** The commits down to the newest one before the deployer's last write. Empty if the history has no such commit. */
-export function listCommitsSinceLastWrite(snapshot: Snapshot, history: CommitHistory | undefined): readonly string[] {
-  const write = history && findLastWrite(snapshot);
-  if (history === undefined || write === undefined || history.isPinned) return [];
+function listCommitsSinceLastWrite({ snapshot, history }: Search): readonly HistoryCommit[] {
+  const write = findLastWrite(snapshot);
+  if (write === undefined || history.isPinned) return [];
   const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
-  return history.commits.slice(0, anchorIndex + 1).map(({ id }) => id);
+  return history.commits.slice(0, anchorIndex + 1);
 }
 
-export function nameCommit(id: string): string {
+function nameCommit(id: string): string {
   return `commit ${id.slice(0, 7)}`;
 }
 
 function findByTime(search: Search): Candidates {
   const { snapshot, history } = search;
   const write = findLastWrite(snapshot);
-  if (write === undefined) return nothingFound;
+  if (write === undefined) return findBeforeAnyWrite(search);
   const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
   const commits = selectSinceCreation(
     history,
@@ -116,28 +161,63 @@ function findByTime(search: Search): Candidates {
   if (oldest === undefined) return nothingFound;
 
   const plausibleCommits = selectPlausibleCommits(snapshot, commits, write);
-  const versions = plausibleCommits.map((commit) => ({ commit, manifest: readManifest(search, commit.id) }));
-  const readVersions = versions.flatMap(({ commit, manifest }) => (isManifest(manifest) ? { commit, manifest } : []));
+  const isExact = plausibleCommits.map(({ id }) => readManifest(search, id)).every(isManifest);
   const savedManifests = history.savedAt !== undefined && history.savedAt < write.latest ? [snapshot.object.value] : [];
-  const candidates = [...savedManifests, ...readVersions.map(({ manifest }) => manifest)];
-  if (readVersions.length < versions.length) return { candidates, evidence: undefined };
-  if (!precedesWrite(oldest, write) && !isFirstAppliedVersion(search, oldest, write))
-    return { candidates, evidence: undefined };
-
+  const candidates = [...savedManifests, ...listManifests(history, plausibleCommits)];
   const fits = (manifest: Value): boolean => fitsLastWrite(snapshot, manifest);
+  if (!isExact) return { candidates, evidence: undefined };
+  if (!precedesWrite(oldest, write) && !isFirstAppliedVersion(search, oldest, write))
+    return {
+      candidates,
+      evidence: undefined,
+      isDated: getCreationTime(oldest) < write.earliest && candidates.some(fits),
+    };
+
   const listAllVersions = (): readonly Value[] | undefined =>
     write.by === "own" ? listWholeHistory(history) : undefined;
-  const fitting = readVersions.filter(({ manifest }) => fits(manifest));
-  const proven = fitting.findLast(({ commit }) => commit === oldest || commit.committedAt <= write.latest);
+  const proven = plausibleCommits.findLast(
+    (commit) =>
+      (commit === oldest || commit.committedAt <= write.latest) && listManifests(history, [commit]).some(fits),
+  );
   if (proven !== undefined)
-    return { candidates: candidates.filter(fits), evidence: nameCommit(proven.commit.id), listAllVersions };
-  // The apply came from uncommitted changes. The commit after the apply may hold further edits, so all versions stay
-  // candidates. A field's applied value is then proven only if the commits before and after the apply agree on it.
-  if (candidates.some(fits)) return { candidates, evidence: nameCommit(oldest.id), listAllVersions };
+    return { candidates: candidates.filter(fits), evidence: nameCommit(proven.id), listAllVersions };
+  // The apply may have come from uncommitted changes, so the versions before and after it must agree on a field.
+  const evidence = nameCommit(oldest.id);
+  if (candidates.some(fits)) return { candidates, evidence, listAllVersions };
+  const nextCommit = commits.findLast((commit) => commit !== oldest && getCreationTime(commit) > write.latest);
+  const next = nextCommit === undefined ? snapshot.object.value : readManifest(search, nextCommit.id);
+  if (isManifest(next) && fits(next)) return { candidates, successor: next, evidence, listAllVersions };
   // Search older commits only if this deployer made the write. If another deployer wrote a value that an older commit
   // also has, that may be an edit rather than a rollback.
   const older = write.by === "own" ? findOlderCommits(search, history.commits.indexOf(oldest) + 1) : undefined;
-  return { ...(older ?? { candidates, evidence: undefined, isContradicted: true }), listAllVersions };
+  return { ...(older ?? { candidates, evidence: undefined, isDated: true, isContradicted: true }), listAllVersions };
+}
+
+/** If no write is known to be the deployer's, it may have been at any time between the first and the last of them. */
+function findBeforeAnyWrite(search: Search): Candidates {
+  const { snapshot, history } = search;
+  const times = listWrites(snapshot).flatMap((entry) => readEntryTime(entry) ?? []);
+  const commits = selectSinceCreation(history, history.commits);
+  if (times.length === 0) return { candidates: listManifests(history, commits.slice(0, 1)), evidence: undefined };
+  const beforeLast = commits.find((commit) => times.some((time) => getCreationTime(commit) < time));
+  const beforeFirst = commits.find((commit) => times.every((time) => getCreationTime(commit) < time)) ?? commits.at(-1);
+  const bounds = commits.filter((commit) => commit === beforeLast || commit === beforeFirst);
+  const isExact = bounds.map(({ id }) => readManifest(search, id)).every(isManifest);
+  return {
+    candidates: listManifests(history, bounds),
+    evidence: undefined,
+    isDated: isExact && beforeLast !== undefined,
+  };
+}
+
+function listWrites({ live }: Snapshot): readonly ManagedFieldsEntry[] {
+  if (live.state !== "live" || isSimulated(live)) return [];
+  return live.live.managedFields.filter(({ subresource }) => subresource !== "status");
+}
+
+/** The versions of these commits that have been read, exact or not. */
+function listManifests(history: CommitHistory, commits: readonly HistoryCommit[]): readonly Value[] {
+  return commits.map(({ id }) => history.findVersion(id)?.manifest).filter(isManifest);
 }
 
 /**
@@ -164,33 +244,32 @@ function selectPlausibleCommits(
   write: LastWrite,
 ): readonly HistoryCommit[] {
   const index = commits.findIndex((commit) => getCreationTime(commit) <= write.latest);
-  const previous = commits[index];
   const next = commits[index - 1];
-  if (previous === undefined) return commits.slice(-1);
-  return commits.slice(next !== undefined && mayRecordWrite(snapshot, next, previous, write) ? index - 1 : index);
+  if (index < 0) return commits.slice(-1);
+  return commits.slice(next !== undefined && mayRecordWrite(snapshot, next, write) ? index - 1 : index);
 }
 
-function getCreationTime({ authoredAt, committedAt }: HistoryCommit): number {
-  return Math.min(authoredAt, committedAt);
+function getCreationTime({ authoredAt, committedAt, savedAt = committedAt }: HistoryCommit): number {
+  return Math.min(authoredAt, committedAt, savedAt);
 }
 
 const maxCommitDelayMs = 24 * 60 * 60 * 1000;
 
+/** Whether a commit that is newer than the write may hold what the user applied before committing it. */
+function mayHoldAppliedText({ savedAt, ...commit }: HistoryCommit, write: LastWrite): boolean {
+  // The time of a write is rounded down to seconds.
+  if (savedAt !== undefined) return savedAt < write.latest + 1_000;
+  return getCreationTime(commit) - write.latest <= maxCommitDelayMs;
+}
+
 /**
- * Whether `next`, the first commit after a write, may contain the changes that the write applied. It must have been
- * made soon after the write. It must also be closer in time to the write than the `previous` commit is, or no later
- * than some other manager's write.
+ * Whether `next`, the first commit after a write, may contain changes that the write applied, and that another manager
+ * has overwritten since. A commit that is newer than every write counts like an uncommitted edit.
  */
-function mayRecordWrite(snapshot: Snapshot, next: HistoryCommit, previous: HistoryCommit, write: LastWrite): boolean {
-  const createdAt = getCreationTime(next);
-  const delay = createdAt - write.latest;
-  if (delay > maxCommitDelayMs) return false;
-  if (delay < write.latest - previous.committedAt) return true;
-  const entries = snapshot.live.state === "live" ? snapshot.live.live.managedFields : [];
-  return entries.some(
-    (entry) =>
-      entry.subresource !== "status" && !isEntryOfApplier(snapshot, entry) && createdAt <= (readEntryTime(entry) ?? 0),
-  );
+function mayRecordWrite(snapshot: Snapshot, next: HistoryCommit, write: LastWrite): boolean {
+  const isLaterWrite = (entry: ManagedFieldsEntry): boolean =>
+    !isEntryOfApplier(snapshot, entry) && getCreationTime(next) <= (readEntryTime(entry) ?? 0);
+  return mayHoldAppliedText(next, write) && listWrites(snapshot).some(isLaterWrite);
 }
 
 /**
@@ -201,7 +280,7 @@ function isFirstAppliedVersion(search: Search, commit: HistoryCommit, write: Las
   const { snapshot, history, unreadOrigins } = search;
   if (write.by === "former" || !isFirstCommit(history, commit)) return false;
   // A repository that was imported or squashed long after the write may start with edits that were never applied.
-  if (getCreationTime(commit) - write.latest > maxCommitDelayMs) return false;
+  if (getCreationTime(commit) > write.latest && !mayHoldAppliedText(commit, write)) return false;
   // If this deployer has no managedFields entry, another applier may have created the object before the file was first
   // committed.
   const hasOtherApplier =

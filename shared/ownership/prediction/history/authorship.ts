@@ -29,7 +29,7 @@ export interface Authorship {
   /** Where the base was found, for messages: "Helm's release", "commit 1a2b3c4". */
   readonly evidence: string | undefined;
   /**
-   * Whether the field in the file is known to differ from its last applied value or from the last commit. This can be
+   * Whether the field in the file is known to differ from its base, or from each candidate for it. This can be
    * true even if `changedBy` is "unknown".
    */
   readonly hasOwnEdit: boolean;

@@ -1,19 +1,11 @@
 /**
- * Finds a field's base: the value that this deployer last applied. The evidence, best first:
- * 1. The deployer's own record: Helm's release, or the last-applied annotation. A colleague's apply rewrites that
- *    record, so Git overrules it where it holds a value that no commit had.
- * 2. managedFields: a value that the deployer still shares with another manager, or still owns as the file had it, or
- *    no value if the deployer has never applied the object.
- * 3. The commit that Flux or Argo CD last applied, if the clone has it.
- * 4. The newest commit before the deployer's last write, or a former deployer's. A commit that contradicts the fields
- *    that the deployer still owns is skipped.
- * 5. A line that has never changed in a complete history, which begins no later than a day after that write.
+ * Reads one field of `findBase`'s result, and holds it against the field's owners. A value that the deployer still
+ * shares, or still owns as the file had it, was applied whatever the commits say. A colleague's apply rewrites the
+ * tool's record, so Git overrules a recorded value that no commit had, if it has every version since the last write.
  *
- * Invariant: a base is proven only if everything that may have been applied agrees on it. That includes unmerged and
- * rebased commits, changes that were saved before the write, and a commit soon after it.
+ * Invariant: a field's base is proven only if every version that may have been applied agrees on it.
  */
 
-import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
@@ -22,25 +14,22 @@ import { emptySet, has, hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isCollection, isList, isMap, type Value, valueAt } from "../../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
-import { getOrCompute, memoize } from "../../../util/collections.ts";
+import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
-import type { CommitHistory, HistoryRequest } from "../../model/history.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import { renameStringDataToData } from "../../model/stringData.ts";
+import { writesWholeObjects } from "../../owners/managers.ts";
 import {
   findAppliersManagedFieldsEntry,
   findAtomicAncestor,
   isAppliersSecondaryEntry,
   isAtomicCollection,
-  ownsLastAppliedAnnotation,
-  readLastAppliedObject,
 } from "../../owners/owners.ts";
-import { getManagerRole } from "../../owners/roles.ts";
-import { type AppliedCommits, findAppliedCommits, listCommitsSinceLastWrite, nameCommit } from "./appliedCommits.ts";
-import { listKnownValues, readStoredValue } from "./earlierVersions.ts";
+import { findBase } from "./base.ts";
+import { listKnownValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
 import { findLastWrite, hasNeverApplied, isSentAsWritten } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
@@ -78,6 +67,12 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
   return findBaseBehindRecord(snapshot, path, proven) ?? proven;
 });
 
+/** The field's base, or else its values in the files at the last write. Empty if neither is known. */
+export function listPossibleBases(snapshot: Snapshot, path: FieldPath): readonly Value[] {
+  const base = findFieldBase(snapshot, path);
+  return base.kind === "proven" ? [base.value] : listValuesAtLastWrite(snapshot, path);
+}
+
 /**
  * Whether the user has removed a field that the file lacks. `pending`: the last apply had it. `applied`: an earlier
  * version had it, and the last apply did not. `unknown`: it is one of the two. Git alone cannot tell which, since an
@@ -86,7 +81,7 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
 export function findRemoval(snapshot: Snapshot, path: FieldPath): Removal | undefined {
   const removal = findRemovalAtPath(snapshot, path);
   if (removal !== undefined) return removal;
-  const formerPath = findFormerItemPath(snapshot, path, readRecordedManifest(snapshot));
+  const formerPath = findFormerItemPath(snapshot, path, findBase(snapshot).record);
   if (formerPath === undefined) return undefined;
   // That the two items are one is a guess, so their removal is never certain to be pending.
   return findRemovalAtPath(snapshot, formerPath) === "applied" ? "applied" : "unknown";
@@ -100,9 +95,19 @@ function findRemovalAtPath(snapshot: Snapshot, path: FieldPath): Removal | undef
   if (recorded !== undefined && isSet(snapshot, path, recorded.value)) return "pending";
   if (wasSentUnderOldEntry(snapshot, path)) return "unknown";
   if (!listKnownValues(snapshot, path).some((value) => isSet(snapshot, path, value))) return undefined;
-  const base = findFieldBase(snapshot, path);
-  const values = base.kind === "proven" ? [base.value] : base.candidates;
+  if (hasReleasedSharedValue(snapshot, path)) return "applied";
+  const values = listPossibleBases(snapshot, path);
   return values.length > 0 && values.every((value) => value === null) ? "applied" : "unknown";
+}
+
+/** Whether another manager applies the value that the files last had. The applier would share it if it still sent it. */
+function hasReleasedSharedValue(snapshot: Snapshot, path: FieldPath): boolean {
+  const lastWritten = listKnownValues(snapshot, path).find((value) => value !== null) ?? null;
+  return (
+    findAppliersManagedFieldsEntry(snapshot)?.operation === "Apply" &&
+    listValueOwners(snapshot, path).some(({ operation }) => operation === "Apply") &&
+    isLostThoughUnchanged(snapshot, path, lastWritten)
+  );
 }
 
 /** Whether a server-side applier still shares the field through the entry of its earlier method or name. */
@@ -134,28 +139,8 @@ function isEmpty(value: Value): boolean {
   return value === null || (isList(value) && value.length === 0);
 }
 
-/**
- * The manifest of the last apply, where the deployer records it: in Helm's release, or in the last-applied annotation.
- */
-export function readRecordedManifest(snapshot: Snapshot): Value | undefined {
-  const { applier, live, released, isInLastRelease } = snapshot;
-  if (isInLastRelease) return released;
-  if (!applier.decided || live.state !== "live") return undefined;
-  // A manual edit that rewrote the last-applied annotation made it record that edit, and no longer the last apply.
-  if (
-    live.live.managedFields.some(
-      (entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand",
-    )
-  )
-    return undefined;
-  // Of server-side applies, only kubectl's keep the annotation current.
-  return applier.with === "client-side" || applier.manager === kubectlManager
-    ? readLastAppliedObject(live.live)
-    : undefined;
-}
-
 function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
-  const manifest = readRecordedManifest(snapshot);
+  const manifest = findBase(snapshot).record;
   if (manifest === undefined) return undefined;
   const evidence = snapshot.isInLastRelease ? "Helm's release" : "the last-applied annotation";
   return { kind: "proven", value: readStoredValue(snapshot, manifest, path), manifest, evidence };
@@ -172,22 +157,19 @@ function findBaseBehindRecord(snapshot: Snapshot, path: FieldPath, recorded: Pro
   if (isRecorded(value) || !isRecorded(readLiveValue(snapshot, path))) return undefined;
   if (!isSentAsWritten(snapshot, path)) return undefined;
   if (listKnownValues(snapshot, path).some(isRecorded)) return undefined;
-  const history = snapshot.committed?.();
-  const commitIds = listCommitsSinceLastWrite(snapshot, history);
-  const isAsInFile = (id: string): boolean => {
-    const { manifest: committed = null, isExact = false } = history?.findVersion(id) ?? {};
-    return (
-      isExact && committed !== null && isSameValue(snapshot, path, readStoredValue(snapshot, committed, path), value)
-    );
-  };
-  const [lastId] = commitIds;
-  if (lastId === undefined || !commitIds.every(isAsInFile)) return undefined;
-  return { kind: "proven", value, manifest, evidence: nameCommit(lastId), mayBeUnapplied: true };
+  const { sinceLastWrite } = findBase(snapshot).files;
+  const [last] = sinceLastWrite;
+  const isUntouched = sinceLastWrite.every((version) =>
+    isSameValue(snapshot, path, readStoredValue(snapshot, version.manifest, path), value),
+  );
+  if (last === undefined || !isUntouched) return undefined;
+  return { kind: "proven", value, manifest, evidence: last.name, mayBeUnapplied: true };
 }
 
-/** Uses the live value if only the applier owns it, and a version of the file had it. */
+/** Uses the live value if only the applier or `kubectl create` owns it, and a version of the file had it. */
 function findOwnedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | undefined {
-  if (!isOnlyAppliers(snapshot, path) || findIgnoredField(snapshot, path) !== undefined) return undefined;
+  const isOwn = isOnlyAppliers(snapshot, path) || isOnlyCreators(snapshot, path);
+  if (!isOwn || findIgnoredField(snapshot, path) !== undefined) return undefined;
   const value = readLiveValue(snapshot, path);
   if (value === null || !wasInFiles(snapshot, path, value)) return undefined;
   return { kind: "proven", value, manifest: getUpToDateLiveObject(snapshot.live) ?? null, evidence: "managedFields" };
@@ -204,10 +186,7 @@ export function findUnappliedBase(snapshot: Snapshot, path: FieldPath): ProvenBa
 
 /** Whether Git has all commits since before the last write, and no known version of the files had this value. */
 export function wasNeverCommitted(snapshot: Snapshot, path: FieldPath, value: Value): boolean {
-  const history = snapshot.committed?.();
-  if (history === undefined || wasInFiles(snapshot, path, value)) return false;
-  const versions = listCommitsSinceLastWrite(snapshot, history).map((id) => history.findVersion(id));
-  return versions.length > 0 && versions.every((version) => version?.isExact && isMap(version.manifest));
+  return findBase(snapshot).files.sinceLastWrite.length > 0 && !wasInFiles(snapshot, path, value);
 }
 
 /** Whether any known earlier version of the user's files had this value. */
@@ -218,6 +197,12 @@ export function wasInFiles(snapshot: Snapshot, path: FieldPath, value: Value): b
 function isOnlyAppliers(snapshot: Snapshot, path: FieldPath): boolean {
   const owners = listValueOwners(snapshot, path);
   return owners.length === 1 && owners[0] === findAppliersManagedFieldsEntry(snapshot);
+}
+
+function isOnlyCreators(snapshot: Snapshot, path: FieldPath): boolean {
+  const [owner, ...others] = listValueOwners(snapshot, path);
+  if (owner === undefined || others.length > 0) return false;
+  return writesWholeObjects(owner.manager) && owner === findLastWrite(snapshot)?.entry;
 }
 
 function readLiveValue(snapshot: Snapshot, path: FieldPath): Value {
@@ -257,13 +242,13 @@ function listValueOwners(snapshot: Snapshot, path: FieldPath): readonly ManagedF
 }
 
 function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
-  const history = snapshot.committed?.();
-  if (history === undefined) return { kind: "unproven", candidates: [] };
-  const { candidates: manifests, evidence, listAllVersions } = getAppliedCommits(snapshot, history);
+  const { candidates: manifests, successor, evidence, listAllVersions } = findBase(snapshot).files;
   const candidates = manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
   const [value = null] = candidates;
   const isAgreed =
-    evidence !== undefined && candidates.every((candidate) => isSameValue(snapshot, path, candidate, value));
+    evidence !== undefined &&
+    candidates.every((candidate) => isSameValue(snapshot, path, candidate, value)) &&
+    (successor === undefined || isSameValue(snapshot, path, readStoredValue(snapshot, successor, path), value));
   // Commits prove nothing about an ignored field, since its edits may never have reached the cluster.
   if (isAgreed && !isLostThoughUnchanged(snapshot, path, value) && findIgnoredField(snapshot, path) === undefined)
     return { kind: "proven", value, manifest: manifests[0] ?? null, evidence };
@@ -307,37 +292,11 @@ function isLostThoughUnchanged(snapshot: Snapshot, path: FieldPath, base: Value)
 
 /** The whole manifest of the last apply, if Git shows which it was. */
 export function findCommittedManifest(snapshot: Snapshot): Value | undefined {
-  const history = snapshot.committed?.();
-  if (history === undefined) return undefined;
-  const { candidates, evidence } = getAppliedCommits(snapshot, history);
+  const { candidates, successor, evidence } = findBase(snapshot).files;
   const [manifest = null] = candidates;
-  return evidence !== undefined && candidates.every((candidate) => equalValues(candidate, manifest))
+  return evidence !== undefined &&
+    successor === undefined &&
+    candidates.every((candidate) => equalValues(candidate, manifest))
     ? (manifest ?? undefined)
     : undefined;
-}
-
-/** The versions that Git had at the deployer's last write, newest first, even if the live object fits none of them. */
-export function listManifestsAtLastWrite(snapshot: Snapshot): readonly Value[] {
-  const history = snapshot.committed?.();
-  if (history === undefined) return [];
-  const { candidates, evidence, isContradicted } = getAppliedCommits(snapshot, history);
-  return evidence !== undefined || isContradicted ? candidates : [];
-}
-
-/** Caches by snapshot and by history, because more commits can be read for the same snapshot. */
-function getAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedCommits {
-  return getOrCompute(getAppliedCommitsByHistory(snapshot), history, () => findAppliedCommits(snapshot, history));
-}
-
-const getAppliedCommitsByHistory = memoize((_: Snapshot) => new Map<CommitHistory, AppliedCommits>());
-
-/**
- * Returns what must be read from Git to find this object's last applied version. The list of commits and the latest
- * commit are read in any case.
- */
-export function findHistoryRequest(snapshot: Snapshot): HistoryRequest {
-  const history = snapshot.committed?.();
-  if (readRecordedManifest(snapshot) !== undefined) return { versions: [], origins: [] };
-  if (history === undefined) return { versions: snapshot.appliedRevisions?.commitIds ?? [], origins: [] };
-  return getAppliedCommits(snapshot, history).request;
 }

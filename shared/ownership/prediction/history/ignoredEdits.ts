@@ -1,8 +1,7 @@
 /**
  * Tells whether the user has edited a field for which an ignore rule makes the deployer send the live value.
  *
- * Such a field has no base: it usually differs from the file anyway, and the deployer's record may hold an older live
- * value rather than the file's. So an edit needs other evidence.
+ * The deployer's record may hold an older live value of such a field, so a difference from it alone proves no edit.
  */
 
 import { equalValues, isSatisfiedByLive } from "../../../fieldpath/compare.ts";
@@ -15,10 +14,11 @@ import { memoize } from "../../../util/collections.ts";
 import { listIgnoredPaths } from "../../model/ignoredFields.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isSimulated } from "../../model/snapshot.ts";
-import { findFieldOwners, isEntryOfApplier, readLastAppliedObject } from "../../owners/owners.ts";
+import { findFieldOwners, isEntryOfApplier } from "../../owners/owners.ts";
 import type { FieldValueChange } from "../../wording/changeText.ts";
 import { compareCollections, explainEquivalentValues } from "../../wording/changeText.ts";
-import { listEarlierValues, listRecentManifests, showsRecentEdits } from "./earlierVersions.ts";
+import { findBase } from "./base.ts";
+import { wasInFiles } from "./fieldBase.ts";
 
 const maxItems = 1_000;
 
@@ -44,39 +44,28 @@ export function weighIgnoredEdit(snapshot: Snapshot, path: FieldPath): "proven" 
   const hasOtherOwner = owners.some((owner) => !isEntryOfApplier(snapshot, owner));
   // Omitting a field that another manager owns is no lost edit: like the rule, it leaves the field to that manager.
   if (sent === undefined && hasOtherOwner) return "none";
-  return weighEvidence(snapshot, live.live, change, owners.length > 0 && !hasOtherOwner);
+  const { record, files } = findBase(snapshot);
+  const differsFrom = (manifest: Value): boolean =>
+    !equalValues(valueAtPath(manifest, path, kind.type) ?? null, sent ?? null);
+  if (files.candidates.length > 0 && files.candidates.every(differsFrom)) return "proven";
+  if (record !== undefined && !differsFrom(record)) return "none";
+  if (isAsCreated(snapshot, live.live) && (record !== undefined || sent !== undefined)) return "proven";
+  if (sent === undefined) return "none";
+  if (change.live !== undefined && wasInFiles(snapshot, path, change.live)) return "proven";
+  // If only the deployer owns the field, it applied the live value, unless it has adopted the field from kubectl.
+  if (owners.length > 0 && !hasOtherOwner)
+    return files.showsRecentEdits && !findBase(snapshot).knownVersions.some(differsFrom) ? "none" : "proven";
+  if (!addsOrChangesItems(change)) return "none";
+  return changeDifferentItems(valueAtPath(record, path, kind.type), change.live, sent) ? "proven" : "possible";
 }
 
-function weighEvidence(
-  snapshot: Snapshot,
-  liveObject: LiveObject,
-  { path, live, sent }: FieldValueChange,
-  isOnlyAppliers: boolean,
-): "proven" | "possible" | "none" {
-  const { applier, kind, earlier, committed } = snapshot;
-  const isEditOf = (manifest: Value | undefined): boolean =>
-    manifest !== undefined && !equalValues(valueAtPath(manifest, path, kind.type) ?? null, sent ?? null);
-  if (isEditOf(earlier?.()[0]) || isEditOf(listRecentManifests(committed?.())[0])) return "proven";
-  const lastApplied = applier.decided && applier.with === "client-side" ? readLastAppliedObject(liveObject) : undefined;
-  if (lastApplied !== undefined && !isEditOf(lastApplied)) return "none";
-  if (isAsCreated(snapshot, liveObject) && (lastApplied !== undefined || sent !== undefined)) return "proven";
-  if (sent === undefined) return "none";
-  const history = listEarlierValues(snapshot, path);
-  if (live !== undefined && history.some((value) => equalValues(value, live))) return "proven";
-  // If only the deployer owns the field, it probably applied the live value, and the file was edited since. But the
-  // deployer may also have adopted the field from kubectl. So the file counts as unedited if all of its recent commits
-  // have the current value.
-  if (isOnlyAppliers)
-    return showsRecentEdits(committed?.()) && history.every((value) => equalValues(value, sent)) ? "none" : "proven";
+function addsOrChangesItems({ live, sent }: FieldValueChange): boolean {
   const changes = compareCollections(live, sent);
   const dropsItemKeys =
     changes?.lacks.length === 0 && changes.reducedItems.some((item) => item.sent.size < item.live.size);
   const changesItems =
     changes !== undefined && (changes.addedNames.length + changes.changeDescriptions.length > 0 || dropsItemKeys);
-  if (live !== undefined && !changesItems) return "none";
-  return changeDifferentItems(lastApplied && valueAtPath(lastApplied, path, kind.type), live, sent)
-    ? "proven"
-    : "possible";
+  return live === undefined || changesItems;
 }
 
 /**

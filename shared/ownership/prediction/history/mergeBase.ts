@@ -13,33 +13,25 @@ import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "../../wording/changeText.ts";
-import { listEarlierValues, readStoredValue } from "./earlierVersions.ts";
-import { findFieldBase, isSameValue, readRecordedManifest } from "./fieldBase.ts";
+import { readStoredValue } from "./earlierVersions.ts";
+import { findFieldBase, isSameValue } from "./fieldBase.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
 import { type BaseProof, type MergeResult, mergeThreeWays } from "./threeWayMerge.ts";
 
-export { listEarlierValues, readRecordedManifest };
-
 /**
- * Whether the user has edited the field, meaning that it differs from its last applied value or from the last commit.
- * If there is no commit, the field is compared with the text that the file had when it was opened. That text may hold
- * an edit that the user has since discarded.
+ * Whether the user has edited the field, meaning that it differs from its base, or from each candidate for it.
  *
  * In a file that was exported from the current live object (same resourceVersion), every field counts as edited.
  */
 export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = memoizeByHistory((snapshot, path) => {
-  const { object, live, earlier, committed } = snapshot;
+  const { object, live } = snapshot;
   const version = stringAt(object.value, "metadata", "resourceVersion");
   if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion"))
     return true;
   const value = readStoredValue(snapshot, object.value, path);
   const base = findFieldBase(snapshot, path);
-  if (base.kind === "proven" && !isSameValue(snapshot, path, base.value, value)) return true;
-  const history = committed?.();
-  const lastManifest = history?.findVersion(history.commits[0]?.id ?? "")?.manifest ?? earlier?.()[0];
-  return (
-    lastManifest !== undefined && !isSameValue(snapshot, path, readStoredValue(snapshot, lastManifest, path), value)
-  );
+  const bases = base.kind === "proven" ? [base.value] : base.candidates;
+  return bases.length > 0 && !bases.some((candidate) => isSameValue(snapshot, path, candidate, value));
 });
 
 /**
@@ -63,37 +55,24 @@ export function mayHaveUnappliedEdit(snapshot: Snapshot, path: FieldPath): boole
   );
 }
 
-const findMergeBase = memoizeByHistory(computeMergeBase);
+interface MergeBase {
+  readonly base: Value;
+  readonly proof: BaseProof;
+}
 
-function computeMergeBase(
-  snapshot: Snapshot,
-  { path, live, sent }: FieldValueChange,
-): { readonly base: Value; readonly proof: BaseProof } {
-  if (isTooLargeToMerge(live) || isTooLargeToMerge(sent)) return { base: null, proof: "none" };
-  const applied = findFieldBase(snapshot, path);
-  if (applied.kind === "proven")
-    return isTooLargeToMerge(applied.value) ? { base: null, proof: "none" } : { base: applied.value, proof: "applied" };
+/** The field's base as a merge may use it. Without its oldest candidate, a merge would restore what the user removed. */
+const findMergeBase = memoizeByHistory((snapshot, { path, live, sent = null }: FieldValueChange): MergeBase => {
+  const fieldBase = findFieldBase(snapshot, path);
+  const base = fieldBase.kind === "proven" ? fieldBase.value : fieldBase.candidates.at(-1);
+  if (base === undefined || [base, live, sent].some(isTooLargeToMerge)) return { base: null, proof: "none" };
+  if (fieldBase.kind === "proven") return { base, proof: "applied" };
   // Any earlier version of a text would merge cleanly with some result, so only a proven one is used.
   if (typeof sent === "string") return { base: null, proof: "none" };
-  // The last applied value is unknown. Merging without a base would restore the items that the user has just removed,
-  // so use the earlier version of the file that is closest to the live value as the base.
-  const liveItems = toItems(live);
-  const [closest] = listEarlierValues(snapshot, path)
-    .map((base) => {
-      const items = toItems(base);
-      const livePairs = pairItems(items, liveItems);
-      const liveCount = items.filter((item, index) => isSubsetOf(item, liveItems[livePairs.get(index) ?? -1])).length;
-      // An earlier version that equals the current file is no evidence, since the user's edit may be older than that
-      // version.
-      const fits = !equalValues(base, sent ?? null) && livePairs.size === items.length;
-      // Prefer a version that still has the items that the user removed. A version that was saved after a merge is
-      // closer to the live value, but no longer shows the removal.
-      const showsRemoval = fits && pairItems(items, toItems(sent)).size < items.length;
-      return { base, fits, showsRemoval, score: 2 * liveCount - (items.length - liveCount) };
-    })
-    .toSorted((a, b) => Number(b.showsRemoval) - Number(a.showsRemoval) || b.score - a.score);
-  return { base: closest?.base ?? null, proof: closest?.fits ? "likely" : "none" };
-}
+  // A candidate that equals the file is no evidence, since the user's edit may be older than it.
+  const items = toItems(base);
+  const fits = !equalValues(base, sent) && pairItems(items, toItems(live)).size === items.length;
+  return { base, proof: fits ? "likely" : "none" };
+});
 
 /** A list's items, or a map's entries as named items. */
 function toItems(value: Value | undefined): ValueList {

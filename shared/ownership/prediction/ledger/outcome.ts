@@ -9,7 +9,7 @@ import { listLeaves } from "../../../hunks/pairItems.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import type { ProvenBase } from "../history/fieldBase.ts";
-import { findFieldBase, findRemoval } from "../history/fieldBase.ts";
+import { findFieldBase, findRemoval, listPossibleBases } from "../history/fieldBase.ts";
 import { listIgnoredParts, weighIgnoredEdit } from "../history/ignoredEdits.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { hasOnlyOwnChanges, isEditedByUser } from "../history/mergeBase.ts";
@@ -45,8 +45,7 @@ export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memo
  */
 export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result }: LedgerRow): boolean {
   if (!isCollection(theirs) || !isCollection(result)) return false;
-  const base = findFieldBase(snapshot, path);
-  const bases = (base.kind === "proven" ? [base.value] : base.candidates).map((value) => new Set(listLeaves(value)));
+  const bases = listPossibleBases(snapshot, path).map((value) => new Set(listLeaves(value)));
   const liveLeaves = new Set(listLeaves(theirs));
   return (
     bases.length > 0 &&

@@ -41,11 +41,11 @@ describe("a change that the apply undoes", () => {
     expect(check(withCommits(snapshot, settings("a: older")))).toEqual(["information takes-over .data.a"]);
   });
 
-  test("may be a removal although the commits cannot be rendered exactly", () => {
+  test("is not inferred from commits that lack an input, such as the chart's version", () => {
     const snapshot = read("", settings("a: x, b: x"), "data:\n  a: x # @ci");
     const manifest = snapshot.object.value;
     const committed = historyOf([{ manifest }], { findVersion: () => ({ manifest, isExact: false }) });
-    expect(check({ ...snapshot, committed })).toEqual(["information takes-over .data.b"]);
+    expect(check({ ...snapshot, committed })).toEqual([]);
   });
 
   test("is a guess where the deployer sends more than the file", () => {

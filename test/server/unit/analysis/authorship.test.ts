@@ -237,11 +237,39 @@ describe("somebody has revoked the rule for secrets", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "unknown", evidence: undefined });
   });
 
-  test("a commit that is nearer to the apply than the one before may record it", async () => {
+  test("a commit that is newer than every write is an edit, however old the one before it is", async () => {
     const repository = revoked();
     repository.commit(-9 * day, applied);
     repository.commit(60 * minute, edited);
-    expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
+    expect(await judge(repository)).toMatchObject({ changedBy: "both-apart" });
+  });
+
+  describe.each([
+    ["a commit", "a"],
+    ["uncommitted changes", "old"],
+  ])("after an apply of %s", (_, committedTeam) => {
+    test.each([
+      [-30, 5 * minute],
+      [-30, 2 * day],
+      [minute, 5 * minute],
+      [20 * minute, 30 * minute],
+      [2 * day, 3 * day],
+    ])("committing an edit of %i s at %i s changes no finding and no choice", async (savedAt, committedAt) => {
+      const repository = revoked();
+      const report = async (command: string) => {
+        const line = `${command} -f role.yaml --live live --field-manager ci --server-side -o json`;
+        return JSON.parse((await cli(line, { cwd: repository.root })).stdout);
+      };
+      const observe = async () => [await judge(repository), (await report("check")).findings, await report("resolve")];
+      repository.commit(-9 * day, roleFile("pods secrets", committedTeam));
+      repository.save(edited);
+      const time = new Date(toTimestamp(savedAt));
+      utimesSync(path.join(repository.root, "role.yaml"), time, time);
+      const before = await observe();
+      expect(before[1]).toMatchObject([{ code: "apply-conflict" }]);
+      repository.commit(committedAt, {});
+      expect(await observe()).toEqual(before);
+    });
   });
 
   test.each([-30, 0, 5 * minute])(
@@ -481,6 +509,14 @@ describe("managedFields", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "unknown" });
   });
 
+  test("a value of `kubectl create` is the base if the file had it, even in a later commit", async () => {
+    const creation = createEntry("kubectl-create", "Update", 0, { ...ownedLabel, ...ownedRules });
+    const repository = createRepository(printLiveRole("pods", [creation]));
+    repository.commit(2 * day, roleFile("pods"));
+    repository.save(roleFile("services"));
+    expect(await judge(repository)).toMatchObject({ changedBy: "me" });
+  });
+
   test("the change is theirs although the deployer's entry has vanished with its last field", async () => {
     const repository = createRepository(printLiveRole("pods", [handEdit]));
     repository.commit(-minute, { "role.yaml": printRole("pods secrets").replace(/ +labels:\n.*\n/, "") });
@@ -575,7 +611,7 @@ describe("a label that the first apply adds", () => {
     return JSON.parse((await cli(line, { cwd: root })).stdout).findings;
   }
 
-  test("may have been removed in the cluster, if every recent commit has it", async () => {
+  test("may have been removed in the cluster, if Git had it before the last write", async () => {
     const repository = createUnappliedRepository();
     repository.commit(-2 * day, withTier);
     repository.commit(-day, { "role.yaml": `# Reviewed\n${withTier["role.yaml"]}` });
@@ -584,11 +620,26 @@ describe("a label that the first apply adds", () => {
     ]);
   });
 
-  test.each(["committed", "uncommitted"])("is no finding if it is a recent %s edit", async (state) => {
+  test.each(["committed", "uncommitted"])("is no finding if it is a later %s edit", async (state) => {
     const repository = createUnappliedRepository();
     repository.commit(-2 * day, roleFile("pods"));
-    if (state === "committed") repository.commit(-day, withTier);
+    if (state === "committed") repository.commit(day, withTier);
     else repository.save(withTier);
     expect(await check(repository)).toEqual([]);
   });
+});
+
+test("a shallow clone's only commit makes no claim about an edit that nobody contests", async () => {
+  const ownEntry = createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules });
+  const repository = createRepository("");
+  const role = createRole("pods services");
+  const metadata = { ...role.metadata, labels: { team: "a", tier: "front" } };
+  repository.commit(-minute, roleFile("pods"));
+  repository.commit(minute, { "role.yaml": stringify({ ...role, metadata }) });
+  repository.git(["clone", "--depth=1", pathToFileURL(repository.root).href, "clone"]);
+  repository.save({ "clone/live/role.yaml": printLiveRole("pods", [ownEntry]) });
+  const { stdout } = await cli("check -f role.yaml --live live --field-manager ci --server-side", {
+    cwd: path.join(repository.root, "clone"),
+  });
+  expect(stdout).toContain("1 to update; no findings");
 });

@@ -68,3 +68,36 @@ test("a copy that was added by hand is not part of the release", () => {
   ]);
   expect(listAt(upgrade({ env: [apple] }, live, { env: [apple] }), "env")).toContainEqual(toValue(apple));
 });
+
+test.each([
+  ["changes a value that Helm owns", "{name: blue, weight: 2}, {name: green}", ["blue", "green"]],
+  ["drops an item that Helm owns", "{name: blue, weight: 1}", ["blue"]],
+  ["is as Helm's fields are", "{name: blue, weight: 1}, {name: green}", ["blue", "green", "rescue"]],
+])("a custom resource's list, with an item by hand, if the chart %s", (_, backends, names) => {
+  const [snapshot = expect.unreachable()] = readFixture(`//- manifest manager=helm with=helm3
+apiVersion: example.com/v1
+kind: Balancer
+spec: {backends: [${backends}]}
+//- live
+spec:
+  backends:
+    - name: blue # @helm=Update
+      weight: 1 # @helm=Update
+    - name: green # @helm=Update
+    - name: rescue # @kubectl-patch=Update
+//- definition
+type: object
+properties:
+  spec:
+    type: object
+    properties:
+      backends:
+        type: array
+        x-kubernetes-list-type: map
+        x-kubernetes-list-map-keys: [name]
+        items: {type: object, properties: {name: {type: string}, weight: {type: integer}}}
+`).snapshots;
+  expect(listAt(predict(snapshot).result?.object, "spec", "backends").map((item) => valueAt(item, "name"))).toEqual(
+    names,
+  );
+});

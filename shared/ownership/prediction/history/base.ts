@@ -1,0 +1,69 @@
+/**
+ * Finds an object's base: what its deployer last applied. That is the tool's own record, or else a commit that agrees
+ * with the fields that the tool still owns, or else unknown. `fieldBase.ts` reads one field of the result.
+ *
+ * Invariant: no other function reads commits or records to learn what was applied.
+ */
+
+import { kubectlManager } from "../../../apply/lastApplied.ts";
+import { isMap, type Value } from "../../../fieldpath/value.ts";
+import { memoize } from "../../../util/collections.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
+import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
+import { getManagerRole } from "../../owners/roles.ts";
+import { type AppliedVersions, findAppliedCommits, nothingFound } from "./appliedCommits.ts";
+import { fitsLastWrite } from "./lastWrite.ts";
+import { memoizeByHistory } from "./memoizeByHistory.ts";
+
+export interface Base {
+  /** The manifest in Helm's release, or in a last-applied annotation that this deployer keeps current. */
+  readonly record: Value | undefined;
+  /** The versions of the user's files that may have been applied last. */
+  readonly files: AppliedVersions;
+  /** All known earlier versions of the user's files, applied or not: the editor's, then Git's, each newest first. */
+  readonly knownVersions: readonly Value[];
+}
+
+/** Memoized. The parts that come from Git are lazy, and follow the history as more of it is read. */
+export const findBase: (snapshot: Snapshot) => Base = memoize((snapshot) => ({
+  record: readRecord(snapshot),
+  get files() {
+    return findAppliedVersions(snapshot, snapshot.object);
+  },
+  get knownVersions() {
+    return listKnownVersions(snapshot);
+  },
+}));
+
+function readRecord(snapshot: Snapshot): Value | undefined {
+  const { applier, live, released, isInLastRelease } = snapshot;
+  if (isInLastRelease) return released;
+  if (!applier.decided || live.state !== "live") return undefined;
+  // A manual edit that rewrote the last-applied annotation made it record that edit, and no longer the last apply.
+  const isRewritten = live.live.managedFields.some(
+    (entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand",
+  );
+  // Of server-side applies, only kubectl's keep the annotation current.
+  const isKeptCurrent = applier.with === "client-side" || applier.manager === kubectlManager;
+  return isKeptCurrent && !isRewritten ? readLastAppliedObject(live.live) : undefined;
+}
+
+const findAppliedVersions = memoizeByHistory((snapshot): AppliedVersions => {
+  const history = snapshot.committed?.();
+  const found =
+    history === undefined
+      ? { ...nothingFound, request: { versions: snapshot.appliedRevisions?.commitIds ?? [], origins: [] } }
+      : findAppliedCommits(snapshot, history);
+  if (found.candidates.length > 0) return found;
+  // Without Git, the editor's texts still show what the user has edited. They come oldest first.
+  const texts = snapshot.earlier?.() ?? [];
+  const unedited = texts.length > 1 ? (texts.find((text) => fitsLastWrite(snapshot, text)) ?? texts[0]) : texts[0];
+  return unedited === undefined ? found : { ...found, candidates: [unedited] };
+});
+
+function listKnownVersions({ committed, earlier, appliedRevisions }: Snapshot): readonly Value[] {
+  const history = committed?.();
+  const commitIds = [...(history?.commits.map(({ id }) => id) ?? []), ...(appliedRevisions?.commitIds ?? [])];
+  const editorVersions = (earlier?.() ?? []).toReversed();
+  return [...editorVersions, ...commitIds.map((id) => history?.findVersion(id)?.manifest)].filter(isMap);
+}
