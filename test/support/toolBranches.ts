@@ -12,10 +12,8 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "shared/ownership/prediction/fields/leftovers.ts",
     "shared/ownership/owners/managerTable.ts",
     "shared/ownership/owners/managers.ts",
-    "shared/ownership/owners/origin/deployerOrigins.ts",
     "shared/ownership/owners/origin/platformOrigins.ts",
     "shared/ownership/consequences/migration.ts",
-    "shared/ownership/wording/originText.ts",
   ],
   "Advice or a printed command quotes a tool's own option.": [
     "server/checks/fixes/forcedApply.ts",

@@ -164,7 +164,7 @@ export const noApplier: Applier = { decided: false, ask: false, candidates: [], 
 function toOwnerContext(
   snapshot: Snapshot,
   live: Extract<LiveLookupResult, { readonly state: "live" }>,
-  { now, findSourceObject, sourceLine }: HoverRequest,
+  { now, units, sourceLine }: HoverRequest,
 ): OwnerDescriptionContext {
   // An export matches the entry of whoever created the object, but that manager has never seen this file.
   const isExport = stringAt(snapshot.object.value, "metadata", "uid") !== undefined;
@@ -175,7 +175,7 @@ function toOwnerContext(
     source: live.source,
     ownershipChanges: listContestedChanges(snapshot),
     now,
-    findSourceObject,
+    units,
     sourceLine,
   };
 }

@@ -2,26 +2,23 @@
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { ValueOrigin } from "../../../shared/ownership/model/origin.ts";
 import type { LiveSource, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import type { OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
-import { classifyManager, describeRole } from "../../../shared/ownership/owners/roles.ts";
+import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { findImmutability } from "../../../shared/ownership/refusals/validation/immutable.ts";
-import {
-  describeFateOfChange,
-  describePlaceOfChange,
-  formatOriginSource,
-  getOriginActor,
-  isTraced,
-} from "../../../shared/ownership/wording/originText.ts";
+import type { FieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import { findPlaceOfChange, formatOriginSource, getOriginActor } from "../../../shared/ownership/wording/originText.ts";
+import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatAge, truncateStart } from "../../../shared/util/text.ts";
 import { describeOperation } from "../printers/liveObject.ts";
 import { escapeMarkdown, formatBold, formatCode, formatLink } from "../printers/markdown.ts";
 
 /** What only the editor can look up about an origin. */
-export interface OriginDetails extends Pick<OriginContext, "findSourceObject"> {
+export interface OriginDetails extends Pick<OriginContext, "units"> {
   /** The line of the workspace that sets the hovered field. `label` is "apps/web.yaml:31". */
   readonly sourceLine?: { readonly label: string; readonly uri: string } | undefined;
 }
@@ -43,44 +40,46 @@ export function describeSetter(subject: OwnerDescriptionContext, origin: ValueOr
   const actor = getOriginActor(origin, subject.names);
   if (kind === "k3sAddon" && source !== undefined)
     return formatBold(escapeMarkdown(`${verb} the ${actor} ${formatOriginSource(source)}`));
-  const fact = formatBold(escapeMarkdown(`${verb} ${actor}`));
-  if (kind === "addonManager") return joinParts(fact, "going by its label");
-  return joinParts(fact, kind === "builtIn" ? "a default object" : describeBackground(subject, origin));
+  // People copy the add-on manager's label along with its manifests, so the label does not tell who ran kubectl.
+  const name = kind === "addonManager" ? getManagerDisplayName(origin.entry, subject.names) : actor;
+  return joinParts(formatBold(escapeMarkdown(`${verb} ${name}`)), describeOriginSource(origin));
 }
 
-/** The origin's source, or else the role of a manager whose name does not tell it. */
-export function describeBackground(
+export function describeOriginSource({ kind, source }: ValueOrigin): string | undefined {
+  if (kind === "builtIn") return "a default object";
+  if (source === undefined || source.isGuess) return undefined;
+  const name = escapeMarkdown(formatOriginSource(source));
+  return kind === "owningResource" ? `${source.isController ? "controlled by" : "made for"} ${name}` : name;
+}
+
+/** Says what becomes of a change in the cluster, and where to make it instead. Undefined if neither is known. */
+export function describeWhatFollows(
   subject: OwnerDescriptionContext,
-  { source, entry, clues }: ValueOrigin,
-): string | undefined {
-  if (source !== undefined) return escapeMarkdown(formatOriginSource(source));
-  const role = classifyManager(subject, entry).evidence === undefined ? undefined : describeRole(subject, entry);
-  return clues?.domain === undefined ? role : joinParts(role, escapeMarkdown(`uses the domain ${clues.domain}`));
-}
-
-/** Says what becomes of a change in the cluster, and where to make it instead. */
-export function describeWhatFollows(subject: OwnerDescriptionContext, origin: ValueOrigin, path: FieldPath): string {
-  const { names, sourceLine } = subject;
-  const fate = describeNature(subject, origin, path) ?? describeFateOfChange(origin, names);
-  const place =
-    sourceLine !== undefined && isTraced(origin)
-      ? `Change it in ${formatLink(sourceLine.label, sourceLine.uri)}`
-      : escapeMarkdown(describePlaceOfChange(origin));
-  return fate === undefined ? place : `${escapeMarkdown(fate)}. ${place}`;
-}
-
-/** What matters more than a manager's next write. A pod is immutable too, but its owner replaces it. */
-function describeNature(
-  { live, kind }: OwnerDescriptionContext,
-  origin: ValueOrigin,
+  writer: ValueOrigin,
+  fate: FieldFate | undefined,
   path: FieldPath,
 ): string | undefined {
-  if (origin.undo?.at === "replacement" || origin.kind === "provisioner") return undefined;
+  if (isImmutable(subject, path)) return "It is immutable";
+  if (fate === undefined) return writer.isDefault && "The server fills in this value if none is sent";
+  const value = valueAtPath(subject.live.object, path, subject.kind.type);
+  // The fields of a granular map or list each have a fate of their own.
+  const isGranular = isCollection(value) && !isAtomicCollection(typeAtPath(subject.kind.type, path), value);
+  const sentence = isGranular ? undefined : fate.sentence;
+  const sentences = [sentence && escapeMarkdown(sentence), describePlace(subject, fate)];
+  return sentences.filter((text) => text !== undefined).join(". ") || undefined;
+}
+
+function describePlace({ sourceLine }: OwnerDescriptionContext, { origin, isHotfix }: FieldFate): string | undefined {
+  const place = findPlaceOfChange(origin);
+  if (place === undefined) return undefined;
+  const target = sourceLine === undefined ? escapeMarkdown(place) : formatLink(sourceLine.label, sourceLine.uri);
+  return isHotfix ? `To keep it, change ${target}` : `Change it in ${target}`;
+}
+
+function isImmutable({ live, kind }: OwnerDescriptionContext, path: FieldPath): boolean {
   const { apiVersion, kind: kindName } = readObjectKey(live.object);
   const object = { apiVersion, kind: kindName, value: live.object };
-  if (findImmutability({ object, kind, live: live.object }, path) !== undefined)
-    return "It is immutable, so another value needs a new object";
-  return origin.isDefault && !origin.undo?.isCertain ? "The server fills in this value if none is sent" : undefined;
+  return findImmutability({ object, kind, live: live.object }, path) !== undefined;
 }
 
 /** "`kube-controller-manager` (Update, scale)", with the API version if the object is now served at another one. */

@@ -12,13 +12,14 @@ import {
   isAtomicCollection,
   isEntryOfApplier,
 } from "../../../shared/ownership/owners/owners.ts";
+import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../printers/markdown.ts";
 import {
-  describeBackground,
   describeLastWrite,
+  describeOriginSource,
   describeSetter,
   describeWhatFollows,
   formatEntry,
@@ -77,8 +78,10 @@ function describeOwnersBelow(subject: OwnerDescriptionContext, path: FieldPath, 
   const { live, kind } = subject;
   const owners = findFieldOwners(live, path, kind.type).descendantOwners.toSorted((a, b) => b.fields - a.fields);
   const [main, second] = owners;
-  if (main === undefined || owners.some(({ entry }) => isOwnEntry(subject, entry)))
-    return { fact: formatBold(countsLine), details: [] };
+  if (main === undefined || owners.some(({ entry }) => isOwnEntry(subject, entry))) {
+    const entries = owners.slice(0, maxRivalLines).map(({ entry }) => formatEntry(subject, entry));
+    return { fact: formatBold(countsLine), details: [joinParts(...entries, formatPlace(subject))] };
+  }
   const value = valueAtPath(live.object, path, kind.type);
   const hasUnownedItems = isList(value) && value.length > main.fields;
   const isSoleOwner = second === undefined && !hasUnownedItems;
@@ -96,7 +99,8 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
   const lines = { fact, details: [...details, ...describeFurtherOwners(subject, earlierOwners)] };
   if (applier.with === "server-side" && applier.force !== true)
     return { ...lines, follows: "Another value here will conflict" };
-  return traced?.origin.undo === undefined ? lines : { ...lines, follows, traced };
+  const isUndoneByOther = traced?.origin.undo !== undefined && !isOwnEntry(subject, traced.origin.entry);
+  return isUndoneByOther ? { ...lines, follows, traced } : lines;
 }
 
 /** Limits the entries below a conflict's diff, which takes several lines itself. */
@@ -115,7 +119,7 @@ export function describeRivals(subject: OwnerDescriptionContext, path: FieldPath
     .map((entry) =>
       joinParts(
         formatEntry(subject, entry),
-        describeBackground(subject, findValueOrigin(subject, entry, path)),
+        describeOriginSource(findValueOrigin(subject, entry, path)),
         describeLastWrite(subject, entry),
         formatPlace(subject),
       ),
@@ -132,11 +136,14 @@ function describeOtherOwner(
   verb?: string,
 ): OwnerLines {
   const origin = findValueOrigin(subject, entry, path);
+  const fate = describeFieldFate(subject, origin, path);
+  // Any other verb says already that the field has further owners.
+  const relation = verb === undefined ? fate?.relation : undefined;
   return {
-    fact: joinParts(describeSetter(subject, origin, verb), atomicNote),
-    follows: describeWhatFollows(subject, origin, path),
+    fact: joinParts(describeSetter(subject, origin, verb), relation && escapeMarkdown(relation), atomicNote),
+    follows: describeWhatFollows(subject, origin, fate, path),
     details: [joinParts(formatEntry(subject, entry), describeLastWrite(subject, entry), formatPlace(subject))],
-    traced: { origin, path },
+    traced: { origin: fate?.origin ?? origin, path },
   };
 }
 

@@ -7,7 +7,7 @@ import { describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { createEditRequest } from "../../../shared/ownership/consequences/editPatch.ts";
 import type { WriteEffect, WrittenField } from "../../../shared/ownership/consequences/writeEffects.ts";
 import { type Finding, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
-import type { FindSourceObject, ValueOrigin } from "../../../shared/ownership/model/origin.ts";
+import type { DeployingUnit, ValueOrigin } from "../../../shared/ownership/model/origin.ts";
 import type { DecidedApplier, LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { declaredStandings } from "../../../shared/ownership/model/standing.ts";
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
@@ -40,13 +40,13 @@ export interface EditExplanation {
 }
 
 export interface EditSources {
-  readonly findSourceObject?: FindSourceObject | undefined;
+  readonly units: readonly DeployingUnit[];
   /** Names the line of the workspace that sets a field, such as "values.yaml:3". */
   readonly nameSourceLine?: (field: { readonly origin: ValueOrigin; readonly path: FieldPath }) => string | undefined;
 }
 
 /** `original` is the object as kubectl read it. */
-export function explainEdit(snapshot: LiveSnapshot, original: ValueMap, sources: EditSources = {}): EditExplanation {
+export function explainEdit(snapshot: LiveSnapshot, original: ValueMap, sources: EditSources): EditExplanation {
   const edited = snapshot.object.value;
   const conclude = (verdict: EditExplanation["verdict"], findings: readonly Finding[]): EditExplanation => ({
     verdict,
@@ -72,11 +72,7 @@ export function explainEdit(snapshot: LiveSnapshot, original: ValueMap, sources:
     const message = describeMaskedSecrets(request.problem.message);
     return request.problem.isUnpredictable ? leaveOpen(`Not checked: ${message}`) : fail(message);
   }
-  const { verdict, summary, refusal, fields, effects } = explainWrite(
-    snapshot,
-    request.value,
-    sources.findSourceObject,
-  );
+  const { verdict, summary, refusal, fields, effects } = explainWrite(snapshot, request.value, sources.units);
   if (refusal !== undefined) return fail(refusal.message);
   if (verdict === "undecided") return leaveOpen(summary);
   const changedFields = fields.filter((field) => !isValueUnchanged(field));

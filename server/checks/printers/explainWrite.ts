@@ -24,7 +24,7 @@ import {
   type WriteEffect,
   type WrittenField,
 } from "../../../shared/ownership/consequences/writeEffects.ts";
-import type { FindSourceObject } from "../../../shared/ownership/model/origin.ts";
+import type { DeployingUnit } from "../../../shared/ownership/model/origin.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import { findFieldOwners } from "../../../shared/ownership/owners/owners.ts";
@@ -64,7 +64,7 @@ export interface WriteExplanation {
 export function explainWrite(
   snapshot: Snapshot,
   write: WriteRequest,
-  findSourceObject?: FindSourceObject,
+  units: readonly DeployingUnit[],
 ): WriteExplanation {
   const { object, kind, live } = snapshot;
   const liveBefore = "live" in live ? live.live : undefined;
@@ -98,7 +98,7 @@ export function explainWrite(
     return { ...noEffects, verdict: "creates", summary: `${verb} will create ${name}`, after };
   const fields = outcome.unchanged ? [] : listWrittenFields(snapshot, liveBefore, after);
   const changedFields = fields.filter((field) => !isValueUnchanged(field));
-  const effects = listWriteEffects({ ...snapshot, live: liveBefore, findSourceObject }, write, after, changedFields);
+  const effects = listWriteEffects({ ...snapshot, live: liveBefore, units }, write, after, changedFields);
   let changeSummary = "nothing";
   if (changedFields.length > 0) changeSummary = formatCount(changedFields.length, "field");
   else if (fields.length > 0) changeSummary = "no value, only who sets it,";

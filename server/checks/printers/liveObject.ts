@@ -15,34 +15,21 @@ import { printYaml, type YamlLayout } from "../../../shared/manifest/printYaml.t
 import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import type { AdmissionChange } from "../../../shared/ownership/model/admissionChange.ts";
 import { type FieldDefault, findServerDefault } from "../../../shared/ownership/model/defaults.ts";
-import type { ValueOrigin } from "../../../shared/ownership/model/origin.ts";
-import type {
-  KindInfo,
-  LiveLookupResult,
-  LiveObject,
-  ManagerNameSettings,
-  Snapshot,
-} from "../../../shared/ownership/model/snapshot.ts";
+import type { KindInfo, LiveLookupResult, LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
-import { findValueOrigin } from "../../../shared/ownership/owners/origin/findOrigin.ts";
+import type { OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
 import { findFieldOwners, isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
 import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
-import {
-  describeFateOfChange,
-  describePlaceOfChange,
-  formatOriginSource,
-  getOriginActor,
-  isTraced,
-} from "../../../shared/ownership/wording/originText.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
+import { describeEntryOrigin } from "./entryOrigin.ts";
 import { toStoredEntries } from "./fieldOwners.ts";
 
 export interface PrintedLiveObject {
@@ -54,7 +41,9 @@ export interface PrintedLiveObject {
 }
 
 /** A live object with its kind's schema and the display names of its field managers. */
-export interface LiveObjectWithSchema extends Pick<Snapshot, "kind" | "names" | "evidentControllers"> {
+export interface LiveObjectWithSchema
+  extends Pick<Snapshot, "kind" | "names" | "evidentControllers">,
+    Pick<OriginContext, "units"> {
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
   readonly live: Extract<LiveLookupResult, { readonly live: LiveObject }>;
   readonly findAdmissionChange?: (path: FieldPath) => AdmissionChange | undefined;
@@ -169,7 +158,7 @@ const initiallyFoldedPaths: readonly FieldPath[] = [
 ];
 
 /** Builds the header: the object's name, its source, and a readable summary of managedFields. */
-function buildHeader({ object, live, kind, names, evidentControllers }: LiveObjectWithSchema): string[] {
+function buildHeader({ object, live, kind, names, evidentControllers, units }: LiveObjectWithSchema): string[] {
   const { managedFields, problems } = live.live;
   const name = [object.namespace, object.name].filter((part) => part !== undefined).join("/");
   const stale = live.state === "live" ? live.stale : undefined;
@@ -184,7 +173,9 @@ function buildHeader({ object, live, kind, names, evidentControllers }: LiveObje
   if (managedFields.length === 0) return [...headerLines, "It has no managedFields"];
   const entryLines = managedFields.flatMap((entry) => [
     formatManagedFieldsEntry(entry, { names, live, evidentControllers }),
-    ...formatOrigin(findValueOrigin({ names, kind, live: live.live, evidentControllers }, entry), names),
+    ...describeEntryOrigin({ names, kind, live: live.live, evidentControllers, units }, entry).map(
+      (line) => `  ${line}`,
+    ),
   ]);
   return [...headerLines, ownerCommentLegend, ...entryLines];
 }
@@ -217,17 +208,6 @@ function formatManagedFieldsEntry(entry: ManagedFieldsEntry, context: RoleContex
 
 export function describeOperation({ operation, subresource }: ManagedFieldsEntry): string {
   return subresource === "" ? operation : `${operation}, ${subresource}`;
-}
-
-/** The lines below an entry that say where its values come from, if the object tells more than the entry's line. */
-function formatOrigin(origin: ValueOrigin, names: ManagerNameSettings): readonly string[] {
-  if (!isTraced(origin)) return [];
-  const source = origin.source === undefined ? "" : ` (${formatOriginSource(origin.source)})`;
-  const sentences = [
-    `From ${getOriginActor(origin, names)}${source}`,
-    describeFateOfChange(origin, names) ?? [],
-  ].flat();
-  return [`  ${sentences.join(". ")}`, `  ${describePlaceOfChange(origin)}`];
 }
 
 /** Formats an absolute time, since a relative one would go stale while the document is open. */

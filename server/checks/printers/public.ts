@@ -9,7 +9,7 @@ export { listFieldOwners, type OwnedField, toStoredEntries } from "./fieldOwners
 export { limitInformationFindings } from "./foldFindings.ts";
 export { escapeInvisibleCharacters } from "./invisible.ts";
 export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners } from "./liveObject.ts";
-export { escapeMarkdown, formatLink } from "./markdown.ts";
+export { escapeMarkdown, formatBold, formatLink } from "./markdown.ts";
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
 export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
 export { describeDryRunVerification } from "./verificationText.ts";

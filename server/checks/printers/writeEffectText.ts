@@ -6,6 +6,7 @@ import { getManagerDisplayName } from "../../../shared/ownership/owners/managers
 import { kubectlClientSideManager } from "../../../shared/ownership/owners/managerTable.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import {
+  describeFateOfChange,
   describePlaceOfChange,
   describeUndoTime,
   formatOriginSource,
@@ -17,12 +18,14 @@ import { formatList, pluralize } from "../../../shared/util/text.ts";
 
 /** Returns a sentence for each effect, followed by where to make the change if the live object tells. */
 export function describeWriteEffects(names: ManagerNameSettings, effects: readonly WriteEffect[]): readonly string[] {
-  const sentences = effects
-    .filter(({ outcome }) => outcome !== "none")
-    .flatMap((effect) => {
-      const place = isTraced(effect.origin) ? describePlaceOfChange(effect.origin) : undefined;
-      return [describeEffect(names, effect), ...(place === undefined ? [] : [place])];
-    });
+  const sentences = effects.flatMap((effect) => {
+    if (effect.outcome === "none") {
+      const pause = effect.origin.pauseReason && describeFateOfChange(effect.origin, names, "the change");
+      return pause === undefined ? [] : [startSentence(pause)];
+    }
+    const place = isTraced(effect.origin) ? describePlaceOfChange(effect.origin) : undefined;
+    return [describeEffect(names, effect), ...(place === undefined ? [] : [place])];
+  });
   return [...new Set(sentences)];
 }
 
@@ -40,7 +43,7 @@ export function describeWriteSequel(names: ManagerNameSettings, { origin, outcom
   const sourceName = source && formatOriginSource(source);
   let nextRun = undo.at === "upgrade" ? `the next upgrade of ${sourceName}` : `the next apply by ${actor}`;
   if (entry.manager === kubectlClientSideManager) nextRun = `the next ${actor}`;
-  if (outcome === "fails") return `${nextRun} will fail`;
+  if (outcome === "fails") return `${nextRun} ${origin.undo?.isCertain === false ? "may" : "will"} fail`;
   const verb = undo.isCertain ? "will" : "may";
   if (undo.at === "apply" || undo.at === "upgrade") return `${nextRun} ${verb} undo it`;
   if (undo.at === "replacement") return "the change is lost when the pod is replaced";

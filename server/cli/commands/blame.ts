@@ -11,12 +11,14 @@ import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners }
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
+import { type ReleaseReadFlags, releaseReadFlags } from "../objects/namedObjects.ts";
+import { withDeployingUnits } from "../objects/objectDeployers.ts";
 import { toJsonOrigin } from "../reports/jsonOrigin.ts";
 import { toJsonManager } from "../reports/jsonReport.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import { watchObjects } from "../watch/watchObjects.ts";
 
-interface BlameOptions extends LiveObjectOptions {
+interface BlameOptions extends LiveObjectOptions, ReleaseReadFlags {
   readonly output: "text" | "json";
   readonly watches: boolean;
   readonly showsStatus: boolean;
@@ -50,7 +52,7 @@ export const blameCommand: CliCommand<BlameOptions> = {
     "See who keeps changing an object": "deployment/web -n shop --watch",
   },
   notes: "Exit codes: 0 done, 1 an object was not found, 2 bad usage or input, 3 no answer or no permission.",
-  ...combineFlags(liveObjectFlags, watchFlags, createOutputFlags("text", "json")),
+  ...combineFlags(liveObjectFlags, watchFlags, releaseReadFlags, createOutputFlags("text", "json")),
   async run(options, environment) {
     const { objects, exitCode } = await readLiveObjects(options, environment);
     if (options.watches) {
@@ -62,7 +64,8 @@ export const blameCommand: CliCommand<BlameOptions> = {
       return objects.length === 0 ? exitCode : watchObjects(objects, options, environment);
     }
     const evidentControllers = [...new Set(objects.flatMap(({ live }) => listEvidentControllers(live.live)))];
-    const judged = objects.map((object) => ({ ...object, evidentControllers }));
+    const deployed = await withDeployingUnits(objects, options, environment);
+    const judged = deployed.map((object) => ({ ...object, evidentControllers }));
     environment.stdout(
       options.output === "json"
         ? `${printSafeJson({ objects: judged.map(toBlameJson) })}\n`
@@ -86,8 +89,9 @@ function toBlameJson({
   names,
   evidentControllers,
   findAdmissionChange,
+  units,
 }: LiveObjectWithSchema): object {
-  const context = { names, live, kind: kindInfo, evidentControllers };
+  const context = { names, live, kind: kindInfo, evidentControllers, units };
   const toManagerWithRole = (entry: ManagedFieldsEntry): object => {
     const { role, evidence, isGuess } = classifyManager(context, entry);
     return { ...toJsonManager(entry), role, evidence, isGuess };

@@ -8,12 +8,18 @@ import { clusterFlags, createOutputFlags, managerFlags } from "../flags/flagGrou
 import { type CliCommand, combineFlags, type ParsedFlags, UsageError } from "../flags/flags.ts";
 import { readInputs } from "../inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "../model.ts";
-import { openSessionForNamedObjects, stubManifestUri } from "../objects/namedObjects.ts";
+import {
+  openSessionForNamedObjects,
+  type ReleaseReadFlags,
+  releaseReadFlags,
+  stubManifestUri,
+} from "../objects/namedObjects.ts";
 import { formatWriteReport } from "../reports/writeReport.ts";
 
 /** The options of `explain-write`, which describe the request. */
 interface ExplainWriteOptions
   extends ClusterFlags,
+    ReleaseReadFlags,
     Pick<CheckOptions, "output">,
     Omit<WriteRequest, "body" | "manager"> {
   /** The target, such as "deployment/web"; undefined if the body names it. */
@@ -24,7 +30,7 @@ interface ExplainWriteOptions
   readonly manager: string | undefined;
 }
 
-const sharedFlags = combineFlags(managerFlags, clusterFlags, createOutputFlags("text", "json"));
+const sharedFlags = combineFlags(managerFlags, clusterFlags, releaseReadFlags, createOutputFlags("text", "json"));
 
 const patchTypes = ["strategic", "merge", "json", "apply"] as const;
 const subresources = ["status", "scale"] as const;

@@ -9,6 +9,7 @@ import { openObjectSession } from "../../commit/planner/public.ts";
 import type { ApiVersionKind } from "../../io/cluster/ports.ts";
 import type { UnitSession } from "../../unit/session/session.ts";
 import { defaultCheckOptions } from "../flags/arguments.ts";
+import type { FlagGroup } from "../flags/flags.ts";
 import { toSavedLiveFilesOptions } from "../inputs/savedInputs.ts";
 import { readKubercForRun, toWorkspaceOptions } from "../inputs/workspaceOptions.ts";
 import type { CliEnvironment } from "../model.ts";
@@ -21,10 +22,21 @@ type Problem = { readonly problem: string };
 /** Objects as TYPE/NAME, or objects that carry their own kind and name. */
 export type NamedObjects = { readonly references: readonly string[] } | { readonly objects: readonly Value[] };
 
+export interface ReleaseReadFlags {
+  readonly readsRelease: boolean;
+}
+
+export const releaseReadFlags: FlagGroup<ReleaseReadFlags> = {
+  flags: [{ name: "read-release", description: "=false does not read an object's Helm release from its Secret" }],
+  read: (parsedFlags) => ({
+    readsRelease: parsedFlags.getString("read-release") === undefined || parsedFlags.getBoolean("read-release"),
+  }),
+};
+
 /** The caller must dispose of the session. */
 export async function openSessionForNamedObjects(
   named: NamedObjects,
-  options: ObjectSourceOptions & { readonly isOffline?: boolean },
+  options: ObjectSourceOptions & Partial<ReleaseReadFlags> & { readonly isOffline?: boolean },
   environment: CliEnvironment,
 ): Promise<UnitSession | Problem> {
   const offlineObjects = options.offlineObjects ?? (await readOfflineObjects(options, environment));
@@ -33,7 +45,10 @@ export async function openSessionForNamedObjects(
   const sessionFlags = { ...options, ...defaultCheckOptions };
   const filesOptions = { ...(await toSavedLiveFilesOptions(options, environment.cwd)), definitions };
   const kuberc = readKubercForRun(environment);
-  const workspaceOptions = toWorkspaceOptions(sessionFlags, filesOptions, environment, kuberc);
+  const workspaceOptions = {
+    ...toWorkspaceOptions(sessionFlags, filesOptions, environment, kuberc),
+    readsReleasesOfObjects: options.readsRelease === true,
+  };
   const session = openObjectSession(
     options.isOffline
       ? { ...workspaceOptions, settings: { ...workspaceOptions.settings, "cluster.connect": "off" } }

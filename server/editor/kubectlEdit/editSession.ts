@@ -14,9 +14,9 @@ import { buildLiveObjectHover, type Hover, type OriginDetails } from "../../chec
 import { escapeMarkdown, explainEdit } from "../../checks/printers/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import { formatNotChecked } from "../../unit/plan/public.ts";
-import { type QueryContext, readSourceObjects } from "../../unit/queries/public.ts";
+import { type QueryContext, readDeployingUnits } from "../../unit/queries/public.ts";
 import type { LocatedHover } from "../../unit/types/public.ts";
-import { findOriginDetails } from "../queries/originDetails.ts";
+import { buildDetailedHover } from "../queries/originDetails.ts";
 import { listOwnersInText } from "../queries/owners.ts";
 import type { Session } from "../session/model.ts";
 import { type EditedObject, listEditedObjects, type Originals } from "./editedObjects.ts";
@@ -77,7 +77,13 @@ export function withKubectlEdits(session: Session, context: QueryContext): Sessi
     if ("obstacle" in state || state.original === undefined || opened === undefined)
       return { ...object, explanation: undefined };
     const explanation = explainEdit(state.snapshot, state.original, {
-      findSourceObject: await readSourceObjects(context, opened.file.target, state.snapshot, AbortSignal.abort()),
+      units: await readDeployingUnits(
+        context,
+        opened.file.target,
+        state.snapshot,
+        () => AbortSignal.abort(),
+        () => announce([uri]),
+      ),
       nameSourceLine: (field) => filesByUri.get(uri)?.findSourceLine(opened, field),
     });
     return { ...object, explanation };
@@ -112,11 +118,10 @@ export function withKubectlEdits(session: Session, context: QueryContext): Sessi
       const actions = live?.state === "off" && live.connect !== undefined ? (["connect"] as const) : [];
       return { markdown: formatNotChecked(escapeMarkdown(state.reason)), range: undefined, actions, ...noLinks };
     }
-    const buildHover = (details?: OriginDetails): Hover | undefined =>
+    const deadline = AbortSignal.timeout(hoverWaitMs);
+    const buildHover = (details: OriginDetails): Hover | undefined =>
       buildLiveObjectHover(state.snapshot, state.snapshot.live.live, offset - start, details);
-    const traced = buildHover()?.traced;
-    const getDeadline = (): AbortSignal => AbortSignal.timeout(hoverWaitMs);
-    const hover = buildHover(traced && opened && (await findOriginDetails(context, opened, traced, getDeadline)));
+    const hover = opened && (await buildDetailedHover(context, opened, state.snapshot, () => deadline, buildHover));
     return (
       hover && { markdown: hover.markdown, actions: hover.actions, range: shiftRange(hover.range, start), ...noLinks }
     );

@@ -5,7 +5,7 @@ import type { TracedField } from "../../checks/hovers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { LocatedObject } from "../../unit/openFiles/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
-import { findOriginDetails } from "../queries/originDetails.ts";
+import { findOriginLine } from "../queries/originDetails.ts";
 
 /** Returns a label such as "apps/web.yaml:31" if it has been found, and otherwise starts the search. */
 export type SourceLineFinder = (object: LocatedObject, field: TracedField) => string | undefined;
@@ -14,7 +14,7 @@ export type SourceLineFinder = (object: LocatedObject, field: TracedField) => st
 const maxSearches = 20;
 const searchTimeoutMs = 20_000;
 
-/** `onFound` is called when a search has ended. It has then also read the deployer's own object. */
+/** `onFound` is called when a search has ended. */
 export function createSourceLineFinder(context: QueryContext, onFound: () => void): SourceLineFinder {
   const labelsByField = new Map<string, string | undefined>();
   let lastSearch = Promise.resolve();
@@ -25,8 +25,8 @@ export function createSourceLineFinder(context: QueryContext, onFound: () => voi
     // One search at a time lets the later ones use the first one's rendering.
     lastSearch = lastSearch
       .then(async () => {
-        const details = await findOriginDetails(context, object, field, () => AbortSignal.timeout(searchTimeoutMs));
-        labelsByField.set(id, details?.sourceLine?.label);
+        const line = await findOriginLine(context, object, field, () => AbortSignal.timeout(searchTimeoutMs));
+        labelsByField.set(id, line?.label);
         onFound();
       })
       .catch((error: unknown) => context.sources.options.log?.("error", formatStackWithoutMessage(error)));

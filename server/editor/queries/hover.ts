@@ -18,7 +18,7 @@ import {
   listFindingsFromFile,
   type UnitBuild,
 } from "../../unit/builds/public.ts";
-import { usesEmbeddedManagedFields } from "../../unit/liveState/public.ts";
+import { toSavedAnswer, usesEmbeddedManagedFields } from "../../unit/liveState/public.ts";
 import {
   hasUnparsedRanges,
   isComparedWithLive,
@@ -39,11 +39,12 @@ import {
   listFixesInScope,
   outlineFileUnits,
   type QueryContext,
+  type ReadObject,
 } from "../../unit/queries/public.ts";
 import type { DryRunReport, FileFix, LocatedHover } from "../../unit/types/public.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
-import { findOriginDetails } from "./originDetails.ts";
+import { buildDetailedHover } from "./originDetails.ts";
 
 type TracedHover = LocatedHover & Pick<Hover, "traced">;
 
@@ -89,17 +90,27 @@ export async function findHover(
   const releaseName = isRenderedPosition(position) ? position.releaseName : undefined;
   const request = { releaseName, describeVerdict: () => describeVerdictOf(context, file, object, findStanding) };
   const problem = findUnitProblem(builds.listUnits(file));
-  const plainHover = buildObjectHover(context, object, position.offset, request, problem);
-  const details = plainHover?.traced && (await findOriginDetails(context, object, plainHover.traced, getDeadline));
+  const hover = await buildDetailedHover(context, object, findReadObject(context, object), getDeadline, (details) =>
+    isOutdated() ? undefined : buildObjectHover(context, object, position.offset, { ...request, ...details }, problem),
+  );
   if (isOutdated()) return undefined;
-  const hover = details
-    ? buildObjectHover(context, object, position.offset, { ...request, ...details }, problem)
-    : plainHover;
   if (build !== undefined && hover !== undefined && isRenderedPosition(position)) {
     const fixes = hover.actions.includes("resolve") ? [] : listFixesInScope({ context, file, build }, position.range);
     return adaptHoverToSource(hover, position, build, selectHoverLinkFixes(fixes));
   }
   return hover && prependDryRunReport(hover, verifications.getReport(object));
+}
+
+function findReadObject(
+  context: QueryContext,
+  { file, yamlDocument, objectIndex, summary }: LocatedObject,
+): ReadObject | undefined {
+  const { live, documentCache } = context.sources;
+  const { target, names } = file;
+  const answer = usesEmbeddedManagedFields(live, file, summary)
+    ? toSavedAnswer(documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null, file.uri, Number.NaN)
+    : live.answer(target, summary.key);
+  return "live" in answer ? { live: answer, names } : undefined;
 }
 
 /**

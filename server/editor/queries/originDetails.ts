@@ -1,4 +1,4 @@
-/** Looks up what the live object does not say about a value's origin: its deployer's schedule, and its source line. */
+/** Looks up what the live object does not say about a value's origin: its deployer's records, and its source line. */
 
 import { pathToFileURL } from "node:url";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -9,33 +9,55 @@ import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { OriginSource } from "../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { findPlaceOfChange } from "../../../shared/ownership/wording/originText.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import type { OriginDetails, TracedField } from "../../checks/hovers/public.ts";
+import type { Hover, OriginDetails, TracedField } from "../../checks/hovers/public.ts";
 import { raceAbort } from "../../io/async/public.ts";
 import { isWithin } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
-import { getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import {
+  getRepositoryRelativeName,
+  listDeployingUnits,
+  deployers as tools,
+} from "../../repository/deployers/public.ts";
 import { findFieldSource } from "../../repository/render/public.ts";
 import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
-import { type QueryContext, readSourceObjects } from "../../unit/queries/public.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
+import { type ReadObject, readDeployingUnits } from "../../unit/queries/public.ts";
 import { renderWorkspaceRelease } from "./releaseSources.ts";
 
 /** Limits the builds for one hover, where each cluster has a Kustomization or Application of the same name. */
 const maxNamesakes = 4;
 
+/** Builds a hover again with each detail that arrives in time. One that states no origin waits for nothing. */
+export async function buildDetailedHover<Result extends Pick<Hover, "traced">>(
+  context: QueryContext,
+  object: LocatedObject,
+  read: ReadObject | undefined,
+  getDeadline: () => AbortSignal,
+  buildHover: (details: OriginDetails) => Result | undefined,
+): Promise<Result | undefined> {
+  const now = context.sources.clock();
+  const plainHover = buildHover({ units: read && listDeployingUnits(read.live.live, { names: read.names, now }) });
+  if (read === undefined || plainHover?.traced === undefined) return plainHover;
+  const units = await readDeployingUnits(context, object.file.target, read, getDeadline);
+  const hover = buildHover({ units });
+  const sourceLine = hover?.traced && (await findOriginLine(context, object, hover.traced, getDeadline));
+  return sourceLine === undefined ? hover : buildHover({ units, sourceLine });
+}
+
 /** Returns what is known when the deadline aborts. The work goes on, so a later hover finds it done. */
-export async function findOriginDetails(
+export async function findOriginLine(
   context: QueryContext,
   object: LocatedObject,
   { origin, path }: TracedField,
   getDeadline: () => AbortSignal,
-): Promise<OriginDetails | undefined> {
+): Promise<OriginDetails["sourceLine"]> {
   const { source } = origin;
-  if (source === undefined || source.isGuess) return undefined;
+  if (source === undefined || source.isGuess || findPlaceOfChange(origin) === undefined) return undefined;
   const deadline = getDeadline();
   const { file } = object;
   const snapshot = context.analysis.getSnapshot(object);
-  const findSourceObject = snapshot && (await readSourceObjects(context, file.target, snapshot, deadline));
   const live = snapshot && getUpToDateLiveObject(snapshot.live);
   const rendering =
     source.kind === "release"
@@ -44,19 +66,20 @@ export async function findOriginDetails(
           source,
           parseChartLabel(stringAt(live, "metadata", "labels", chartLabelKey)).name,
         )
-      : renderUnitsOfSource(context, file, source, findSourceObject?.(origin));
+      : renderUnitsOfSource(context, file, source);
   const units = (await raceAbort(rendering, deadline)) ?? [];
   const lines = units.flatMap((unit) => findSourceLine(context, unit, object, path, live) ?? []);
   const isUnambiguous = new Set(lines.map(({ uri }) => uri)).size === 1;
-  return { findSourceObject, sourceLine: isUnambiguous ? lines[0] : undefined };
+  return isUnambiguous ? lines[0] : undefined;
 }
 
 async function renderUnitsOfSource(
-  { sources: { files }, builds }: QueryContext,
+  { sources: { files, live }, builds }: QueryContext,
   file: OpenFile,
   { kind, name, namespace }: OriginSource,
-  liveSource: Value | undefined,
 ): Promise<readonly RenderedUnit[]> {
+  const key = tools.find((tool) => tool.kind === kind)?.getControllerKey?.({ name, namespace });
+  const liveSource = key && getUpToDateLiveObject(live.answer(file.target, key));
   const deployers = files.index
     .listDeclarations()
     .flatMap(({ deployer }) => deployer ?? [])

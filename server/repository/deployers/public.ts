@@ -40,6 +40,7 @@ export {
   type UnitOrdering,
   type UnitRun,
 } from "./deployer.ts";
+export { listDeployingUnits } from "./deployingUnits.ts";
 export { adviseOnOtherCluster, type Destination, type OtherCluster, type Placement } from "./destination.ts";
 export {
   createRemovalPatch,

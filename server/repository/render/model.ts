@@ -283,6 +283,8 @@ export interface FieldSource {
   readonly around: { readonly before: string; readonly after: string } | undefined;
   /** The template line or variable reference that emits the value, if the value is defined elsewhere. */
   readonly writtenBy?: Pick<FieldSource, "file" | "value" | "key">;
+  /** The chart values that the template prints into this text, each with the 0-based line of the text that has it. */
+  readonly valuesInText?: readonly (FieldSource & { readonly line: number })[];
   /** Set instead of `writtenBy` if the template is in an archive, where no editor can show it. */
   readonly packedLine?: Pick<FieldSource, "file" | "key">;
   /**
@@ -328,13 +330,17 @@ export function findFieldSource(
   return sources.get(pointer) ?? (schemaSource?.file === sources.get("")?.file ? schemaSource : undefined);
 }
 
+function withValuesInText(source: FieldSource): readonly FieldSource[] {
+  return [source, ...(source.valuesInText ?? [])];
+}
+
 /** Whether this file sets any field of the object. */
 export function hasFieldSetInFile(object: RenderedObject | undefined, file: string): boolean {
   return object !== undefined && listSourceFiles(object).has(file);
 }
 
 const listSourceFiles = memoize(
-  ({ sources }: RenderedObject) => new Set(Array.from(sources.values(), ({ file }) => file)),
+  ({ sources }: RenderedObject) => new Set([...sources.values()].flatMap(withValuesInText).map(({ file }) => file)),
 );
 
 /**

@@ -48,7 +48,9 @@ function diffTexts(oldText: string, newText: string): TextChange {
 function applyEditToObject(object: RenderedObject, file: string, text: string, change: TextChange): RenderedObject {
   const newSourcesByPointer = new Map<string, FieldSource>();
   let { value } = object;
-  for (const [pointer, source] of object.sources) {
+  for (const [pointer, oldSource] of object.sources) {
+    const source = shiftValuesInText(oldSource, file, change);
+    if (source !== oldSource) newSourcesByPointer.set(pointer, source);
     const { writtenBy, ...sourceWithoutWriter } = source;
     if (writtenBy?.file === file && writtenBy.value.end >= change.start)
       newSourcesByPointer.set(
@@ -69,6 +71,16 @@ function applyEditToObject(object: RenderedObject, file: string, text: string, c
   }
   if (newSourcesByPointer.size === 0) return object;
   return { ...object, value, sources: new Map([...object.sources, ...newSourcesByPointer]) };
+}
+
+function shiftValuesInText(source: FieldSource, file: string, change: TextChange): FieldSource {
+  if (!source.valuesInText?.some((part) => part.file === file)) return source;
+  const valuesInText = source.valuesInText.flatMap((part) => {
+    if (part.file !== file) return part;
+    const isCut = [part.key, part.value].some((range) => doesEditCrossRangeBoundary(range, change));
+    return isCut ? [] : { ...part, ...locateAfterEdit(part, change) };
+  });
+  return { ...source, valuesInText };
 }
 
 function locateAfterEdit(

@@ -38,10 +38,13 @@ export function findRenderedFieldAt(
     containsOffset(range, offset),
   );
   const documentsWithFindings = new Set(findingsAtOffset.map(({ document }) => document));
+  const isAtOffset = ({ file: path, key, value }: FieldSource): boolean =>
+    path === file.path && containsOffset({ start: (key ?? value).start, end: value.end }, offset);
   let innermostField: { index: number; pointer: string; source: FieldSource; sourceRange: Range } | undefined;
   let smallestSize = Number.POSITIVE_INFINITY;
   for (const [index, { sources }] of build.rendering.objects.entries()) {
-    for (const [pointer, source] of sources) {
+    for (const [pointer, fieldSource] of sources) {
+      const source = fieldSource.valuesInText?.find(isAtOffset) ?? fieldSource;
       const location = source.file === file.path ? source : source.writtenBy;
       if (location === undefined || location.file !== file.path) continue;
       const range = { start: location.key?.start ?? location.value.start, end: location.value.end };

@@ -126,7 +126,8 @@ function locateTemplateLine(
   fieldPath: FieldPath,
   type: SchemaType,
 ): Range | undefined {
-  const line = role.kind === "template" ? findFieldSource(object, fieldPath, type)?.writtenBy : undefined;
+  const source = role.kind === "template" ? findFieldSource(object, fieldPath, type) : undefined;
+  const line = source?.writtenBy ?? (source?.valuesInText && source);
   return line !== undefined && line.file === path ? toSourceLocation(line).range : undefined;
 }
 
@@ -197,15 +198,18 @@ export function mapFindingToSource(
   // The value may come from a file outside the unit, such as a ConfigMap of Flux variables. The build's findings are
   // not shown in such a file, so locate the finding at the line that uses the value.
   const isOutside = source !== undefined && build.rendering.outside?.has(source.file) === true;
+  const contestedValue = traced && findContestedValueInText(traced);
   const displayedSource =
-    isOutside && object && type ? findNearestSource(object, finding.path, type, build.rendering.outside) : source;
+    isOutside && object && type
+      ? findNearestSource(object, finding.path, type, build.rendering.outside)
+      : (contestedValue ?? source);
   const { file, range } = displayedSource
     ? toSourceLocation(displayedSource)
     : locateObjectSource(build, finding.document);
   const outsideText = isOutside ? build.rendering.files.get(source.file) : undefined;
   const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
   const notes = [...outsideNotes, ...describeOtherUnitsUsingFile(build, file)];
-  const templateSource = isOutside ? undefined : source?.writtenBy;
+  const templateSource = isOutside ? undefined : (source?.writtenBy ?? (contestedValue && source));
   const wording = traced && { ...adaptAdvice(traced), ...rewordChartFinding(traced) };
   const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
@@ -223,6 +227,20 @@ export function mapFindingToSource(
         ? []
         : [{ message: `the template ${templateVerb} it here`, ...toSourceLocation(templateSource) }],
   };
+}
+
+/** Finds the chart value on a line of a contested text that the live text lacks. */
+function findContestedValueInText({ build, source, snapshot, finding }: TracedFinding): FieldSource | undefined {
+  if (source.valuesInText === undefined || snapshot === undefined || finding.contested === undefined) return undefined;
+  const [sent, live] = [snapshot.object.value, getUpToDateLiveObject(snapshot.live)].map((object) =>
+    valueAtPath(object, finding.path, snapshot.kind.type),
+  );
+  if (typeof sent !== "string" || typeof live !== "string" || !sent.includes("\n")) return undefined;
+  const sentLines = sent.split("\n");
+  const liveLines = new Set(live.split("\n"));
+  return source.valuesInText.find(
+    ({ file, line }) => !liveLines.has(sentLines[line] ?? "") && !build.rendering.outside?.has(file),
+  );
 }
 
 /** False for a source that stands for the whole object, or only declares where the field comes from. */

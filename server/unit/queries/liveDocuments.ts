@@ -16,6 +16,7 @@ import { isComparedWithLive } from "../openFiles/documentCache.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { explainSkippedFileRole, formatNotChecked } from "../plan/skipping.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import { readDeployingUnits } from "./deployerRecords.ts";
 import { buildLiveObjectResponse } from "./liveObjectText.ts";
 
 /**
@@ -46,8 +47,11 @@ export async function buildLiveObjectDocument(
   const path =
     object &&
     fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
-  const toLiveObjectResponse = (describedObject: LiveObjectWithSchema): LiveObjectResponse =>
-    buildLiveObjectResponse(describedObject, id, path ?? [], manager);
+  const toLiveObjectResponse = async (describedObject: LiveObjectWithSchema): Promise<LiveObjectResponse> => {
+    const deadline = AbortSignal.timeout(maxLiveReadWaitMs);
+    const units = await readDeployingUnits(context, file.target, describedObject, () => deadline);
+    return buildLiveObjectResponse({ ...describedObject, units }, id, path ?? [], manager);
+  };
 
   if (object !== undefined && usesEmbeddedManagedFields(sources.live, file, summary)) {
     const kind = sources.kinds.getKindInfo(file.target, object.apiVersion, object.kind);

@@ -2,6 +2,7 @@
  * Formats a live object for the editor: either in full with its field managers, or as a manifest of one manager's
  * fields.
  */
+
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { LiveObjectResponse } from "../../../shared/messages.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
@@ -11,6 +12,7 @@ import {
   listExtractableManagers,
   printLiveObjectWithOwners,
 } from "../../checks/printers/public.ts";
+import { listDeployingUnits } from "../../repository/deployers/public.ts";
 
 /**
  * Prints the live object or, given `manager`, only that manager's fields. `manager` is one of the names in `managers`
@@ -24,9 +26,10 @@ export function buildLiveObjectResponse(
 ): LiveObjectResponse {
   const title = toSanitizedLine(`${liveObject.object.kind} ${liveObject.object.name}`);
   const managerNames = listExtractableManagers(liveObject);
+  const { live, names, units = listDeployingUnits(live.live, { names, now: live.readAt }) } = liveObject;
   const printedDocument =
     manager === undefined
-      ? printLiveObjectWithOwners(liveObject, path)
+      ? printLiveObjectWithOwners({ ...liveObject, units }, path)
       : extractManifestOfManager(liveObject, managerNames.find((name) => toSanitizedLine(name) === manager) ?? manager);
   if (printedDocument === undefined) return { problem: `${title} is too large to show: read it with kubectl get` };
   return "problem" in printedDocument

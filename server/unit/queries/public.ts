@@ -10,6 +10,7 @@
  */
 
 export { isRenderedPosition, noObjectHereMessage, type QueryContext } from "./context.ts";
+export { type ReadObject, readDeployingUnits } from "./deployerRecords.ts";
 export { maxExportLength } from "./exportFix.ts";
 export { findFixAll, listFixesInScope, listQuickFixes } from "./fixes.ts";
 export { buildLiveObjectDocument, explainNoLiveObject, previewMigration } from "./liveDocuments.ts";
@@ -35,7 +36,6 @@ export {
 } from "./resolutions/resolutionText.ts";
 export { createFailedDryRunReport } from "./sendDryRun.ts";
 export { listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
-export { readSourceObjects } from "./sourceObjects.ts";
 export { needsDecision } from "./unowned/disputeChoices.ts";
 export { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
 export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCluster.ts";

@@ -3,6 +3,8 @@
 import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
 import type { ObjectQueries, UnitPlanner } from "../types/session.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
+import { readDeployingUnits } from "./deployerRecords.ts";
+import { maxLiveReadWaitMs } from "./liveDocuments.ts";
 import { planOpenFile, planUnit } from "./plans.ts";
 import { createGeneratorDeletionQueries } from "./ungenerated.ts";
 import { explainUserWriteRequest } from "./writes.ts";
@@ -28,6 +30,10 @@ export function createUnitQueries(
     readRelease: (uri, release, knownAnswer) =>
       withFile<string | undefined>(uri, noObjectHereMessage, (file) =>
         releases.readReleaseSecret(file.target, release, knownAnswer),
+      ),
+    readDeployingUnits: (uri, object) =>
+      withFile(uri, [], ({ target }) =>
+        readDeployingUnits(context, target, object, () => AbortSignal.timeout(maxLiveReadWaitMs)),
       ),
     explainWriteAt: (uri, offset, write) =>
       withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),

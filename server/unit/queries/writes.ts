@@ -9,8 +9,8 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { ExplainedWrite, UserWriteRequest } from "../types/session.ts";
 import type { QueryContext } from "./context.ts";
+import { readDeployingUnits } from "./deployerRecords.ts";
 import { maxLiveReadWaitMs, waitForSnapshot } from "./liveDocuments.ts";
-import { readSourceObjects } from "./sourceObjects.ts";
 
 /** Parses a request body or returns the error. Secret values are not yet masked in the result. */
 export function parseRequestBody(text: string): { readonly body: Value } | { readonly problem: string } {
@@ -35,6 +35,8 @@ export async function explainUserWriteRequest(
   if ("problem" in parsedBody) return { problem: `The request body can't be read: ${parsedBody.problem}` };
   const body = text === undefined ? value : maskRequestBody(parsedBody.body, kind, hashWithProcessKey);
   const deadline = AbortSignal.timeout(maxLiveReadWaitMs);
-  const findSourceObject = await readSourceObjects(context, object.file.target, snapshot, deadline);
-  return { snapshot, explanation: explainWrite(snapshot, { ...write, body }, findSourceObject) };
+  const { live, names } = snapshot;
+  const units =
+    "live" in live ? await readDeployingUnits(context, object.file.target, { live, names }, () => deadline) : [];
+  return { snapshot, explanation: explainWrite(snapshot, { ...write, body }, units) };
 }

@@ -9,10 +9,11 @@ import type { WriteRequest } from "../../../shared/ownership/consequences/predic
 import type { PodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
+import type { DeployingUnit } from "../../../shared/ownership/model/origin.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
-import type { WriteExplanation } from "../../checks/printers/public.ts";
+import type { LiveObjectWithSchema, WriteExplanation } from "../../checks/printers/public.ts";
 import type { LRUCache } from "../../io/caching/lruCache.ts";
 import type {
   Cluster,
@@ -82,6 +83,8 @@ export interface SessionOptions {
   readonly confirmDataKinds?: ConfirmDataKinds;
   /** Allows objects in namespaces other than `--namespace`, as Helm does. */
   readonly allowsAnyNamespace?: boolean;
+  /** Lets a question about a live object read the manifest of its Helm release. */
+  readonly readsReleasesOfObjects?: boolean;
   /** The manifest of the last Helm release revision, as `helm get manifest` prints it. */
   readonly released?: string;
   /** Flags that apply to every release, in addition to its own. */
@@ -283,6 +286,8 @@ export interface ObjectQueries {
    * Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster.
    */
   explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
+  /** Finds who deploys a live object, with their records in the file's target cluster. */
+  readDeployingUnits(uri: string, object: LiveObjectWithSchema): Promise<readonly DeployingUnit[]>;
 }
 
 /** A code lens above an object: the apply summary or the dry-run check. */

@@ -8,12 +8,11 @@ import { type FieldPath, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
 import { groupBy } from "../../util/collections.ts";
-import type { ValueOrigin } from "../model/origin.ts";
+import type { DeployingUnit, ValueOrigin } from "../model/origin.ts";
 import type { LiveObject } from "../model/snapshot.ts";
 import { forcesConflicts } from "../owners/managers.ts";
-import { removesFieldsOf } from "../owners/origin/deployerOrigins.ts";
+import { findFieldDeployment, isEvidentFor, predictFieldDeployment } from "../owners/origin/fieldDeployment.ts";
 import { findValueOrigin, type OriginContext } from "../owners/origin/findOrigin.ts";
-import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners/owners.ts";
 import type { WriteRequest } from "./predictWrite.ts";
 
 /** A field whose value or owners change. */
@@ -51,26 +50,48 @@ export function listWriteEffects(
   const operation = write.how === "apply" ? "Apply" : "Update";
   const isWriter = (entry: ManagedFieldsEntry): boolean =>
     entry.manager === write.manager && entry.operation === operation && entry.subresource === write.subresource;
-  return context.live.managedFields
-    .filter((entry) => !isWriter(entry))
-    .flatMap((entry) => {
-      const predictEffect =
-        entry.operation === "Apply" && entry.subresource === ""
-          ? createApplierPredictor(context, entry, write, after)
-          : createUpdaterPredictor(context, entry);
-      return mergeEffects(changedFields.flatMap((field) => predictEffect(field) ?? []));
-    });
+  const writer = after.managedFields.find(isWriter);
+  const predictors = context.live.managedFields
+    .filter((entry) => !isWriter(entry) && !context.units?.some(({ entries }) => entries.includes(entry)))
+    .map((entry) =>
+      entry.operation === "Apply" && entry.subresource === ""
+        ? createApplierPredictor(context, entry, after)
+        : createUpdaterPredictor(context, entry),
+    );
+  const unitPredictors = (context.units ?? [])
+    .filter(({ entries }) => !entries.some(isWriter))
+    .map((unit) => createUnitPredictor(context, unit, writer ?? unit.origin.entry));
+  return [...unitPredictors, ...predictors].flatMap((predictEffect) =>
+    mergeEffects(changedFields.flatMap((field) => predictEffect(field) ?? [])),
+  );
 }
 
 type EffectPredictor = (field: WrittenField) => WriteEffect | undefined;
 
+/** A deployer also restores the values that it sends without owning them. */
+function createUnitPredictor(context: OriginContext, unit: DeployingUnit, writer: ManagedFieldsEntry): EffectPredictor {
+  return ({ path, after, ownersBefore }) => {
+    const entry = ownersBefore.find((owner) => unit.entries.includes(owner));
+    const ownOrigin = entry && findValueOrigin(context, entry, path);
+    const deployment =
+      entry?.operation === "Apply"
+        ? predictFieldDeployment(context, unit, path, writer)
+        : findFieldDeployment(context, path, writer);
+    if (deployment?.unit !== unit) return ownOrigin && createEffect(ownOrigin, "none", path);
+    const writers = ownersBefore.map((owner) => findValueOrigin(context, owner, path));
+    if (entry === undefined && !isEvidentFor(deployment, writers)) return undefined;
+    const origin = { ...ownOrigin, ...deployment.origin, ...(entry && { entry }) };
+    const isRemovalKept = after === undefined && deployment.isSent === false;
+    if (origin.undo === undefined || isRemovalKept || isSame(deployment.sentValue, after))
+      return entry && createEffect(origin, "none", path);
+    return origin.undo.conflicts && after !== undefined
+      ? { ...createEffect(origin, "fails", path), conflictsWith: [writer] }
+      : createEffect(origin, "undone", path);
+  };
+}
+
 /** Simulates the manager's next server-side apply, with the values that it owns. */
-function createApplierPredictor(
-  context: OriginContext,
-  entry: ManagedFieldsEntry,
-  write: WriteRequest,
-  after: LiveObject,
-): EffectPredictor {
+function createApplierPredictor(context: OriginContext, entry: ManagedFieldsEntry, after: LiveObject): EffectPredictor {
   const { live, kind } = context;
   const { manager } = entry;
   const { type, typeAt, resetFields } = kind;
@@ -84,7 +105,6 @@ function createApplierPredictor(
     const { path, before } = field;
     const origin = findValueOrigin(context, entry, path);
     const isTaken = field.ownersBefore.includes(entry);
-    if (origin.pauseReason !== undefined) return isTaken ? createEffect(origin, "none", path) : undefined;
     const conflictsWith = (nextApply?.verdict === "conflict" ? nextApply.conflicts : [])
       .filter((conflict) => pathsOverlap(conflict.path, path))
       .map((conflict) => conflict.manager);
@@ -93,24 +113,17 @@ function createApplierPredictor(
     if (isController) return isTaken ? createEffect(origin, "undone", path) : undefined;
     if (conflictsWith.length > 0) return { ...createEffect(origin, "fails", path), conflictsWith };
     const isRestored = nextApply?.verdict === "accepted" && isSame(before, valueAtPath(nextApply.object, path, type));
-    const isRemoved =
-      write.subresource === "" && field.after !== undefined && removesFieldsOf(live, origin, write.manager);
-    if (isRestored || isRemoved)
+    if (isRestored)
       return createEffect({ ...origin, undo: origin.undo ?? { isCertain: true, at: "apply" } }, "undone", path);
     return isTaken ? createEffect(origin, "none", path) : undefined;
   };
 }
 
-/** A client-side apply also restores the values that it sends without owning them. */
 function createUpdaterPredictor(context: OriginContext, entry: ManagedFieldsEntry): EffectPredictor {
-  const lastApplied = ownsLastAppliedAnnotation(entry) ? readLastAppliedObject(context.live) : undefined;
-  return ({ path, after, ownersBefore }) => {
-    const sent = valueAtPath(lastApplied, path, context.kind.type);
-    const isTaken = ownersBefore.includes(entry);
-    if (sent === undefined && !isTaken) return undefined;
+  return ({ path, ownersBefore }) => {
+    if (!ownersBefore.includes(entry)) return undefined;
     const origin = findValueOrigin(context, entry, path);
-    if (origin.undo !== undefined && !isSame(sent, after)) return createEffect(origin, "undone", path);
-    return isTaken ? createEffect(origin, "none", path) : undefined;
+    return createEffect(origin, origin.undo === undefined ? "none" : "undone", path);
   };
 }
 
@@ -124,7 +137,10 @@ function createEffect(origin: ValueOrigin, outcome: WriteEffect["outcome"], path
 
 /** Joins one manager's effects that differ only in their fields. */
 function mergeEffects(effects: readonly WriteEffect[]): readonly WriteEffect[] {
-  const groups = groupBy(effects, ({ origin, outcome }) => `${outcome} ${origin.kind} ${origin.undo?.isCertain}`);
+  const groups = groupBy(
+    effects,
+    ({ origin, outcome }) => `${outcome} ${origin.kind} ${origin.undo?.at} ${origin.undo?.isCertain}`,
+  );
   return [...groups.values()].map((group) => ({
     ...group[0],
     paths: group.flatMap(({ paths }) => paths),

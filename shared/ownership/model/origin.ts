@@ -4,6 +4,8 @@
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import type { Value } from "../../fieldpath/value.ts";
+import type { ApplyPolicy } from "./applyPolicy.ts";
+import type { DecidedApplier } from "./snapshot.ts";
 
 export interface ValueOrigin {
   readonly kind: OriginKind;
@@ -13,9 +15,9 @@ export interface ValueOrigin {
   readonly source?: OriginSource | undefined;
   /** Absent if nothing is known to undo a change in the cluster. That is no promise that the change stays. */
   readonly undo?: Undo | undefined;
-  /** Why a deployer that normally undoes a change does not do so now, such as "suspended". */
+  /** Why a deployer that normally undoes a change does not do so now: "suspended", or a clause. */
   readonly pauseReason?: string | undefined;
-  /** Set for a program whose source the object does not name. */
+  /** Set for a program whose source the object does not name. Only JSON has it, since it proves nothing. */
   readonly clues?: ProgramClues | undefined;
   /** Set if the value is the server's default, which an update owns without having sent it. */
   readonly isDefault?: true;
@@ -63,6 +65,8 @@ export interface OriginSource {
   readonly namespace?: string | undefined;
   /** Set if the name comes from a label that a manifest may have set itself. */
   readonly isGuess?: true;
+  /** Set if an owner reference with `controller: true` leads to it. */
+  readonly isController?: true;
 }
 
 export interface Undo {
@@ -75,7 +79,30 @@ export interface Undo {
   readonly at: "upgrade" | "apply" | "sync" | "run" | "start" | "replacement" | "change";
   /** The time between two runs as a Go duration, such as "10m". */
   readonly interval?: string | undefined;
+  /** Set if the run does not overwrite another manager's value, but fails with a conflict. */
+  readonly conflicts?: true;
 }
 
-/** Returns the live Kustomization, HelmRelease or Application that an origin names, if it has been read. */
-export type FindSourceObject = (origin: ValueOrigin) => Value | undefined;
+/** A release, Kustomization, Application or manifest that has deployed a live object, by its tool's own record. */
+export interface DeployingUnit {
+  /** The origin of a field that the unit sends, and that no rule ignores. */
+  readonly origin: ValueOrigin;
+  /** Empty if the unit has adopted the object without changing it. */
+  readonly entries: readonly ManagedFieldsEntry[];
+  /** The run that applies the whole object. A tool that corrects drift may act earlier, as `origin.undo` says. */
+  readonly fullRun: Undo["at"];
+  readonly applier: DecidedApplier;
+  readonly policy?: ApplyPolicy | undefined;
+  /** The object in Helm's last release, if that was read. */
+  readonly released?: Value | undefined;
+}
+
+/** What a deploying unit does with one field, whoever wrote that field last. */
+export interface FieldDeployment {
+  readonly unit: DeployingUnit;
+  readonly origin: ValueOrigin;
+  /** Undefined if no record tells. */
+  readonly isSent: boolean | undefined;
+  /** Known only from a recorded manifest. */
+  readonly sentValue?: Value | undefined;
+}

@@ -350,11 +350,7 @@ const controllers: readonly ManagerProfile[] = [
     { kind: "platform", displayName: 'the operator "*"', traits: ["names-any-operator"] },
     "manager",
   ),
-  ...listRows(
-    "Amazon EKS",
-    { kind: "platform", traits: ["eks-add-ons"], settingsPlace: "the add-on's configuration in EKS" },
-    "eks",
-  ),
+  ...listRows("Amazon EKS", { kind: "platform", traits: ["eks-add-ons"] }, "eks"),
   ...listRows("Azure AKS", { kind: "platform" }, "aks", { name: "admissionsenforcer", traits: ["aks-enforcer"] }),
 ];
 
@@ -367,7 +363,7 @@ const ambiguousNames: readonly ManagerProfile[] = [
   ...listRows("kubernetes/client-go", { ...library, displayName: "an unnamed program" }, "unknown"),
   // Ansible uses this field manager name for its client-side applies.
   ...listRows("kubernetes-client/python", { ...library, applies: true }, "OpenAPI-Generator"),
-  ...listRows("rancher/rancher", { kind: "program", displayName: "Rancher", settingsPlace: "Rancher" }, "rancher"),
+  ...listRows("rancher/rancher", { kind: "program", displayName: "Rancher" }, "rancher"),
   ...listRows(
     "rancher/fleet",
     { kind: "program", displayName: "Fleet", settingsPlace: "the source of its Fleet bundle" },
@@ -409,7 +405,7 @@ const usualNames: readonly ManagerProfile[] = [
   ...listRows("convention", { kind: "platform", traits: ["copies-secrets"] }, "*reflector*", "*replicator*"),
   ...listRows(
     "convention",
-    { kind: "hand", displayName: 'the AI tool "*"' },
+    { kind: "hand", displayName: quotedName },
     "*mcp*",
     "*MCP*",
     "kubectl-ai",

@@ -19,7 +19,6 @@ import {
   describePlaceOfChange,
   formatOriginSource,
   getOriginActor,
-  isTraced,
 } from "../../../../shared/ownership/wording/originText.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
@@ -99,9 +98,7 @@ function reportPlatformFields(snapshot: Snapshot, report: (finding: RuleFinding)
     path: fieldPath("kind"),
     verdict: "note",
     detail: `An edit may be reverted: ${actors}${source} manages this ${object.kind} and sets ${formatFieldPaths(editedFields, 2)}`,
-    advice: isTraced(origin)
-      ? describePlaceOfChange(origin)
-      : "Make the change in the configuration of that add-on or operator",
+    advice: describePlaceOfChange(origin) ?? "Make the change in the configuration of that add-on or operator",
     managers: editedOrigins.map(({ entry }) => entry),
   });
 }

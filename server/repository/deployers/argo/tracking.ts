@@ -190,3 +190,9 @@ function parseInstanceName(instance: string): TrackingOwner {
   const [name = "", namespace] = instance.split("_").reverse();
   return { name, namespace };
 }
+
+/** The Application that the default tracking label would name. Charts set that label too. */
+export function guessTrackingApplication(liveObject: Value): TrackingOwner | undefined {
+  const instance = stringAt(liveObject, "metadata", "labels", defaultTrackingLabel);
+  return instance === undefined ? undefined : parseInstanceName(instance);
+}

@@ -106,6 +106,20 @@ export function locateFieldSources(
     return undefined;
   }
 
+  /** A sentinel counts only if the plain run printed its value on the same line. */
+  function locateValuesInText({ value, valueTracedValues }: TracedField): NonNullable<FieldSource["valuesInText"]> {
+    if (typeof value !== "string" || valueTracedValues.length === 0) return [];
+    const lines = value.split("\n");
+    const locateInLine = (tracedLine: string, line: number) =>
+      values
+        .findValuesInText(tracedLine)
+        .filter(({ locatedValue }) => locatedValue.value && lines[line]?.includes(String(locatedValue.value)))
+        .map((written) => ({ ...locator.locateValue({ written, around: undefined }, value, undefined), line }));
+    return valueTracedValues
+      .flatMap((tracedValue) => String(tracedValue).split("\n").flatMap(locateInLine))
+      .filter(({ isDeclaration }) => !isDeclaration);
+  }
+
   function locateFieldTree(field: TracedField, parentLine?: TemplateLine, sibling?: ChartValueNode): void {
     const { value, lineTracedValue, pointer } = field;
     const ownLine =
@@ -147,6 +161,11 @@ export function locateFieldSources(
         ...(path && { chartValue: { path, around: { before: "", after: "" }, isChartDefault: true } }),
       });
     }
+    const source = sources.get(pointer);
+    const valuesInText = locateValuesInText(field).filter(
+      (part) => part.file !== source?.file || part.value.start !== source.value.start,
+    );
+    if (source !== undefined && valuesInText.length > 0) sources.set(pointer, { ...source, valuesInText });
     const parent =
       origin ?? (ownLine?.isValueOnNextLines ? valueSearch.findOnlyValueUsedOnLine(ownLine, locator.scope) : sibling);
     for (const child of listChildFields(field))

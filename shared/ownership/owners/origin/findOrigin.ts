@@ -1,40 +1,51 @@
 /**
- * Reads from a live object where a value comes from, and whether a change in the cluster will be undone.
+ * Reads from a live object who wrote a value, and from what. `fieldDeployment.ts` says whether a change of it lasts.
  *
- * Invariant: the origin is that of one managedFields entry. Labels, annotations and owner references explain only the
- * entry that wrote them, or that has their tool's name. So a field that another manager set is never credited to the
- * object's deployer.
+ * Invariant: a source or an undo rests on a tool's own record, on a controlling owner, or on the exact name of a known
+ * product. A word in a manager's name is no evidence.
  */
 
+import { serializeManagerIdentity } from "../../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
-import { type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
-import type { FindSourceObject, ValueOrigin } from "../../model/origin.ts";
-import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
+import { replicasPath } from "../../model/defaults.ts";
+import type { ValueOrigin } from "../../model/origin.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
 import { isMetadataAddedByManager, namesDeployerUnit } from "../deployers.ts";
-import { writesWholeObjects } from "../managers.ts";
+import { isKnownProduct } from "../managers.ts";
 import { classifyManager, type ManagerClassification, type RoleContext } from "../roles.ts";
-import { readDeployerOrigin, withDeployerSettings } from "./deployerOrigins.ts";
+import { type DeploymentContext, limitToPatchedKinds, predictFieldDeployment } from "./fieldDeployment.ts";
 import { readOwnerOrigin } from "./owningResource.ts";
 import { readPlatformOrigin } from "./platformOrigins.ts";
 import { readProgramClues } from "./programClues.ts";
-import { limitToSentValue } from "./sentValues.ts";
+import { compareWithDefault } from "./sentValues.ts";
 
 export interface OriginContext
-  extends Pick<Snapshot, "names" | "kind">,
-    Pick<RoleContext, "evidentControllers" | "ownershipChanges"> {
-  readonly live: LiveObject;
-  /** Adds what only the deployer's own object knows, such as its interval. */
-  readonly findSourceObject?: FindSourceObject | undefined;
-}
+  extends DeploymentContext,
+    Pick<Snapshot, "names">,
+    Pick<RoleContext, "evidentControllers" | "ownershipChanges"> {}
 
 /** Without `path`, the origin is that of the entry as a whole. */
 export function findValueOrigin(context: OriginContext, entry: ManagedFieldsEntry, path?: FieldPath): ValueOrigin {
-  const origin = readOrigin(context, entry, path);
-  const sourceObject = context.findSourceObject?.(origin);
-  const configuredOrigin = sourceObject === undefined ? origin : withDeployerSettings(origin, sourceObject);
-  if (path === undefined) return configuredOrigin;
-  const fieldOrigin = limitToSentValue(context, configuredOrigin, path);
-  return isTrackingMark(origin, path) ? { ...fieldOrigin, isTrackingMark: true } : fieldOrigin;
+  const unit = context.units?.find(({ entries }) => includesEntry(entries, entry));
+  if (path === undefined)
+    return unit === undefined
+      ? readOrigin(context, entry)
+      : { ...unit.origin, ...limitToPatchedKinds(context.live, unit, unit.origin.undo), entry };
+  // Old servers record no subresource, and a write to the status of a Node or Pod can also set its metadata.
+  if (isAtOrBelow(path, fieldPath("status"))) return { kind: "status", entry };
+  const deployment = unit && predictFieldDeployment(context, unit, path, entry);
+  const origin = deployment === undefined ? readOrigin(context, entry, path) : { ...deployment.origin, entry };
+  if (isTrackingMark(origin, path)) return { ...origin, isTrackingMark: true };
+  const isDefault =
+    entry.operation === "Update" && deployment?.isSent !== true && compareWithDefault(context, path) === "default";
+  if (!isDefault || origin.kind === "autoscaler") return origin;
+  return { ...origin, isDefault, undo: origin.undo && { ...origin.undo, isCertain: false } };
+}
+
+/** Compares identities, because a Secret's entries are copied to rename `stringData`. */
+export function includesEntry(entries: readonly ManagedFieldsEntry[], entry: ManagedFieldsEntry): boolean {
+  return entries.some((other) => serializeManagerIdentity(other) === serializeManagerIdentity(entry));
 }
 
 /** Argo CD's instance label may come from the manifest, depending on a setting that the object does not show. */
@@ -47,30 +58,23 @@ function readOrigin(context: OriginContext, entry: ManagedFieldsEntry, path: Fie
   // The role is asked without an applier, since the origin does not depend on which file is open.
   const manager = classifyManager({ names, live, evidentControllers, ownershipChanges }, entry);
   if (manager.role === "hand") return { kind: "hand", entry };
-  // Old servers record no subresource, and a write to the status of a Node or Pod can also set its metadata.
-  const isStatus = path.length === 0 ? entry.subresource === "status" : isAtOrBelow(path, fieldPath("status"));
-  if (isStatus) return { kind: "status", entry };
-  const originOfRole = { ...readOriginOfRole(entry, manager), clues: readProgramClues(live, entry, path) };
+  if (path.length === 0 && entry.subresource === "status") return { kind: "status", entry };
+  const originOfRole = { ...readOriginOfRole(entry, manager, path), clues: readProgramClues(live, entry, path) };
   if (entry.subresource !== "") return originOfRole;
   // An owner comes first, because a controller copies the labels and annotations of the object that it works from.
-  return (
-    (manager.role === "deployer" ? undefined : readOwnerOrigin(live, entry, manager)) ??
-    readPlatformOrigin(live, entry) ??
-    readDeployerOrigin(live, entry, manager) ??
-    originOfRole
-  );
+  return readOwnerOrigin(live, entry, manager) ?? readPlatformOrigin(live, entry, path) ?? originOfRole;
 }
 
-function readOriginOfRole(entry: ManagedFieldsEntry, { role, kind, isGuess }: ManagerClassification): ValueOrigin {
-  if (role === "controller") {
-    const isCertain = !isGuess && (kind === "autoscaler" || kind === "injector");
-    return { kind: kind === "autoscaler" ? "autoscaler" : "controller", entry, undo: { isCertain, at: "change" } };
-  }
-  if (role !== "deployer") return { kind: "unknown", entry };
-  if (writesWholeObjects(entry.manager)) return { kind: "manifest", entry };
-  if (kind === "deployer") return { kind: "manifest", entry, undo: { isCertain: true, at: "run" } };
-  // A program that has merely created the object may as well be a controller.
-  if (isGuess && entry.operation === "Update")
-    return { kind: "manifest", entry, undo: { isCertain: false, at: "change" } };
-  return { kind: "manifest", entry, undo: { isCertain: true, at: "apply" } };
+function readOriginOfRole(
+  entry: ManagedFieldsEntry,
+  { role, kind }: ManagerClassification,
+  path: FieldPath,
+): ValueOrigin {
+  if (role !== "controller") return { kind: role === "deployer" ? "manifest" : "unknown", entry };
+  const undo = { isCertain: isKnownProduct(entry), at: "change" } as const;
+  const isScaled = entry.subresource === "scale" || equalPaths(path, replicasPath);
+  if (kind === "autoscaler" && isScaled) return { kind, entry, undo };
+  if (kind === "injector" && isKnownProduct(entry)) return { kind: "controller", entry, undo };
+  // An Apply entry is the controller's own record of what it sends.
+  return { kind: "controller", entry, undo: entry.operation === "Apply" ? { ...undo, isCertain: false } : undefined };
 }

@@ -14,8 +14,8 @@ export function findControllerReference(object: Value | undefined): Value | unde
 }
 
 /**
- * Undefined unless the entry wrote both the owner references and the object itself. A controller that only adopts an
- * object does not make its values from the owner.
+ * Undefined unless the entry wrote both a controlling owner reference and the object itself. A controller that only
+ * adopts an object does not make its values from the owner.
  */
 export function readOwnerOrigin(
   live: LiveObject,
@@ -23,8 +23,7 @@ export function readOwnerOrigin(
   { role }: ManagerClassification,
 ): ValueOrigin | undefined {
   const { object } = live;
-  const references = listAt(object, "metadata", "ownerReferences");
-  const reference = findControllerReference(object) ?? (references.length === 1 ? references[0] : undefined);
+  const reference = findControllerReference(object);
   if (reference === undefined || role !== "controller" || lifetimeOwnerKinds.has(stringAt(reference, "kind") ?? ""))
     return undefined;
   if (!hasAtOrBelow(entry.fields, fieldPath("metadata", "ownerReferences"))) return undefined;
@@ -33,7 +32,7 @@ export function readOwnerOrigin(
   return {
     kind: "owningResource",
     entry,
-    source: findObjectToEdit(object, reference),
+    source: { ...findObjectToEdit(object, reference), isController: true },
     undo: { isCertain: at === "replacement", at },
   };
 }

@@ -1,6 +1,7 @@
 /** The origins of what a cluster's own software writes: add-ons, default objects, volumes and restores. */
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import { type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { stringAt } from "../../../fieldpath/value.ts";
 import type { ValueOrigin } from "../../model/origin.ts";
 import type { LiveObject } from "../../model/snapshot.ts";
@@ -8,13 +9,17 @@ import { findRestoreLabel, getManagerTool, hasManagerTrait } from "../managers.t
 import { provisionerAnnotation } from "../roleEvidence.ts";
 import { readMark, readOwnMark } from "./marks.ts";
 
-export function readPlatformOrigin(live: LiveObject, entry: ManagedFieldsEntry): ValueOrigin | undefined {
+export function readPlatformOrigin(
+  live: LiveObject,
+  entry: ManagedFieldsEntry,
+  path: FieldPath = [],
+): ValueOrigin | undefined {
   // A restore comes first, because it writes every mark of the object that was backed up.
   return (
     readRestore(live, entry) ??
     readObjectSet(live, entry) ??
     readAddonManager(live, entry) ??
-    readBuiltIn(live, entry) ??
+    readBuiltIn(live, entry, path) ??
     readProvisioner(live, entry)
   );
 }
@@ -62,15 +67,20 @@ function readAddonManager(live: LiveObject, entry: ManagedFieldsEntry): ValueOri
 /**
  * The API server restores only what is missing from its default roles, and only the spec of its flow control objects.
  */
-function readBuiltIn(live: LiveObject, entry: ManagedFieldsEntry): ValueOrigin | undefined {
+function readBuiltIn(live: LiveObject, entry: ManagedFieldsEntry, path: FieldPath): ValueOrigin | undefined {
+  const isMetadata = isAtOrBelow(path, fieldPath("metadata"));
   if (hasManagerTrait(entry.manager, "flow-control")) {
     const isUpdated = readMark(live, "annotations", "apf.kubernetes.io/autoupdate-spec") !== "false";
-    return { kind: "builtIn", entry, undo: isUpdated ? { isCertain: false, at: "change" } : undefined };
+    return {
+      kind: "builtIn",
+      entry,
+      undo: isUpdated && !isMetadata ? { isCertain: false, at: "run", interval: "1m" } : undefined,
+    };
   }
   const isDefaultRole = readOwnMark(live, entry, "labels", "kubernetes.io/bootstrapping") === "rbac-defaults";
   if (!isDefaultRole || !hasManagerTrait(entry.manager, "api-server")) return undefined;
   const isUpdated = readMark(live, "annotations", "rbac.authorization.kubernetes.io/autoupdate") !== "false";
-  return { kind: "builtIn", entry, undo: isUpdated ? { isCertain: false, at: "start" } : undefined };
+  return { kind: "builtIn", entry, undo: isUpdated && !isMetadata ? { isCertain: false, at: "start" } : undefined };
 }
 
 function readProvisioner(live: LiveObject, entry: ManagedFieldsEntry): ValueOrigin | undefined {

@@ -1,44 +1,62 @@
-/**
- * A deployer undoes only changes to what it sends, but its Update entry also owns the defaults that the server added.
- */
+/** Whether a deployer sends a field. Its Update entry also owns the defaults that the server added. */
 
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
+import { isListMergedByPatch } from "../../../clientside/patching.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../../fieldpath/set.ts";
 import { isMap, stringAt } from "../../../fieldpath/value.ts";
 import { isBuiltInKind } from "../../../schema/bundled.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import { findServerDefault } from "../../model/defaults.ts";
-import type { ValueOrigin } from "../../model/origin.ts";
+import type { DeployingUnit, FieldDeployment } from "../../model/origin.ts";
 import type { KindInfo, LiveObject } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
-import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../owners.ts";
+import { getEntryTime } from "../appliers/applierEvidence.ts";
+import { findAtomicAncestor, listOwnersAtOrBelow, readLastAppliedObject } from "../owners.ts";
 
 interface TypedLiveObject {
   readonly live: LiveObject;
   readonly kind: KindInfo;
 }
 
-/** Weakens an origin's `undo` for a value that its manager may not have sent. */
-export function limitToSentValue(context: TypedLiveObject, origin: ValueOrigin, path: FieldPath): ValueOrigin {
-  const { entry, undo } = origin;
-  if (entry.operation === "Apply") return origin;
-  const comparison = compareWithDefault(context, path);
-  const lastApplied = ownsLastAppliedAnnotation(entry) ? readLastAppliedObject(context.live) : undefined;
-  const isSent =
-    lastApplied && valueAtPath(mergeStringDataIntoData(lastApplied), path, context.kind.type) !== undefined;
-  if (isSent) return origin;
-  const marked: ValueOrigin = comparison === "default" ? { ...origin, isDefault: true } : origin;
-  if (undo === undefined || !sendsManifests(origin)) return marked;
-  if (isSent === false) return { ...marked, undo: undefined };
-  return comparison === "other" ? origin : { ...marked, undo: { ...undo, isCertain: false } };
+export function findSentValue(
+  context: TypedLiveObject,
+  unit: DeployingUnit,
+  path: FieldPath,
+): Pick<FieldDeployment, "isSent" | "sentValue"> {
+  const { live, kind } = context;
+  const { entries, applier } = unit;
+  const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
+  const holders = entries.filter(({ fields }) => hasAtOrBelow(fields, ownedPath));
+  if (holders.some(({ operation }) => operation === "Apply")) return { isSent: true };
+  const record = unit.released ?? (applier.with === "client-side" ? readLastAppliedObject(live) : undefined);
+  if (record !== undefined) {
+    const manifest = mergeStringDataIntoData(record);
+    const sentPath = applier.with === "server-side" ? ownedPath : cutAtReplacedList(kind, path);
+    return {
+      isSent: (valueAtPath(manifest, sentPath, kind.type) ?? null) !== null,
+      sentValue: valueAtPath(manifest, path, kind.type),
+    };
+  }
+  if (holders.length > 0) return { isSent: compareWithDefault(context, path) === "other" ? true : undefined };
+  // A server-side apply shares or takes each field that it sends, so only a later write can hide that it sends one.
+  const lastApply = entries.find(({ operation }) => operation === "Apply");
+  const mayHaveTakenField = (owner: ManagedFieldsEntry): boolean =>
+    lastApply === undefined || owner.time === undefined || getEntryTime(owner) >= getEntryTime(lastApply);
+  return { isSent: listOwnersAtOrBelow(live, path, kind.type).some(mayHaveTakenField) ? undefined : false };
 }
 
-function sendsManifests({ kind }: ValueOrigin): boolean {
-  return kind !== "autoscaler" && kind !== "controller" && kind !== "owningResource";
+/** A patch sends a list without a merge key as a whole. */
+function cutAtReplacedList({ type }: KindInfo, path: FieldPath): FieldPath {
+  const length = path.findIndex(
+    (element, index) => element.kind !== "field" && !isListMergedByPatch(type, path.slice(0, index)),
+  );
+  return length < 0 ? path : path.slice(0, length);
 }
 
-/** `unknown` also for a custom resource, which Helm 3 patches without looking at the live object. */
-function compareWithDefault({ live, kind }: TypedLiveObject, path: FieldPath): "default" | "other" | "unknown" {
+/** `unknown` also for a custom resource, whose CRD or webhook may have a default. */
+export function compareWithDefault({ live, kind }: TypedLiveObject, path: FieldPath): "default" | "other" | "unknown" {
   const object = { apiVersion: stringAt(live.object, "apiVersion") ?? "", kind: stringAt(live.object, "kind") ?? "" };
   if (!isBuiltInKind(object)) return "unknown";
   const siblings = valueAtPath(live.object, path.slice(0, -1), kind.type);

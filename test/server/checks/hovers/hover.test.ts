@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { buildHover, buildLiveObjectHover } from "../../../../server/checks/hovers/hover.ts";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listUnitsOf } from "../../../support/deployingUnits.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { describeSnapshotVerdict } from "../../../support/plans.ts";
 
@@ -20,6 +21,7 @@ function linesOf(source: string, change: (given: Snapshot) => Snapshot = (given)
   return (
     buildHover(seen, cursor, checkSnapshot(seen), {
       ...seen,
+      units: listUnitsOf(seen),
       describeVerdict: () => describeSnapshotVerdict(seen),
     })?.markdown.split("  \n") ?? []
   );
@@ -110,12 +112,7 @@ data:
   const [given] = snapshots;
   if (given?.live.state !== "live") throw new Error("the fixture has no live object");
   const lines = buildLiveObjectHover(given, given.live.live, cursor)?.markdown.split("  \n");
-  expect(lines).toEqual([
-    '**Set by "other"**',
-    "Its source is not known: ask who runs that program before you change this",
-    "`other` (Apply) · last write 3 hours ago",
-    "Also set by kubectl edit",
-  ]);
+  expect(lines).toEqual(['**Set by "other"**', "`other` (Apply) · last write 3 hours ago", "Also set by kubectl edit"]);
 });
 
 const printScaledFixture = (owners: string): string =>

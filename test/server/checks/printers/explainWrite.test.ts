@@ -7,6 +7,7 @@ import {
 import { parseRequestBody } from "../../../../server/unit/queries/writes.ts";
 import type { WriteRequest } from "../../../../shared/ownership/consequences/predictWrite.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listUnitsOf } from "../../../support/deployingUnits.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 const deployment = `
@@ -56,7 +57,7 @@ function explainFixture(
   if (snapshot === undefined || "problem" in read) throw new Error("no object or no body");
   const [how = "", subresource = ""] = write.split(" ");
   const request = { how: how as WriteRequest["how"], subresource, body: read.body, manager, force: false };
-  return { snapshot, explanation: explainWrite(snapshot, request) };
+  return { snapshot, explanation: explainWrite(snapshot, request, listUnitsOf(snapshot)) };
 }
 
 /** All output, one line each. */
@@ -102,7 +103,7 @@ test.each<[string, string, string, readonly string[]]>([
       "Patch will change 2 fields in Deployment shop/web",
       'labels.team: "a" becomes "b", set by "operator" (before: Flux)',
       'labels.tier: "x" is new, set by "operator"',
-      "Flux will undo it at its next run: labels.team",
+      "Flux may undo it at its next run: labels.team",
     ],
   ],
   [

@@ -70,7 +70,7 @@ test("a removed line deletes the live value", async () => {
   const { listMessages, type } = await edit();
   await type("  size: small\n", "");
   expect(await listMessages()).toEqual([
-    "Saving deletes data.size (set by kubectl patch). Nothing is known to undo that",
+    "Saving deletes data.size (set by kubectl patch): the next upgrade of release web may undo it. Change it in the release's values or chart",
   ]);
 });
 

@@ -133,7 +133,7 @@ test("findings, hovers and fixes are located at the value or the template line",
   expect(await hover(web, template, "minReady")).toBe("`kubectl-edit` (Update) · live/shop.yaml");
   expect(await hover(web, template, "Deployment")).toMatch(/^\*\*Apply will fail/);
   expect(await hover("shop/values.yaml", values, "replicas")).toBe(
-    "store sets 3 instead \\(prod.yaml, line 1\\)  \n**Set by the autoscaler**",
+    "**store sets 3 instead \\(prod.yaml, line 1\\)**  \n`kube-controller-manager` (Update, scale) · live/shop.yaml",
   );
 
   const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
@@ -380,4 +380,29 @@ test("a pending release fails the upgrade in the editor too", async () => {
   });
   expect(title).toContain("of store will fail");
   session.dispose();
+});
+
+test("a value that ends up inside a text has a hover, and the finding if its line is contested", async () => {
+  vi.stubEnv("PATH", pathWithHelm());
+  const text = '{"mode": "prod",\n"url": "one.example.com"}\n';
+  const head = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: store\n";
+  const printData = (mode: string, url: string): string => `data:\n  ini: |\n    mode = ${mode}\n    url = ${url}\n`;
+  const liveText = `${head}  namespace: shop
+  labels: { app.kubernetes.io/managed-by: Helm }
+  annotations: { meta.helm.sh/release-name: store, meta.helm.sh/release-namespace: shop }
+  managedFields:
+    - { manager: kubectl-edit, operation: Update, apiVersion: v1, fieldsType: FieldsV1, fieldsV1: { "f:data": { "f:ini": {} } } }
+${printData("prod", "two.example.com")}`;
+  const files = {
+    [web]: head + printData("{{ .Values.mode }}", "{{ .Values.url }}"),
+    [environment]: text,
+    "live/shop.yaml": liveText,
+  };
+  const it = startSession({ ...repository, ...files }, { settings });
+  it.open(environment, text);
+  expect(await listMessages(it, environment, text)).toEqual([
+    expect.stringMatching(/^"url": Upgrade of store will fail/),
+  ]);
+  for (const key of ["mode", "url"])
+    expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain("`kubectl-edit` (Update)");
 });

@@ -147,7 +147,7 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
   const saidOf = async (name: string, text: string, word: string) =>
     (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await saidOf(base, deployment, "image")).toBe(
-    'overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)  \n**Set by kubectl set**',
+    '**overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)**  \n`kubectl-set` (Update) · live/shop.yaml',
   );
   expect(await saidOf(prod, overlay("1.5.0", "shop"), "resources")).toBeUndefined();
   expect(await saidOf(base, deployment, "Deployment")).toMatch(/^\*\*Apply will fail.* · in overlays\/prod$/s);

@@ -1,9 +1,14 @@
 import { describe, expect, test } from "vitest";
+import { noApplier } from "../../../../server/checks/hovers/hoverLines.ts";
+import { describeFieldOwners } from "../../../../server/checks/hovers/ownerLines.ts";
+import { describeEntryOrigin } from "../../../../server/checks/printers/entryOrigin.ts";
 import { explainWrite } from "../../../../server/checks/printers/explainWrite.ts";
+import type { DeployerRecords } from "../../../../server/repository/deployers/deployingUnits.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { findValueOrigin } from "../../../../shared/ownership/owners/origin/findOrigin.ts";
 import { describeRole } from "../../../../shared/ownership/owners/roles.ts";
+import { listUnitsOf } from "../../../support/deployingUnits.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
 type Marks = Partial<Record<"labels" | "annotations", Record<string, string>>>;
@@ -18,24 +23,45 @@ function printConfigMap(owner: string, marks: Marks, other = "tuner=Update"): st
 ${markLines.join("\n")}\ndata:\n  a: x   # @${owner}\n  b: x   # @${other}\n`;
 }
 
-function readLive(fixture: string) {
+function readLive(fixture: string, records?: Partial<DeployerRecords>) {
   const [snapshot] = readFixture(fixture).snapshots;
   if (snapshot?.live.state !== "live") throw new Error("the fixture has no live object");
-  return { snapshot, context: { ...snapshot, live: snapshot.live.live } };
+  return {
+    snapshot,
+    context: { ...snapshot, live: snapshot.live.live, applier: noApplier, units: listUnitsOf(snapshot, records) },
+  };
+}
+
+/** The cluster has the deployer's object with these parts, and an argocd-cm with `settings`. */
+function withController(parts: object, settings: object = {}, annotations: object = {}): Partial<DeployerRecords> {
+  return {
+    findObject: ({ apiVersion, kind, name, namespace }) =>
+      fromPlainJson({
+        apiVersion,
+        kind,
+        metadata: { name, namespace, annotations },
+        ...(kind === "ConfigMap" ? { data: settings } : parts),
+      }),
+  };
+}
+
+function withRelease(method: "helm3" | "server-side", data: object): Partial<DeployerRecords> {
+  const objectKeys = [{ apiVersion: "v1", kind: "ConfigMap", namespace: undefined, name: "web" }];
+  return { findRelease: () => ({ method, objectKeys, findManifest: () => fromPlainJson({ data }) }) };
 }
 
 function findOrigin(fixture: string, manager: string, path = fieldPath("data", "a"), sourceSpec?: object) {
-  const { context } = readLive(fixture);
+  const { context } = readLive(fixture, sourceSpec && withController({ spec: sourceSpec }));
   const entry = context.live.managedFields.find((candidate) => candidate.manager === manager);
   if (entry === undefined) throw new Error(`no entry of ${manager}`);
-  const findSourceObject = () => sourceSpec && fromPlainJson({ spec: sourceSpec });
-  const { kind, source, undo, pauseReason } = findValueOrigin({ ...context, findSourceObject }, entry, path);
+  const { kind, source, undo, pauseReason } = findValueOrigin(context, entry, path);
   return { kind, source, undo, pauseReason, role: describeRole({ names: context.names, live: context.live }, entry) };
 }
 
-function patch(fixture: string, body: object, manager = "kubectl-patch") {
+function patch(fixture: string, body: object, manager = "kubectl-patch", records = withController({})) {
   const write = { how: "merge", subresource: "", body: fromPlainJson(body), manager, force: false } as const;
-  return explainWrite(readLive(fixture).snapshot, write);
+  const { snapshot, context } = readLive(fixture, records);
+  return explainWrite(snapshot, write, context.units);
 }
 
 const helmMarks: Marks = {
@@ -95,7 +121,8 @@ test("a label that charts set too names the Application only as a guess", () => 
 
 test.each([
   ["kustomize-controller", kustomizationMarks, { interval: "10m" }, { isCertain: true, at: "run", interval: "10m" }],
-  ["kustomize-controller", kustomizationMarks, { ignore: [{}] }, { isCertain: false, at: "run" }],
+  ["kustomize-controller", kustomizationMarks, { ignore: [{ paths: ["/data/a"] }] }, undefined],
+  ["kustomize-controller", kustomizationMarks, { ignore: [{ paths: ["/data/b"] }] }, { isCertain: true, at: "run" }],
   ["kustomize-controller", kustomizationMarks, { suspend: true }, undefined],
   ["helm-controller", helmReleaseMarks, { interval: "5m" }, { isCertain: true, at: "upgrade" }],
   ["helm-controller", helmReleaseMarks, { driftDetection: { mode: "enabled" } }, { isCertain: true, at: "run" }],
@@ -212,4 +239,120 @@ describe("a label or annotation", () => {
     const origin = readOrigin("netd=Update/status", { annotations: { [key]: "x" } }, "annotations", key);
     expect([origin?.kind, origin?.clues?.domain]).toEqual(["controller", "net.example.com"]);
   });
+});
+
+function readHover(fixture: string, key: string, records?: Partial<DeployerRecords>): string {
+  const { fact, follows } = describeFieldOwners(readLive(fixture, records).context, fieldPath("data", key));
+  return [fact, follows ?? []].flat().join(" / ");
+}
+
+describe("a hotfix is judged by the object's deployer", () => {
+  const withLastApplied = (data: object): Marks => ({
+    annotations: {
+      ...argoMarks.annotations,
+      "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify({ data }),
+    },
+  });
+  const healing = { spec: { syncPolicy: { automated: { selfHeal: true } } } };
+  const ignoring = { "resource.customizations.ignoreDifferences.all": "jsonPointers: [/data/b]" };
+  const otherInventory = { status: { inventory: { entries: [{ id: "kube-system_other__ConfigMap", v: "v1" }] } } };
+  const sent = { a: "x", b: "old" };
+
+  test.each([
+    [
+      "helm=Update",
+      helmMarks,
+      withRelease("helm3", sent),
+      "release web also sets it / The next upgrade undoes this. To keep it",
+      "undone",
+    ],
+    [
+      "helm=Update",
+      helmMarks,
+      withRelease("helm3", { a: "x" }),
+      "release web does not set it / The next upgrade leaves it",
+      "none",
+    ],
+    ["helm=Update", helmMarks, {}, "If the chart sets it, the next upgrade undoes this", "undone"],
+    ["helm", helmMarks, withRelease("server-side", sent), "The next upgrade conflicts with this", "fails"],
+    ["kubectl-annotate=Update", helmMarks, withRelease("helm3", sent), "The next upgrade undoes this", "undone"],
+    [
+      "kubectl-client-side-apply=Update",
+      withLastApplied(sent),
+      {},
+      "The next apply undoes this. To keep it, change the manifest",
+      "undone",
+    ],
+    ["kubectl-client-side-apply=Update", withLastApplied({ a: "x" }), {}, "The next apply leaves it", "none"],
+    [
+      "kustomize-controller",
+      kustomizationMarks,
+      withController({ spec: { interval: "10m" } }),
+      "/ Flux undoes this within 10 minutes",
+      "undone",
+    ],
+    ["kustomize-controller", kustomizationMarks, withController(otherInventory), "no longer lists the object", "none"],
+    ["kustomize-controller", kustomizationMarks, {}, "Flux may undo this", "undone"],
+    [
+      "argocd-controller=Update",
+      withLastApplied(sent),
+      withController(healing),
+      "Argo CD undoes this right away",
+      "undone",
+    ],
+    [
+      "argocd-controller=Update",
+      withLastApplied(sent),
+      withController(healing, ignoring),
+      "Argo CD undoes this at the next sync",
+      "undone",
+    ],
+    [
+      "argocd-controller=Update",
+      withLastApplied(sent),
+      withController(healing, {}, { "argocd.argoproj.io/skip-reconcile": "true" }),
+      "This is not undone",
+      "none",
+    ],
+  ])("%s, case %#", (owner, marks, records, words, outcome) => {
+    const fixture = printConfigMap(owner, marks, "kubectl-edit=Update");
+    expect(readHover(fixture, "b", records)).toContain(words);
+    expect(patch(fixture, { data: { b: "y" } }, undefined, records).effects[0]?.outcome).toBe(outcome);
+  });
+
+  test("in blame too", () => {
+    const { context } = readLive(
+      printConfigMap("helm=Update", helmMarks, "kubectl-edit=Update"),
+      withRelease("helm3", sent),
+    );
+    expect(context.live.managedFields.flatMap((entry) => describeEntryOrigin(context, entry))).toContain(
+      "data.b: release web also sets it. The next upgrade undoes this",
+    );
+  });
+});
+
+test("a field keeps its creator when Helm adopts the object, but the release decides", () => {
+  const fixture = printConfigMap("helm=Update", helmMarks, "kubectl-create=Update");
+  expect(readHover(fixture, "b", withRelease("helm3", { b: "x" }))).toContain(
+    "**Set by kubectl create** · release web also sets it / The next upgrade undoes a change in the cluster",
+  );
+});
+
+test.each(["node-autoscaler-operator", "sidecar-injector", "helm-dashboard", "argocd-notifier", "mcp-sync"])(
+  "a word in the name %s supports no claim",
+  (manager) => {
+    const fixture = printConfigMap(`${manager}=Update`, { labels: { "example.com/team": "a" } });
+    expect(readHover(fixture, "a")).toBe(`**Set by "${manager}"**`);
+    expect(findOrigin(fixture, manager).undo).toBeUndefined();
+  },
+);
+
+test.each([
+  [true, '**Set by "db-operator"** · controlled by Database orders'],
+  [false, '**Set by "db-operator"**'],
+])("an owner is named only if it controls the object: %s", (controller, hover) => {
+  const fixture = `//- manifest\nkind: ConfigMap\n//- live\nmetadata:\n  name: web\n  ownerReferences:   # @db-operator=Update
+  - {apiVersion: example.com/v1, kind: Database, name: orders, uid: "1", controller: ${controller}}
+data:\n  a: x   # @db-operator=Update\n`;
+  expect(readHover(fixture, "a")).toBe(hover);
 });

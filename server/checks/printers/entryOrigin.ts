@@ -1,0 +1,39 @@
+/** The lines below a managedFields entry in `blame`: where its values come from, and what its deployer does to them. */
+
+import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
+import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
+import { findValueOrigin, type OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
+import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import {
+  describeFateOfChange,
+  describePlaceOfChange,
+  formatOriginSource,
+  getOriginActor,
+  isTraced,
+  startSentence,
+} from "../../../shared/ownership/wording/originText.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+
+export function describeEntryOrigin(context: OriginContext, entry: ManagedFieldsEntry): readonly string[] {
+  const origin = findValueOrigin(context, entry);
+  if (!isTraced(origin)) return describeDeployedFields(context, entry);
+  const { names } = context;
+  const source = origin.source === undefined ? "" : ` (${formatOriginSource(origin.source)})`;
+  const fate = describeFateOfChange(origin, names);
+  const sentences = [`From ${getOriginActor(origin, names)}${source}`, fate === undefined ? [] : startSentence(fate)];
+  return [sentences.flat().join(". "), describePlaceOfChange(origin) ?? []].flat();
+}
+
+/** Bounds the work for an entry that owns a huge object. */
+const maxJudgedFields = 500;
+
+/** "image: release web also sets it. The next upgrade undoes this". */
+function describeDeployedFields(context: OriginContext, entry: ManagedFieldsEntry): readonly string[] {
+  if (!context.units?.some(({ entries }) => !entries.includes(entry))) return [];
+  const fields = [...iteratePaths(leaves(entry.fields))].slice(0, maxJudgedFields).flatMap((path) => {
+    const { relation, sentence } = describeFieldFate(context, findValueOrigin(context, entry, path), path) ?? {};
+    return relation === undefined ? [] : { path, text: `${relation}. ${sentence}` };
+  });
+  return [...groupBy(fields, ({ text }) => text)].map(([text, group]) => `${formatFieldPaths(group)}: ${text}`);
+}
