@@ -31,7 +31,9 @@ test("resolve changes a --set flag in its place, and hides the secret one", asyn
 test.each(["helm3", "helm4"] as const)("the command that resolve prints keeps %s's stored values", async (helm) => {
   const release = await installPackedRelease(cluster, helm, { ...chart, installedWith: "--set persist=true" });
   await release.shell(hotfix);
-  await release.shell(readLastLine((await release.run(`resolve --choose image=take-theirs -- ${upgrade}`)).stdout));
+  await release.shell(
+    readLastLine((await release.run(`resolve --read-release --choose image=take-theirs -- ${upgrade}`)).stdout),
+  );
   expect(await release.shell(readImage)).toBe("example.test/queue:1.1");
   expect(await release.shell("kubectl get pvc/data -o jsonpath={.metadata.deletionTimestamp}")).toBe("");
 });

@@ -22,7 +22,7 @@ export const releaseBlocked: UnitRule = { code: "release-blocked", severity: "er
  * that manifest before each upgrade and stops with "unable to build kubernetes objects from current release manifest",
  * even if the chart is already corrected.
  *
- * This needs the last release: pass `--read-release` or `--released FILE`.
+ * This needs the release's Secret, or `--released FILE`.
  *
  * What to do: rewrite the stored manifest with the `helm mapkubeapis` plugin. For a custom resource, serve the old
  * version for one more upgrade, or give the plugin a `--mapfile`.
@@ -34,7 +34,7 @@ export const removedApi: UnitRule = { code: "removed-api", severity: "error" };
  * `--set`, it discards the stored values, and those fields return to the chart's defaults. The finding names the keys,
  * never their values.
  *
- * This needs the last release: pass `--read-release`.
+ * This needs the permission to read the release's Secret.
  *
  * What to do: add the values to your values file, or pass `--reset-then-reuse-values` to Helm and to the check. If the
  * values should go, pass `--reset-values`.

@@ -1,0 +1,68 @@
+/** What a check without flags takes from the record of a real Helm release, and what it says without that record. */
+import { expect, test } from "vitest";
+import { clean, installPackedRelease } from "./packedRelease.ts";
+import { sharedServer } from "./sharedServer.ts";
+import { chart, hotfix } from "./workerChart.ts";
+
+const cluster = sharedServer();
+const upgrade = "helm upgrade queue queue-1.0.0.tgz";
+const conflict = { code: 1, stdout: expect.stringMatching(/will fail.*-conflict\]/) };
+
+test("the record tells a patch under Helm's name from an upgrade by Helm 3", async () => {
+  const release = await installPackedRelease(cluster, "helm4", chart);
+  await release.shell(`${upgrade} -f prod.yaml && ${hotfix} --field-manager helm`);
+  expect(await release.run(`check -- ${upgrade} -f prod.yaml`)).toMatchObject(conflict);
+  await expect(release.upgrade("")).rejects.toThrow(/conflict with/);
+});
+
+test("an object that another program has marked for the release gets the release's method", async () => {
+  const release = await installPackedRelease(cluster, "helm4", chart);
+  const annotations = { "meta.helm.sh/release-name": "queue", "meta.helm.sh/release-namespace": release.namespace };
+  const metadata = { name: "images", labels: { "app.kubernetes.io/managed-by": "Helm" }, annotations };
+  release.write("marked.json", JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata, data: { tag: "old" } }));
+  await release.shell("kubectl create --field-manager storage -f marked.json");
+  const images = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: images\ndata:\n  tag: new\n";
+  await release.pack({ ...chart.templates, "images.yaml": images });
+  for (const check of ["check", "check --read-release=false"])
+    expect(await release.run(`${check} -- ${upgrade} -f prod.yaml`)).toMatchObject(conflict);
+  await expect(release.upgrade("")).rejects.toThrow(/conflict with/);
+});
+
+test("the chart's defaults cause no finding for a release that has other values", async () => {
+  const templates = {
+    "worker.yaml": chart.templates["worker.yaml"]?.replaceAll("app: worker", "app: {{ .Values.level }} ") ?? "",
+  };
+  const installedWith = "--set level=debug,persist=true";
+  const release = await installPackedRelease(cluster, "helm4", { ...chart, templates, installedWith });
+  const { code, stdout, stderr } = await release.run(`check -- ${upgrade}`);
+  expect(stderr).toContain("values from the last release are not read");
+  expect(stdout).not.toMatch(/error|warning|delete|no findings/);
+  expect(code).toBe(0);
+  expect(await release.run(`check --read-release --strict -- ${upgrade}`)).toMatchObject(clean);
+  await release.shell(upgrade);
+});
+
+test("an unread release leaves open what --set discards", async () => {
+  const release = await installPackedRelease(cluster, "helm4", { ...chart, installedWith: "--set level=debug" });
+  expect((await release.run(`check -- ${upgrade} --set tag=2`)).stdout).toContain("drop the stored value level");
+  expect(await release.run(`check --read-release=false --strict -- ${upgrade} --set tag=2`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("--set discards the stored values"),
+  });
+});
+
+test.each([
+  [
+    "damaged",
+    `kubectl patch secret sh.helm.release.v1.queue.v1 -p '{"stringData":{"release":"x"}}'`,
+    "nothing that Helm wrote",
+  ],
+  ["in another driver", `helm uninstall queue && HELM_DRIVER=configmap ${upgrade} --install`, "HELM_DRIVER"],
+])("a release that is %s is a named gap", async (_, change, reason) => {
+  const release = await installPackedRelease(cluster, "helm4", chart);
+  await release.shell(change);
+  expect(await release.run(`check --strict -- ${upgrade} -f prod.yaml`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(new RegExp(`not checked: .*${reason}`)),
+  });
+});
