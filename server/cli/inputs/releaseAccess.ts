@@ -11,8 +11,8 @@ import { isAddress } from "./pathArguments.ts";
  * a stranger's files, so there the values reach the workspace's files only on request.
  */
 export function decideReleaseAccess(
-  { readRelease, released, base }: CheckOptions,
-  { ask, variables }: CliEnvironment,
+  { readRelease, released, base }: Pick<CheckOptions, "readRelease" | "released" | "base">,
+  { ask, variables }: Pick<CliEnvironment, "ask" | "variables">,
   namedUnit: ApplyUnit | undefined,
   onProblem: (problem: string) => void,
 ): PlanOptions["readReleases"] {
@@ -26,7 +26,9 @@ export function decideReleaseAccess(
 
 function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {
   if (unit?.source.kind !== "chart") return false;
-  const { remote, values, postRenderer, rules } = unit.source.release;
+  const { remote, values, flags, postRenderer, rules } = unit.source.release;
   const areValuesRemote = values.every((source) => typeof source === "string" && isAddress(source));
-  return remote !== undefined && areValuesRemote && postRenderer === null && rules === undefined;
+  // A pipeline may fill a flag from a file or a branch's name, and many charts pass values through `tpl`.
+  const hasTemplate = flags.some((flag) => /\{\\?\{|\\u007b/i.test(flag));
+  return remote !== undefined && areValuesRemote && !hasTemplate && postRenderer === null && rules === undefined;
 }
