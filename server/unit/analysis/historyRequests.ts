@@ -21,13 +21,29 @@ import { isLeftToItsWriter, mayHaveOnlyCopied } from "../../checks/rules/public.
 
 /** Returns the Git history that an object's rows and findings need. Undefined if they need none. */
 export function requestNeededHistory(snapshot: Snapshot, findings: readonly Finding[]): HistoryRequest | undefined {
-  if (findings.some((finding) => needsBase(snapshot, finding))) return requestHistory([snapshot]);
+  const reportedRows = listReportedAdditions(snapshot, findings);
+  if (reportedRows.length > 0 || findings.some((finding) => needsBase(snapshot, finding))) {
+    const request = requestHistory([snapshot]);
+    if (request === undefined || request.versions.length > 0) return request;
+    // If the files had the field when its holder wrote it, the user has handed it over since.
+    const holders = new Set(reportedRows.flatMap((row) => row.holders));
+    return { ...request, versions: [...new Set([...holders].flatMap(findBase(snapshot).files.listUnreadBefore))] };
+  }
   const rows = listRowsNeedingHistory(snapshot);
   const request = rows.length === 0 ? undefined : requestHistory([snapshot]);
   const mayOnlyBeRemovals = rows.every(({ written, isChanged }) => written === undefined && !isChanged);
   return request && mayOnlyBeRemovals
     ? { ...request, fieldWords: rows.map((row) => findLongestMissingWord(snapshot, row)) }
     : request;
+}
+
+/** The live fields that a finding calls somebody's addition, because no version at hand has them. */
+function listReportedAdditions(snapshot: Snapshot, findings: readonly Finding[]): readonly LedgerRow[] {
+  const reported = findings.filter(({ isAboutRows, severity }) => isAboutRows && severity === "information");
+  return findRowsOf(
+    snapshot,
+    reported.flatMap((finding) => [finding, ...(finding.fields ?? []).map((path) => ({ path }))]),
+  ).filter((row) => row.written === undefined && judgeRow(snapshot, row) === "differs");
 }
 
 /** Whether a finding's choices, or its words about a value of the file, depend on what the user changed. */

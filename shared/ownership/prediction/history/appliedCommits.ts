@@ -47,6 +47,8 @@ export interface AppliedVersions {
   readonly showsRecentEdits: boolean;
   /** The last few commits, as far as they have not been read. */
   readonly unreadRecent: readonly string[];
+  /** The last commit before an entry's write, unless it has been read. */
+  readonly listUnreadBefore: (entry: ManagedFieldsEntry) => readonly string[];
 }
 
 /** The state of a search through one object's Git history. It collects the commits that are needed but not read yet. */
@@ -69,6 +71,7 @@ export const nothingFound: Omit<AppliedVersions, "request"> = {
   unreadSinceLastWrite: [],
   showsRecentEdits: false,
   unreadRecent: [],
+  listUnreadBefore: () => [],
 };
 
 const recentCommitCount = 4;
@@ -94,6 +97,8 @@ export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): 
     unreadSinceLastWrite: listUnread(laterCommits),
     showsRecentEdits: reachesBack && listManifests(history, recentCommits).length === recentCommits.length,
     unreadRecent: listUnread(recentCommits),
+    listUnreadBefore: (entry) =>
+      listUnread(history.commits.filter((commit) => getCreationTime(commit) < (readEntryTime(entry) ?? 0)).slice(0, 1)),
   };
 }
 

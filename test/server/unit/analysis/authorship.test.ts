@@ -643,3 +643,27 @@ test("a shallow clone's only commit makes no claim about an edit that nobody con
   });
   expect(stdout).toContain("1 to update; no findings");
 });
+
+test.each(["kubectl-edit", "OpenAPI-Generator"])(
+  "an overlay's field that was left to %s stays quiet once that is committed",
+  async (manager) => {
+    const tier = { "f:metadata": { "f:labels": { "f:tier": {} } } };
+    const entries = [
+      createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules }),
+      createEntry(manager, "Update", -day, tier),
+    ];
+    const repository = createRepository(printLiveRole("pods", entries, { tier: "theirs" }));
+    const check = async () =>
+      (await cli("check -k . --live live --field-manager ci --server-side", { cwd: repository.root })).stdout;
+    repository.commit(-2 * day, {
+      "kustomization.yaml": "resources: [role.yaml]\n",
+      "role.yaml": printRole("pods").replace("team: a", "team: a\n    tier: mine"),
+    });
+    repository.save(roleFile("pods"));
+    const before = await check();
+    expect(before).not.toContain("information");
+    expect(before).toContain("1 unchanged");
+    repository.commit(-minute, {});
+    expect(await check()).toBe(before);
+  },
+);
