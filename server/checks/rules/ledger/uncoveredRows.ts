@@ -11,6 +11,7 @@ import type { Leftover } from "../../../../shared/ownership/prediction/fields/le
 import { findLeftovers, getEntryFate } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isAddition, isScaleToZero, joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
@@ -246,11 +247,11 @@ function describeDeletedGroup(snapshot: Snapshot, group: NonEmptyArray<RowField>
 }
 
 function describePossibleRemovals(fields: NonEmptyArray<RowField>): RowFinding {
-  const subject = pluralize(fields.length, "It is", "They are");
+  const subject = pluralize(fields.length, "It was", "They were");
   return {
     ...locateGroup(fields),
     verdict: "changes",
-    detail: `add ${formatFieldPaths(fields)}. ${subject} not new in Git, and may have been removed in the cluster`,
+    detail: `add ${formatFieldPaths(fields)}. ${subject} in your files before the last write, and may have been removed in the cluster`,
   };
 }
 
@@ -283,7 +284,11 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
   const verb = isSecretData(snapshot, path) && isEmptySecretValue(sent) ? "empty" : "overwrite";
   if (row.admission?.evidence === "assumed") return describe(`${verb} ${name}`);
   if (judgeRow(snapshot, row) !== "undone" && verb === "overwrite")
-    return describe(`overwrite ${name}, whose live value is in no commit`);
+    return describe(
+      wasNeverCommitted(snapshot, path, row.theirs ?? null)
+        ? `overwrite ${name}, whose live value is in no commit`
+        : `overwrite ${name}`,
+    );
   if (judgeRow(snapshot, row) !== "undone") return describe(`${verb} ${name}, whose live value may have no other copy`);
   if (isAdmissionInDoubt(snapshot, row)) return describe(`${verb} ${name}, whose live value is not from your files`);
   const origin =

@@ -23,7 +23,7 @@ import type { Rule } from "../rule.ts";
  * If another field manager set the image, as `kubectl set image` does, this is reported unless the file's version is
  * higher, or you have just changed the image. If a pipeline set it under the file's own manager, as
  * `helm upgrade --set` does, it is reported when the file's version is lower. A rollback that you have just made in the
- * file, or that its recent commits show, is not reported.
+ * file, or that its commits show, is not reported.
  *
  * A new tag beside the old digest is reported too, since the container runtime ignores the tag of an image that has a
  * digest. Update or remove the digest.

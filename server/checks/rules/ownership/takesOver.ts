@@ -28,7 +28,7 @@ import { locateConflict } from "./applyConflict.ts";
  *
  * Two changes in the cluster leave no owner, so any apply undoes them without a conflict: a scale to zero, and the
  * removal of a field. A removal is certain if your last applied version is known, and had the field. If that version is
- * not known, a field that all recent commits have and the live object lacks is reported as information.
+ * not known, a missing field that your files had before the last write is reported as information.
  *
  * A value that no other manager owns is reported too, if it is not what your files last applied. Then managedFields
  * were cleared, [admission](../admission.md) changed it, or somebody wrote it under your deployer's name. The finding
