@@ -2,6 +2,7 @@
 
 import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import { findRefusedValue } from "../../../shared/deployCommand/flagValues.ts";
+import { readMajorFromName } from "../../../shared/deployCommand/parseCommand.ts";
 import { applyMethods } from "../../../shared/manifest/pathRules.ts";
 import { listRefusableFlags } from "../../repository/deployers/public.ts";
 import type { UpgradeFlags } from "../../repository/render/public.ts";
@@ -217,9 +218,8 @@ export const applyMethodFlags: FlagGroup<
     const helmFlags = listFlagsForHelm(parsedFlags);
     const passed = listRefusableFlags(helmFlags);
     const refusedValue = findRefusedValue("helm", helmFlags);
-    const requiredRelease = findRequiredRelease(parsedFlags.deploy?.command);
     const upgradeFlags = {
-      ...(requiredRelease !== undefined && { requiredRelease }),
+      ...readCommandFacts(parsedFlags.deploy?.command),
       ...(refusedValue && { refusedValue }),
       ...(passed.length > 0 && { passed }),
       ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),
@@ -234,9 +234,11 @@ export const applyMethodFlags: FlagGroup<
   },
 };
 
-function findRequiredRelease(command: DeployCommand | undefined): UpgradeFlags["requiredRelease"] {
-  if (command?.action === "install") return "absent";
-  return command?.action === "upgrade" && !command.installsIfAbsent ? "present" : undefined;
+function readCommandFacts(command: DeployCommand | undefined): Pick<UpgradeFlags, "program" | "requiredRelease"> {
+  if (command === undefined || command.action === "apply") return {};
+  const program = { majorInName: readMajorFromName(command.words[0]?.text ?? "") };
+  if (command.action === "install") return { program, requiredRelease: "absent" };
+  return command.installsIfAbsent ? { program } : { program, requiredRelease: "present" };
 }
 
 const colorModes = ["auto", "always", "never"] as const;

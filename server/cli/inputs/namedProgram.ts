@@ -5,10 +5,9 @@
 
 import { realpathSync } from "node:fs";
 import path from "node:path";
-import { identifyTool, readMajorFromName } from "../../../shared/deployCommand/parseCommand.ts";
+import { identifyTool } from "../../../shared/deployCommand/parseCommand.ts";
 import { findKubercVariables } from "../../io/cluster/config/kubercSupport.ts";
 import { findProgramOutsideRoots, findRepositoryRoot, isWithin, toolPathEnvVariables } from "../../io/files/public.ts";
-import { findHelmMajor } from "../../repository/render/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { startsWithTool } from "../flags/otherCommands.ts";
 import type { CliEnvironment } from "../model.ts";
@@ -60,18 +59,4 @@ export function createToolEnvironment(
   const env = { ...process.env, ...variables };
   if (chart !== undefined) env[toolPathEnvVariables.helm] ||= findProgramOutsideRoots("helm", [], env);
   return env;
-}
-
-/** Adds the major version of a Helm command's program. Helm 3 patches client-side, whatever the release records. */
-export async function addHelmMajor(options: CheckOptions, environment: CliEnvironment): Promise<CheckOptions> {
-  const { deployCommand, upgradeFlags } = options;
-  if (deployCommand === undefined || deployCommand.action === "apply") return options;
-  const roots = [findRepositoryRoot(environment.cwd) ?? environment.cwd];
-  const programMajor =
-    readMajorFromName(deployCommand.words[0]?.text ?? "") ??
-    (await findHelmMajor({ roots, env: createToolEnvironment(options, environment) }));
-  return {
-    ...options,
-    upgradeFlags: { ...upgradeFlags, programMajor, ...(programMajor === 3 && { serverSide: false }) },
-  };
 }

@@ -25,7 +25,6 @@ import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import { createKubercGapAdder, noteKubercDefaults } from "./kubercGaps.ts";
-import { addHelmMajor } from "./namedProgram.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { decideReleaseAccess } from "./releaseAccess.ts";
 import { describeSkippedDocuments, describeSyntaxErrors, parseLiveFiles } from "./savedContents.ts";
@@ -73,10 +72,7 @@ export async function planInputs(
   typedEnvironment: CliEnvironment,
   request: PlanRequest = {},
 ): Promise<PlanRun | undefined> {
-  const { options, environment } = await respellTypedPaths({
-    options: await addHelmMajor(typedOptions, typedEnvironment),
-    environment: typedEnvironment,
-  });
+  const { options, environment } = await respellTypedPaths({ options: typedOptions, environment: typedEnvironment });
   // Cache disk reads only if the process does nothing else, since that cache is process-wide. Exempt the source cache
   // folder, which downloads change during the plan.
   const cacheFolder = getSourceCacheFolder({ ...process.env, ...environment.variables });
@@ -223,6 +219,7 @@ async function planWithSavedLiveFiles(
       ...toDryRunOptions(options, printNote),
       readReleases: decideReleaseAccess(options, environment, unit, (problem) => printNote(`warning: ${problem}`)),
       heldFields: request.isForReport === true && options.isVerbose === true,
+      ignoresHints: request.isForReport === true && options.output !== "json" && options.failOn !== "hint",
       onProgress: progress.show,
       ...(request.resolutions && { resolutions: { ...request.resolutions, onChartSearch: progress.showChartSearch } }),
     };

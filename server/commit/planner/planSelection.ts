@@ -181,10 +181,14 @@ async function renderAndPlan(
       // Tracing each field to its source takes extra kustomize or Helm runs, so do it only if there are findings to
       // locate.
       const isAtKind = createKindFindingTest(renderedUnit, options);
-      const isLocated = (finding: PlanFinding): boolean => unchangedPaths.has(finding.file) || isAtKind(finding);
-      const findings = listFindings([untracedPlan]);
+      const isLocated = (finding: PlanFinding): boolean =>
+        unchangedPaths.has(finding.file) || isAtKind(finding) || isAboutRelease(finding, renderedUnit);
+      const isIgnored = ({ severity, isDisputed }: PlanFinding): boolean =>
+        options.ignoresHints === true && renderedUnit.release !== undefined && severity === "hint" && !isDisputed;
+      const findings = listFindings([untracedPlan]).filter((finding) => !isIgnored(finding));
       const needsTrials = resolutions !== undefined && findings.some(({ isDisputed }) => isDisputed);
-      if (!untracedPlan.links?.isOpen && findings.every(isLocated))
+      const hasLinksToLocate = untracedPlan.links?.isOpen && hasOwnSources(renderedUnit);
+      if (!hasLinksToLocate && findings.every(isLocated))
         return onDryRun || needsTrials ? planRenderedUnit(renderedUnit, options) : untracedPlan;
       const tracedUnit = await (tracing ?? render("fields"));
       return planRenderedUnit(tracedUnit.rendering.refusal === undefined ? tracedUnit : renderedUnit, options);
@@ -209,6 +213,19 @@ async function renderAndPlan(
     prerequisites: plan.unit.deployer === undefined ? [] : listPrerequisites(plan, renderedUnit),
     childUnits: await planner.catalog.findChildUnits(selectsAllObjects ? renderedUnit : unitWithSelectedObjects),
   };
+}
+
+/** Whether a finding concerns a whole release and stands in none of its templates, so that tracing would not move it. */
+function isAboutRelease(finding: PlanFinding, { release, rendering }: RenderedUnit): boolean {
+  const isInTemplateOf = ({ sources }: RenderedObject): boolean =>
+    sources.get("")?.file === finding.file && !sources.get("")?.isDeclaration;
+  return release !== undefined && finding.object === undefined && !rendering.objects.some(isInTemplateOf);
+}
+
+/** False for a packed or fetched chart without values or patches. All its fields are located at its declaration. */
+function hasOwnSources({ release, rendering }: RenderedUnit): boolean {
+  if (release === undefined || release.deployer !== undefined || release.postRenderer) return true;
+  return release.values.length > 0 || rendering.objects.some(({ sources }) => !sources.get("")?.isDeclaration);
 }
 
 /**

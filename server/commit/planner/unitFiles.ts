@@ -14,10 +14,10 @@ import {
   findKindInCrds,
   isCrd,
   namespacePattern,
-  parseCrds,
   type WorkspaceFiles,
 } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
+import { parseChartCrds } from "../../unit/builds/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 
 /**
@@ -93,8 +93,8 @@ export function createUnitFilesFactory(
 
 /** The CRDs that a unit renders, and those in a chart's crds folder. */
 const listUnitCrds = memoize(({ rendering }: RenderedUnit): readonly CrdWithFile[] => {
-  const renderedCrds = rendering.objects.flatMap(({ value }) => (isCrd(value) ? { crd: value, file: undefined } : []));
-  return [...renderedCrds, ...(rendering.crds ?? []).flatMap((text) => parseCrds(text, undefined).definitions)];
+  const objects = [...rendering.objects, ...parseChartCrds(rendering.crds ?? [])];
+  return objects.flatMap(({ value }) => (isCrd(value) ? { crd: value, file: undefined } : []));
 });
 
 function parseDocsMentioningNamespace(text: string): readonly Value[] {

@@ -13,6 +13,7 @@ import { isAdoptedByHand, type MajorityApplier } from "../../../shared/ownership
 import { forcesConflicts } from "../../../shared/ownership/owners/managers.ts";
 import { type ApplyRequest, type Deployer, type DeployerConfig, describeController } from "./deployer.ts";
 import { helmCliDeployer } from "./helm/command.ts";
+import { isServerSideRequested } from "./helm/commandOptions.ts";
 import { predictRemovalOfHook, type RunningHook } from "./helm/hooks.ts";
 import { predictMoveOfRelease } from "./helm/uninstall.ts";
 import { findDeployer, findDeployerOfApplier, hasCascadingDeletion } from "./registry.ts";
@@ -72,8 +73,7 @@ export function adjustApplierForDeployer(
     return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
   const method = isMethodConfigured ? applier.with : choice.method;
   const isForced = method === "server-side" && choice.isForced === true;
-  const isClientSideRequested =
-    method === "helm3" && (isMethodConfigured || request.upgradeFlags?.serverSide === false);
+  const isClientSideRequested = method === "helm3" && (isMethodConfigured || isServerSideRequested(request) === false);
   const isMethodInDoubt =
     deployer === helmCliDeployer && request.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
   const judgedApplier: DecidedApplier = isMethodInDoubt

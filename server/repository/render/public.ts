@@ -13,7 +13,6 @@
 
 export { type DeclaredRelease, toDeclaredRelease } from "./declaredRelease.ts";
 export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
-export { findHelmMajor } from "./helm/helmVersion.ts";
 export { plansHooks } from "./helm/hooks.ts";
 export { unservedApiAnswer } from "./helm/lookups.ts";
 export type { LookupRequest } from "./helm/model.ts";

@@ -14,6 +14,8 @@ export interface PlanOptions {
   readonly snapshots?: boolean;
   /** Lists the fields that other managers hold and the apply leaves. */
   readonly heldFields?: boolean;
+  /** Set if no hint is shown or counted. A chart is then not traced only to locate one. */
+  readonly ignoresHints?: boolean;
   readonly rewrite?: RewriteKind;
   /**
    * Collects the references between objects. `unaffected` means that the change does not touch the unit, so its objects

@@ -1,5 +1,6 @@
 /** The defaults of `kubectl apply` in the user's kuberc, and the default manager of `--server-side`. */
 
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
@@ -128,19 +129,24 @@ test.each([
   expect((await check({ variables: { ...nameKubectl(minor), ...variables } })).code).toBe(isRead ? 1 : 0);
 });
 
-test.each([true, false])("the editor reads the kuberc only in a trusted workspace (%s)", async (trusted) => {
-  vi.stubEnv("KUBERC", folderWith().write("kuberc", serverSide));
-  vi.stubEnv("KUBECTL_OWNERSHIP_KUBECTL", nameKubectl().KUBECTL_OWNERSHIP_KUBECTL);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const files = { "settings.yaml": manifest, "live/settings.json": clientSideLive };
-  const { editor, open } = await startWorkspace(files, { connected: [], trusted });
-  const uri = await open("settings.yaml");
-  const diagnostics = await editor.until(
-    () => editor.diagnostics(uri),
-    ({ length }) => length > 0,
-  );
-  expect(diagnostics.some(({ code }) => code === "apply-conflict")).toBe(trusted);
-});
+test.each([true, false])(
+  "the editor reads the kuberc and asks kubectl only in a trusted workspace (%s)",
+  async (trusted) => {
+    vi.stubEnv("KUBERC", folderWith().write("kuberc", serverSide));
+    const kubectl = folderWith().write("kubectl", '#!/bin/sh\n: > "$0.ran"\n', 0o755);
+    vi.stubEnv("KUBECTL_OWNERSHIP_KUBECTL", kubectl);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const files = { "settings.yaml": manifest, "live/settings.json": clientSideLive };
+    const { editor, open } = await startWorkspace(files, { connected: [], trusted });
+    const uri = await open("settings.yaml");
+    const diagnostics = await editor.until(
+      () => editor.diagnostics(uri),
+      ({ length }) => length > 0,
+    );
+    expect(diagnostics.some(({ code }) => code === "apply-conflict")).toBe(trusted);
+    await vi.waitFor(() => expect(existsSync(`${kubectl}.ran`)).toBe(trusted), 10_000);
+  },
+);
 
 test("a printed apply overrides the defaults that would change it", () => {
   const target = { source: { from: "file", file: "live.json" }, namespace: undefined } as const;

@@ -13,6 +13,7 @@ import { listHelmWrites } from "../../../../shared/ownership/owners/appliers/rel
 import { isHelmManager } from "../../../../shared/ownership/owners/managers.ts";
 import { helmForceFlags } from "../../../../shared/ownership/owners/managerTable.ts";
 import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
+import { findProgramMajor, isServerSideRequested } from "./commandOptions.ts";
 import { helmHooks } from "./hooks.ts";
 import { runHelmPreflight } from "./preflight.ts";
 
@@ -60,12 +61,15 @@ function chooseApplyMethod(
   { release, lastRelease, releaseMethod, upgradeFlags, helmMajor }: ApplyRequest,
   inferredMethod: ApplyMethod | undefined,
 ): ApplyMethod {
-  if (upgradeFlags?.serverSide !== undefined) return upgradeFlags.serverSide ? "server-side" : "helm3";
+  const isServerSide = isServerSideRequested({ upgradeFlags, helmMajor });
+  if (isServerSide !== undefined) return isServerSide ? "server-side" : "helm3";
   // Helm 3 has no conflicts, so assuming it gives no false error. The other method is tried before an all-clear.
   if (releaseMethod !== undefined) return releaseMethod === "unknown" ? "helm3" : releaseMethod;
   // A plain manifest has no release that could decide.
   if (release === undefined && inferredMethod !== undefined) return inferredMethod;
-  return lastRelease !== undefined || helmMajor === 3 ? "helm3" : "server-side";
+  return lastRelease !== undefined || (findProgramMajor({ upgradeFlags, helmMajor }) ?? helmMajor) === 3
+    ? "helm3"
+    : "server-side";
 }
 
 /** Whether Helm last applied the object client-side, or may have. */

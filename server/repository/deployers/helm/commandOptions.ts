@@ -29,3 +29,19 @@ export function listRefusableFlags(flags: readonly GivenFlag[]): readonly string
   const valueNames = ["color", "colour", "content-cache"].filter((name) => findWord(flags, name) !== undefined);
   return [...passedFlags, ...valueNames.map((name) => `--${name}`)];
 }
+
+interface HelmInvocation {
+  readonly upgradeFlags?: Release["upgradeFlags"] | undefined;
+  /** The major version of the Helm that rendered the chart. */
+  readonly helmMajor?: number | undefined;
+}
+
+/** Undefined unless a deploy command names the Helm that will run. */
+export function findProgramMajor({ upgradeFlags, helmMajor }: HelmInvocation): number | undefined {
+  return upgradeFlags?.program && (upgradeFlags.program.majorInName ?? helmMajor);
+}
+
+/** Undefined if the last release decides. Helm 3 patches client-side, whatever that records. */
+export function isServerSideRequested(invocation: HelmInvocation): boolean | undefined {
+  return findProgramMajor(invocation) === 3 ? false : invocation.upgradeFlags?.serverSide;
+}

@@ -2,6 +2,7 @@
 import { refusedFlag } from "../../../checks/rules/public.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
+import { findProgramMajor } from "./commandOptions.ts";
 
 /** The flags that only Helm 4 has, each with its Helm 3 equivalent if there is one. */
 const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
@@ -18,10 +19,12 @@ const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
 ]);
 
 export function findRefusedFlags({
-  upgradeFlags: { passed: flags = [], refusedValue, programMajor },
+  upgradeFlags,
   lastMethod,
   rendering,
 }: PreflightRequest): readonly UnitRuleFinding[] {
+  const { passed: flags = [], refusedValue } = upgradeFlags;
+  const programMajor = findProgramMajor({ upgradeFlags, helmMajor: rendering.helmMajor });
   const refuse = (detail: string, advice: string, isCertain = true): readonly UnitRuleFinding[] => [
     {
       rule: refusedFlag,

@@ -108,8 +108,8 @@ export interface UpgradeFlags {
   /** The flags on the command line that some Helm versions refuse, such as "--force". */
   readonly passed?: readonly string[];
   readonly refusedValue?: RefusedValue;
-  /** The major version of the program that a deploy command names. Without it, the pipeline may have any Helm. */
-  readonly programMajor?: number | undefined;
+  /** Set if a deploy command names the program. Without it, the pipeline may have any Helm. */
+  readonly program?: { readonly majorInName: number | undefined };
 }
 
 export interface RemoteChart {
