@@ -1,5 +1,8 @@
 /** Decides which Helm releases a command reads, and whether a chart may get their stored values. */
 
+import path from "node:path";
+import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
+import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -12,7 +15,7 @@ import { isAddress } from "./pathArguments.ts";
  */
 export function decideReleaseAccess(
   { readRelease, released, base }: Pick<CheckOptions, "readRelease" | "released" | "base">,
-  { ask, variables }: Pick<CliEnvironment, "ask" | "variables">,
+  { ask, cwd, variables }: Pick<CliEnvironment, "ask" | "cwd" | "variables">,
   namedUnit: ApplyUnit | undefined,
   onProblem: (problem: string) => void,
 ): PlanOptions["readReleases"] {
@@ -21,7 +24,9 @@ export function decideReleaseAccess(
   if (readRelease === true) return { scope: "all", rendersValues: true, onProblem };
   if (readRelease === false || released !== undefined) return undefined;
   const isOnTerminal = ask !== undefined && !variables.CI;
-  return { scope: "rendered", rendersValues: isOnTerminal || isIndependentOfWorkspace(namedUnit) };
+  const isIndependent =
+    isIndependentOfWorkspace(namedUnit) && !mayPlantDownloads(cwd, { ...process.env, ...variables });
+  return { scope: "rendered", rendersValues: isOnTerminal || isIndependent };
 }
 
 function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {
@@ -31,4 +36,14 @@ function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {
   // A pipeline may fill a flag from a file or a branch's name, and many charts pass values through `tpl`.
   const hasTemplate = flags.some((flag) => /\{\\?\{|\\u007b/i.test(flag));
   return remote !== undefined && areValuesRemote && !hasTemplate && postRenderer === null && rules === undefined;
+}
+
+/** A pipeline may keep the cache, or Helm's list of repositories, in the checkout, where a commit can replace a chart. */
+function mayPlantDownloads(cwd: string, env: NodeJS.ProcessEnv): boolean {
+  const root = findRepositoryRoot(cwd);
+  const helmConfig = env.HELM_REPOSITORY_CONFIG || env.HELM_CONFIG_HOME || env.XDG_CONFIG_HOME || env.HOME;
+  return (
+    root !== undefined &&
+    [getSourceCacheFolder(env), helmConfig].some((one) => one && isWithin(path.resolve(cwd, one), root))
+  );
 }

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { defaultCheckOptions } from "../../../../server/cli/flags/arguments.ts";
 import { decideReleaseAccess } from "../../../../server/cli/inputs/releaseAccess.ts";
 import { createReleaseUnit, type ReleaseRequest } from "../../../../server/repository/deployers/public.ts";
+import { folderWith } from "../../../support/folder.ts";
 
 const localChart = { chart: "/repo/chart", name: "db", namespace: "shop", values: [], flags: [], postRenderer: null };
 const remote = {
@@ -19,7 +20,19 @@ test.each<[string, Partial<ReleaseRequest>, boolean]>([
   ["a template in JSON", { remote, flags: ['--set-json=note="\\u007B{ .Values.password }}"'] }, false],
 ])("whether a pipeline renders the stored values with %s", (_, request, expected) => {
   const unit = createReleaseUnit({ ...localChart, ...request }, ["/repo"]);
-  expect(decideReleaseAccess(defaultCheckOptions, { variables: {} }, unit, () => undefined)?.rendersValues).toBe(
-    expected,
-  );
+  expect(
+    decideReleaseAccess(defaultCheckOptions, { cwd: "/", variables: {} }, unit, () => undefined)?.rendersValues,
+  ).toBe(expected);
 });
+
+test.each(["KUBECTL_OWNERSHIP_CACHE", "HELM_REPOSITORY_CONFIG"])(
+  "a remote chart gets none if %s is in the checkout",
+  (name) => {
+    const { root } = folderWith({ ".git/config": "" });
+    const unit = createReleaseUnit({ ...localChart, remote }, [root]);
+    const rendersValues = (folder: string) =>
+      decideReleaseAccess(defaultCheckOptions, { cwd: root, variables: { [name]: folder } }, unit, () => undefined)
+        ?.rendersValues;
+    expect([rendersValues(`${root}/.cache`), rendersValues(folderWith().root)]).toEqual([false, true]);
+  },
+);
