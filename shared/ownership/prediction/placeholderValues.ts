@@ -4,6 +4,7 @@ import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import type { Value } from "../../fieldpath/value.ts";
 import { mayResolveToLiveValue } from "../../manifest/placeholders.ts";
+import { containsMaskToken } from "../../masking/tokens.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { includesKnownInjector } from "../owners/managers.ts";
 import { isCaBundle } from "./fields/injectedCertificates.ts";
@@ -23,4 +24,9 @@ export function maySendLiveValue(
   const isMadeByChart = renderFacts?.unknownInputs !== undefined && object.substituted !== true;
   if (includesKnownInjector(managers) && isMadeByChart && isCaBundle(object.kind, path)) return false;
   return mayResolveToLiveValue(object, path, kind.type, liveValue) && !getsNewValue(snapshot, path);
+}
+
+/** The value to show for a sent one. A generated Secret value is masked with its placeholder's length, not its own. */
+export function getShownSentValue(snapshot: Snapshot, path: FieldPath, sent: Value | undefined): Value | undefined {
+  return typeof sent === "string" && containsMaskToken(sent) && getsNewValue(snapshot, path) ? "<a new value>" : sent;
 }

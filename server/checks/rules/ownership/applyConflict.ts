@@ -13,6 +13,7 @@ import { findAuthorship, includesTheirChanges } from "../../../../shared/ownersh
 import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { getShownSentValue } from "../../../../shared/ownership/prediction/placeholderValues.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {
   describeDroppedItemFields,
@@ -132,7 +133,7 @@ function formatConflictingValues(snapshot: Snapshot, conflict: FieldConflict): s
   const { live, sent } = conflict;
   const areTexts = isMultiLineText(live) && isMultiLineText(sent);
   const differingLines = areTexts ? describeDifferingLines(listFieldHunks(snapshot, conflict)) : undefined;
-  return differingLines ?? formatLiveAndFileValues(live, sent);
+  return differingLines ?? formatLiveAndFileValues(live, getShownSentValue(snapshot, conflict.path, sent));
 }
 
 /** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */

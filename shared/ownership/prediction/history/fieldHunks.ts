@@ -3,6 +3,7 @@
 import type { Hunk } from "../../../hunks/hunks.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import type { FieldValueChange } from "../../wording/changeText.ts";
+import { getShownSentValue } from "../placeholderValues.ts";
 import { findAuthorship } from "./authorship.ts";
 import { findFieldBase } from "./fieldBase.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
@@ -17,7 +18,7 @@ function computeHunks(snapshot: Snapshot, change: FieldValueChange): readonly Hu
   const { changedBy } = findAuthorship(snapshot, change);
   const fieldBase = findFieldBase(snapshot, path);
   const base = changedBy !== "unknown" && fieldBase.kind === "proven" ? fieldBase.value : undefined;
-  const hunks = listStoredHunks(snapshot, path, { base, file: sent, live });
+  const hunks = listStoredHunks(snapshot, path, { base, file: getShownSentValue(snapshot, path, sent), live });
   // The field's authorship has more evidence than its base, such as who owns a default.
   return changedBy === "me" || changedBy === "them" ? hunks.map((hunk) => ({ ...hunk, changedBy })) : hunks;
 }

@@ -13,6 +13,7 @@ import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { type CollectionChanges, compareCollections, type FieldValueChange } from "../../wording/changeText.ts";
+import { getsNewValue } from "../unknownInputs.ts";
 import { readStoredValue } from "./earlierVersions.ts";
 import { findFieldBase, isSameValue } from "./fieldBase.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
@@ -29,6 +30,8 @@ export const isEditedByUser: (snapshot: Snapshot, path: FieldPath) => boolean = 
   if (version !== undefined && version === stringAt(getUpToDateLiveObject(live), "metadata", "resourceVersion"))
     return true;
   const value = readStoredValue(snapshot, object.value, path);
+  // A generated value differs from its base without any edit.
+  if (typeof value === "string" && getsNewValue(snapshot, path)) return false;
   const base = findFieldBase(snapshot, path);
   const bases = base.kind === "proven" ? [base.value] : base.candidates;
   return bases.length > 0 && !bases.some((candidate) => isSameValue(snapshot, path, candidate, value));
