@@ -88,6 +88,10 @@ test("a checksum that stays unknown announces no restart", async () => {
 
 test.each([
   ["under another key", `data:\n  word: ${keptWord}\n  copy: ${keptWord}`],
+  [
+    "with characters replaced",
+    'data:\n  word: {{ get $old "word" | b64dec | default "a@" | replace "@" "@@" | b64enc }}',
+  ],
   ["encoded twice", 'data:\n  word: {{ $old.word | default "first" | b64enc }}'],
 ])("a looked-up value %s is unknown", async (_, fields) => {
   const project = await install(fields);
@@ -108,6 +112,20 @@ test.each([
   expect((await project.tryHelm("upgrade shop chart")).code).toBe(helmCode);
 });
 
+test("a helper that misses a key of the Secret blocks the upgrade", async () => {
+  const project = await install(`data:\n  word: ${keptWord}`);
+  project.write(
+    "chart/templates/_helpers.tpl",
+    `{{ define "user" }}${lookup}{{ required "no user" $old.user }}{{ end }}`,
+  );
+  project.write("chart/templates/NOTES.txt", '{{ include "user" . }}');
+  expect(await project.check(checkLine)).toMatchObject({
+    code: 1,
+    findings: ["chart/templates/NOTES.txt:1 error release-blocked"],
+  });
+  expect((await project.tryHelm("upgrade shop chart")).stderr).toContain("no user");
+});
+
 test("a random value conflicts with another manager's value in a Secret", async () => {
   const project = await install(`data:\n  word: ${randomWord}`);
   await project.kubectl(editWord);
@@ -115,6 +133,9 @@ test("a random value conflicts with another manager's value in a Secret", async 
     findings: ["chart/templates/login.yaml:7 error apply-conflict"],
     actions: { "Secret login": "fail" },
   });
+  const { stdout } = await project.printReport(checkLine);
+  expect(stdout).toContain("<a new value>");
+  expect(stdout).not.toContain("your edit");
   expect((await project.tryHelm("upgrade shop chart")).stderr).toContain('conflict with "kubectl-patch"');
 });
 

@@ -49,8 +49,8 @@ export interface RenderContext {
    */
   readonly capabilities?: () => Promise<HelmCapabilities>;
   /**
-   * Reads the last Helm release with its values. Called only for an upgrade that reuses or drops them. Resolves to
-   * undefined if the release is not saved and there is no cluster to ask.
+   * Reads the last Helm release with its values. Resolves to undefined if the release is not saved and there is no
+   * cluster to ask.
    */
   readonly readLastRelease?: (release: HelmRelease) => Promise<LastReleaseRead | undefined>;
 }

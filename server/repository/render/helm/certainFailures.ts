@@ -1,4 +1,5 @@
 /** Decides whether the real Helm fails as our isolated run did, and finds the value that makes a chart refuse. */
+
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { kubePatchInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import { locateKey } from "../locatedValues.ts";
@@ -6,6 +7,7 @@ import type { RenderProblem } from "../model.ts";
 import { getChartFileText } from "./chartFiles.ts";
 import { explainHelmFailure, findTemplatesInHelmError, toHelmRenderError } from "./failures.ts";
 import type { HelmFailure, HelmInputs } from "./model.ts";
+import { analyzeTaint } from "./taint.ts";
 import { findValueReferences, listOpenBlocks, listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import type { UnknownChartInput } from "./unknownInputs.ts";
 import { type ChartValueNode, findEffectiveChartValue, mayBeSetByFlag, toReleaseKeyPath } from "./values.ts";
@@ -66,7 +68,9 @@ export function judgeHelmFailure(
     // only if the failing check reads a value that the user is known to set.
     if (hasUnknownValues && value === undefined) return problem;
     const detail = quotedError.replace(/^execution error at \([^)]*\): /, "").replace(/\.$/, "");
-    const isGuard = inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true;
+    const isGuard =
+      inputs.lookups?.edits.some(({ name }) => failingTemplates.has(name)) === true ||
+      dependsOnAnsweredLookup(error, inputs);
     return {
       ...problem,
       ...(value && locateKey(value.locatedValue)),
@@ -85,6 +89,16 @@ export function judgeHelmFailure(
   return templateErrorPattern.test(error) && !hasUnknownValues && !readsUnknownInput
     ? { ...problem, failure: { detail: quotedError }, nextStep: "Correct the template, or the values that it reads" }
     : problem;
+}
+
+/** Whether the failing line depends on an answer to `lookup`, also through a template that it includes. */
+function dependsOnAnsweredLookup(error: string, { chart, templates, lookups }: HelmInputs): boolean {
+  const [template] = findTemplatesInHelmError(error, chart);
+  if (lookups === undefined || template === undefined) return false;
+  const lines = createLineIndex(getChartFileText(template.file));
+  return analyzeTaint(templates, ({ start }, name) => lookups.actions.has(`${start} ${name}`))
+    .flatMap(({ name, actions }) => (name === template.name ? [...actions] : []))
+    .some(({ start }) => lines.positionAt(start).line + 1 === template.line);
 }
 
 export function hasUnresolvedValues({ layers, release }: Pick<HelmInputs, "layers" | "release">): boolean {

@@ -1,5 +1,5 @@
 /**
- * Finds the `lookup` calls whose values a chart inspects, as by comparing or parsing them. With a stand-in, such a chart
+ * Finds the `lookup` calls whose values a chart inspects, as by comparing or editing them. With a stand-in, such a chart
  * could take another branch than with the real value, and a second rendering would not show it. Copying a value, and
  * testing whether it is there, are safe.
  */
@@ -17,8 +17,15 @@ type Origins = readonly string[];
 const argumentOrigin = "argument";
 
 interface BodySummary {
+  readonly lookups: string[];
   readonly printed: Set<string>;
   readonly inspected: Set<string>;
+}
+
+interface OpenBlock {
+  readonly dot: Origins;
+  /** What variables held before the block assigned them. They still do if the block is skipped. */
+  readonly overwritten: Map<string, Origins>;
 }
 
 /** Functions whose result is the same for a stand-in as for the real value. */
@@ -26,13 +33,15 @@ const valueBlindFunctions: ReadonlySet<string> = new Set(
   "empty not hasKey keys kindIs kindOf typeIs typeOf fail".split(" "),
 );
 
-/** Functions that select, collect or reformat their arguments. Any function that is not listed counts as inspecting. */
+/**
+ * Functions that select, collect or encode their arguments. Any other counts as inspecting, also `replace` and `trunc`,
+ * which may change a real value and leave its stand-in as it is.
+ */
 const copyingFunctions: ReadonlySet<string> = new Set(
   [
     "and or default coalesce ternary required index get dig pluck pick omit values first last len",
     "dict list tuple append concat deepCopy set unset merge mergeOverwrite",
-    "print printf cat join quote squote indent nindent toString toYaml toJson b64enc b64dec urlquery",
-    "trim trimAll trimPrefix trimSuffix trunc substr replace regexReplaceAllLiteral upper lower shuffle",
+    "print printf cat join quote squote indent nindent toString toYaml toJson b64enc b64dec",
     "sha1sum sha256sum sha512sum adler32sum htpasswd bcrypt",
   ].flatMap((names) => names.split(" ")),
 );
@@ -41,7 +50,8 @@ const mutatingFunctions: ReadonlySet<string> = new Set(["set", "merge", "mergeOv
 const emptyLiterals: ReadonlySet<string> = new Set(['""', "0", "nil"]);
 const maxIncludeDepth = 20;
 
-export const findInspectedLookups: (templates: ChartFiles) => ReadonlySet<string> = memoize((templates) => {
+/** Finds the calls that are not inspected. One that only `tpl` or a computed name leads to cannot be followed. */
+export const findCopiedLookups: (templates: ChartFiles) => ReadonlySet<string> = memoize((templates) => {
   const { bodies, findBodies } = indexTemplateBodies(templates);
   const summaries = new Map<TemplateBodyInFile, BodySummary>();
   const storedOrigins = new Map<string, Origins>();
@@ -49,7 +59,7 @@ export const findInspectedLookups: (templates: ChartFiles) => ReadonlySet<string
   function summarize(body: TemplateBodyInFile, depth: number): BodySummary {
     const knownSummary = summaries.get(body);
     if (knownSummary !== undefined) return knownSummary;
-    const summary: BodySummary = { printed: new Set(), inspected: new Set() };
+    const summary: BodySummary = { lookups: [], printed: new Set(), inspected: new Set() };
     summaries.set(body, summary);
     followValues(body, summary, storedOrigins, (name) =>
       depth > maxIncludeDepth ? [] : findBodies(name).map((callee) => summarize(callee, depth + 1)),
@@ -57,26 +67,28 @@ export const findInspectedLookups: (templates: ChartFiles) => ReadonlySet<string
     return summary;
   }
 
-  for (const body of bodies) summarize(body, 0);
+  const topLevels = bodies.filter(({ definedName }) => definedName === undefined);
+  for (const body of topLevels) summarize(body, 0);
   // A template may read what a later one stores, which takes a second pass.
   if (storedOrigins.size > 0) summaries.clear();
-  return new Set(bodies.flatMap((body) => [...summarize(body, 0).inspected]));
+  for (const body of topLevels) summarize(body, 0);
+  const inspected = new Set([...summaries.values()].flatMap((summary) => [...summary.inspected]));
+  return new Set([...summaries.values()].flatMap(({ lookups }) => lookups.filter((call) => !inspected.has(call))));
 });
 
 /** Fills in a body's summary. `storedOrigins` has what `set` has put into maps that templates share, by its key. */
 function followValues(
   body: TemplateBodyInFile,
-  { printed, inspected }: BodySummary,
+  { lookups, printed, inspected }: BodySummary,
   storedOrigins: Map<string, Origins>,
   summarizeCallees: (name: string) => readonly BodySummary[],
 ): void {
   const originsByVariable = new Map<string, Origins>([["$", [argumentOrigin]]]);
-  /** The origins of the dot in each open block. */
-  const dots: Origins[] = [[argumentOrigin]];
+  const blocks: OpenBlock[] = [{ dot: [argumentOrigin], overwritten: new Map() }];
 
   function evaluateOperand({ text, pipeline }: Operand): Origins {
     const [variable = "", ...fields] = text.split(".");
-    const referencedOrigins = variable === "" ? dots.at(-1) : originsByVariable.get(variable);
+    const referencedOrigins = variable === "" ? blocks.at(-1)?.dot : originsByVariable.get(variable);
     const origins = pipeline === undefined ? referencedOrigins : evaluatePipeline(pipeline);
     // A Secret's metadata is real, apart from its annotations. The chart's own inputs hold only what it stores there.
     const isReal = /\.metadata\.(?!annotations)|\.(?:Values|Release|Chart|Capabilities)\b/.test(text);
@@ -88,11 +100,8 @@ function followValues(
     for (const [index, [head, ...operands]] of pipeline.entries()) {
       if (head === undefined) continue;
       const origins = unite([result, ...operands.map(evaluateOperand)]);
-      // Parsing a template's own output only restores the structure around the values.
-      const parsesOutput =
-        /^from(?:Yaml|Json)$/.test(head.text) &&
-        (pipeline[index - 1] ?? operands[0]?.pipeline?.at(-1))?.[0]?.text === "include";
-      if (parsesOutput) result = origins;
+      const source = (pipeline[index - 1] ?? operands.at(-1)?.pipeline?.at(-1))?.[0]?.text ?? "";
+      if (leavesValuesIntact(head, operands, source)) result = origins;
       else result = /^[a-z]/.test(head.text) ? evaluateCall(head, operands, origins) : evaluateOperand(head);
     }
     return result;
@@ -105,7 +114,10 @@ function followValues(
     const testsEmptiness =
       ["eq", "ne", "gt"].includes(name) && operands.length < 3 && operands.some(({ text }) => emptyLiterals.has(text));
     if (!valueBlindFunctions.has(name) && !testsEmptiness) for (const origin of origins) inspected.add(origin);
-    return name === "lookup" ? [`${start} ${body.name}`] : [];
+    if (name !== "lookup") return [];
+    const call = `${start} ${body.name}`;
+    lookups.push(call);
+    return [call];
   }
 
   function evaluateInclude(name: Operand | undefined, argument: Origins): Origins {
@@ -120,24 +132,38 @@ function followValues(
 
   function recordMutation([target, key]: readonly Operand[], origins: Origins): void {
     const variable = /^\$\w+/.exec(target?.text ?? "")?.[0];
-    const lookups = origins.filter((origin) => origin !== argumentOrigin);
+    const calls = origins.filter((origin) => origin !== argumentOrigin);
     if (variable !== undefined) addOrigins(originsByVariable, variable, origins);
-    else if (key !== undefined && lookups.length > 0) addOrigins(storedOrigins, key.text.slice(1, -1), lookups);
+    else if (key !== undefined && calls.length > 0) addOrigins(storedOrigins, key.text.slice(1, -1), calls);
   }
 
   for (const { action } of body.tokens) {
     if (action === undefined) continue;
     const keyword = readControlKeyword(action);
-    if (keyword === "end" || keyword === "else") dots.pop();
+    if (keyword === "end" || keyword === "else")
+      for (const [variable, origins] of blocks.pop()?.overwritten ?? [])
+        addOrigins(originsByVariable, variable, origins);
     if (keyword === "end") continue;
     const { variables, pipeline } = parseAction(action);
     const origins = evaluatePipeline(pipeline);
-    // The first of two variables is the key of a `range`, which is real.
-    for (const variable of variables.slice(-1)) addOrigins(originsByVariable, variable, origins);
     if (action.hasOutput) for (const origin of origins) printed.add(origin);
     const setsDot = /(?<![\w.$])(?:with|range)\b/.test(action.code);
-    if (keyword !== undefined) dots.push(setsDot ? origins : (dots.at(-1) ?? []));
+    if (keyword !== undefined)
+      blocks.push({ dot: setsDot ? origins : (blocks.at(-1)?.dot ?? []), overwritten: new Map() });
+    // The first of two variables is the key of a `range`, which is real.
+    const variable = variables.at(-1);
+    const block = blocks.at(-1);
+    if (variable === undefined || block === undefined) continue;
+    addOrigins(block.overwritten, variable, originsByVariable.get(variable) ?? []);
+    originsByVariable.set(variable, origins);
   }
+}
+
+/** Whether a call works only on the text around values, or on their hash. `source` is the function that feeds it. */
+function leavesValuesIntact({ text: name }: Operand, [operand]: readonly Operand[], source: string): boolean {
+  if (name === "trimAll") return operand?.text === JSON.stringify('"') && source !== "b64dec";
+  if (name === "trunc") return source.endsWith("sum");
+  return (name === "fromYaml" || name === "fromJson") && source === "include";
 }
 
 function addOrigins(originsByName: Map<string, Origins>, name: string, origins: Origins): void {

@@ -5,14 +5,17 @@
  */
 
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
-import { isList, isMap, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { isList, isMap, stringAt, stringsAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { hasSecretKindLine } from "../../../../shared/masking/maskSecret.ts";
 import { getChartFileText, isInChartFile } from "./chartFiles.ts";
-import { findInspectedLookups } from "./inspectedLookups.ts";
+import { findCopiedLookups } from "./inspectedLookups.ts";
 import { describeFirstRun } from "./manifest.ts";
 import type { AnsweredLookups, HelmInputs, HelmResult, HelmRunChanges, LookupReader, TemplateEdits } from "./model.ts";
 import { insertStandIns, type SecretEntry } from "./standIns.ts";
 import { listTemplateActions, type TemplateAction } from "./templateSyntax.ts";
 import { disableFailCalls, lookupCallPattern } from "./unknownInputs.ts";
+import { parseHelmOutput } from "./yaml.ts";
 
 /**
  * The answer for an API version that the cluster does not serve, on which Helm's `lookup` fails. It does not fail for a
@@ -62,6 +65,8 @@ interface LookupAnswer {
   readonly isWithheld?: true;
 }
 
+type ReadResult = Pick<LookupAnswer, "key" | "code" | "secretEntries">;
+
 /** Each request costs a run of Helm. A chart that makes more gets no answers at all. */
 const maxRequests = 20;
 /** Every call has a table of its own, and its values are followed through the chart. */
@@ -79,6 +84,7 @@ export async function resolveLookups(
   read: LookupReader,
   runHelm: (inputs: HelmInputs, changes: HelmRunChanges) => Promise<HelmResult>,
   previous: LookupResolution | undefined,
+  readLastManifest: () => Promise<string | undefined>,
 ): Promise<ResolvedLookups | undefined> {
   const calls = inputs.release.operation === "template" ? [] : listAnswerableCalls(inputs);
   if (calls.length === 0 || calls.length > maxCalls) return undefined;
@@ -88,13 +94,14 @@ export async function resolveLookups(
     );
     if (isCurrent.every(Boolean)) return { resolution: previous, inputs: { ...inputs, lookups: previous.lookups } };
   }
-  const answers: LookupAnswer[] = [];
+  const lastManifest = calls.some(({ isForSecret }) => isForSecret) ? await readLastManifest() : undefined;
+  const answers = await answerOwnSecrets(lastManifest ?? "", read, calls, inputs);
   const resolveWith = (lookups: AnsweredLookups): ResolvedLookups => ({
     resolution: { answers, lookups },
     inputs: { ...inputs, lookups },
   });
   let hasFailed = false;
-  while (answers.length <= maxRequests) {
+  for (let runCount = 0; runCount <= maxRequests; runCount++) {
     const resolved = resolveWith(rewriteCalls(inputs, calls, answers, "all"));
     if (resolved.resolution.lookups.edits.length === 0) return resolved;
     // A run without a miss prints the release's objects. So it stands in for the first run, unless that must skip
@@ -118,23 +125,54 @@ export async function resolveLookups(
   return resolveWith({ edits: [], actions: new Set() });
 }
 
-/** Decides which calls get an answer. Charts read one Secret in several places, and each miss costs a run of Helm. */
+/** Reads the last release's Secrets before the chart asks for them, which saves a run of Helm for each. */
+async function answerOwnSecrets(
+  lastManifest: string,
+  read: LookupReader,
+  calls: readonly LookupCall[],
+  inputs: HelmInputs,
+): Promise<LookupAnswer[]> {
+  const keys = splitDocuments(lastManifest)
+    .flatMap(({ text }) => (hasSecretKindLine(text) ? parseHelmOutput(text).objects : []))
+    .flatMap(({ locatedValue }) => stringAt(locatedValue.value, "metadata", "name") ?? [])
+    .slice(0, maxRequests)
+    .map((name) => JSON.stringify(["v1", "Secret", inputs.release.namespace, name]));
+  const answers = await Promise.all(keys.map((key) => readAnswer(key, read)));
+  return answers
+    .map((answer) => ({ ...answer, callIndexes: listSharingCalls(answer, calls, inputs) }))
+    .filter(({ code, callIndexes }) => code !== undefined && callIndexes.length > 0);
+}
+
+/** Decides which calls get the answer to one call's request. */
 function assignAnswer(
-  answer: Omit<LookupAnswer, "callIndexes">,
+  answer: ReadResult,
   callIndex: number,
   calls: readonly LookupCall[],
-  { release, templates }: HelmInputs,
+  inputs: HelmInputs,
 ): LookupAnswer {
   const ownAnswer = { ...answer, callIndexes: [callIndex] };
-  const [, kind, namespace, secretName] = stringsAt(parseJson(answer.key).value);
-  if (kind !== "Secret") return ownAnswer;
-  if (namespace !== release.namespace || secretName === "") return { ...ownAnswer, isWithheld: true };
-  const inspectedCalls = answer.secretEntries?.length ? findInspectedLookups(templates) : undefined;
-  const callIndexes = calls.flatMap(({ isForSecret, start, name }, index) =>
-    (isForSecret || index === callIndex) && !inspectedCalls?.has(`${start} ${name}`) ? [index] : [],
+  const [, kind, namespace, name] = stringsAt(parseJson(answer.key).value);
+  const call = calls[callIndex];
+  if (kind !== "Secret" || call === undefined) return ownAnswer;
+  if (namespace !== inputs.release.namespace || name === "" || inspectsStandIns(call, answer, inputs))
+    return { ...ownAnswer, isWithheld: true };
+  return { ...answer, callIndexes: [callIndex, ...listSharingCalls(answer, calls, inputs)] };
+}
+
+/** Lists the calls that get a Secret unasked, since charts read the same one in several places. */
+function listSharingCalls(answer: ReadResult, calls: readonly LookupCall[], inputs: HelmInputs): readonly number[] {
+  const indexes = calls.flatMap((call, index) =>
+    call.isForSecret && !inspectsStandIns(call, answer, inputs) ? [index] : [],
   );
-  if (!callIndexes.includes(callIndex)) return { ...ownAnswer, isWithheld: true };
-  return (answer.code?.length ?? 0) * callIndexes.length > maxAnswerLength ? ownAnswer : { ...answer, callIndexes };
+  return (answer.code?.length ?? 0) * indexes.length > maxAnswerLength ? [] : indexes;
+}
+
+function inspectsStandIns(
+  { start, name }: LookupCall,
+  { secretEntries = [] }: ReadResult,
+  { templates }: HelmInputs,
+): boolean {
+  return secretEntries.length > 0 && !findCopiedLookups(templates).has(`${start} ${name}`);
 }
 
 function listAnswerableCalls({ templates }: HelmInputs): readonly LookupCall[] {
@@ -165,7 +203,7 @@ function findCommandEnd(code: string, start: number): number {
   return actionEnd;
 }
 
-async function readAnswer(key: string, read: LookupReader): Promise<Omit<LookupAnswer, "callIndexes">> {
+async function readAnswer(key: string, read: LookupReader): Promise<ReadResult> {
   const unanswered = { key, code: undefined };
   const { value } = parseJson(key);
   const [apiVersion, kind, namespace, name, extra] = isList(value) ? value : [];

@@ -73,9 +73,15 @@ export function createChartRenderer(): ChartRenderer {
         options.sharedHelmRuns && isRepeatable(runInputs) ? options.sharedHelmRuns : undefined,
       );
     const { readLookup } = options;
+    const readLastManifest = async (): Promise<string | undefined> => {
+      const answer = (await options.readLastRelease?.(release))?.answer;
+      return answer === undefined || "problem" in answer ? undefined : answer.manifest;
+    };
     const resolved =
       readLookup &&
-      (await caches.updateLookups((previous) => resolveLookups(offlineInputs, readLookup, runWith, previous)));
+      (await caches.updateLookups((previous) =>
+        resolveLookups(offlineInputs, readLookup, runWith, previous, readLastManifest),
+      ));
     const inputs = resolved?.inputs ?? offlineInputs;
     const run: HelmRunner = (changes) => runWith(inputs, changes);
     const manifestPromise = caches

@@ -1,13 +1,13 @@
 /** Which uses of a looked-up Secret rule out stand-ins for its values. */
 import { expect, test } from "vitest";
-import { findInspectedLookups } from "../../../../server/repository/render/helm/inspectedLookups.ts";
+import { findCopiedLookups } from "../../../../server/repository/render/helm/inspectedLookups.ts";
 
 const call = '(lookup "v1" "Secret" .Release.Namespace "login")';
 
 function isInspected(text: string): boolean {
   const template = text.includes("lookup") ? text : `{{ $old := ${call} }}${text}`;
   const templates = new Map([["templates/a.yaml", { file: "a.yaml", content: Buffer.from(template) }]]);
-  return findInspectedLookups(templates).has(`${template.indexOf("lookup")} templates/a.yaml`);
+  return !findCopiedLookups(templates).has(`${template.indexOf("lookup")} templates/a.yaml`);
 }
 
 test.each([
@@ -19,6 +19,9 @@ test.each([
   '{{ with $old }}a{{ else }}{{ eq .mode "a" }}{{ end }}',
   '{{ define "a" }}{{ get .data .key }}{{ end }}{{ include "a" (dict "data" $old.data "key" "word") }}',
   `{{ define "a" }}a: {{ ${call}.data.word }}{{ end }}{{ include "a" . | fromYaml | toYaml | sha256sum }}`,
+  "{{ $old.data.word | sha256sum | trunc 8 }}",
+  "{{ $word := $old.data.word }}{{ if not $word }}{{ $word = randAscii 9 }}{{ $word = substr 0 5 $word }}{{ end }}",
+  `{{ define "a" }}{{ ${call}.data.word }}{{ end }}{{ define "unused" }}{{ include "a" . | trim }}{{ end }}{{ include "a" . }}`,
 ])("only copies: %s", (text) => expect(isInspected(text)).toBe(false));
 
 test.each([
@@ -33,4 +36,8 @@ test.each([
   '{{ atoi .Values.kept }}{{ $_ := set .Values "kept" $old.data.word }}',
   '{{ define "a" }}{{ eq .word "a" }}{{ end }}{{ include "a" $old.data }}',
   `{{ define "a" }}{{ ${call}.data.word }}{{ end }}{{ eq (include "a" .) "a" }}`,
+  "{{ $old.data.word | b64dec | trunc 63 }}",
+  "{{ $old.data.word | b64dec | trim }}",
+  '{{ $old.data.word | b64dec | replace "@" "%40" }}',
+  "{{ $word := $old.data.word }}{{ if not $word }}{{ $word = randAscii 9 }}{{ end }}{{ substr 0 5 $word }}",
 ])("inspects: %s", (text) => expect(isInspected(text)).toBe(true));
