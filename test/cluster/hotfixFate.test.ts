@@ -1,0 +1,40 @@
+/** What `blame` and the hover say of a hotfix, beside what the deployer's next run does with it. */
+import path from "node:path";
+import { expect, test } from "vitest";
+import { createHelmProject } from "./helmProject.ts";
+import { runProgram } from "./runProgram.ts";
+import { sharedServer } from "./sharedServer.ts";
+
+const cli = path.join(import.meta.dirname, "../../dist/cli.cjs");
+const manifest = "chart/templates/web.yaml";
+
+test.each([
+  ["kubectl", `apply -f ${manifest}`, "undoes"],
+  ["helm3", "upgrade --install shop chart", "undoes"],
+  ["helm4", "upgrade --install shop chart", "conflicts with"],
+  ["helm4", "upgrade --install shop chart --server-side=false", "undoes"],
+] as const)("%s %s %s a hotfix of a field that it sends, and leaves another", async (tool, line, verb) => {
+  const cluster = sharedServer();
+  const project = createHelmProject(cluster, tool === "helm3" ? "helm3" : "helm4");
+  const deploy = (): Promise<string> => (tool === "kubectl" ? project.kubectl(line) : project.helm(line));
+  project.write("chart/Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+  project.write(manifest, "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  sent: file\n");
+  await project.kubectl(`create namespace ${project.namespace}`);
+  await deploy();
+  await project.kubectl('patch configmap/web -p {"data":{"sent":"hotfix","extra":"hotfix"}}');
+
+  const { stdout } = await runProgram(process.execPath, [cli, "blame", "configmap/web", "-n", project.namespace], {
+    folder: project.root,
+    environment: { HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig },
+  });
+  const nextRun = tool === "kubectl" ? "The next apply" : "The next upgrade";
+  expect(stdout).toMatch(new RegExp(`sent: .* also sets it\\. ${nextRun} ${verb} this`));
+  expect(stdout).toMatch(new RegExp(`extra: .* does not set it\\. ${nextRun} leaves it`));
+
+  if (verb === "undoes") await deploy();
+  else await expect(deploy()).rejects.toThrow(/conflict with "kubectl-patch".*\.data\.sent/);
+  expect(JSON.parse(await project.kubectl("get configmap/web -o jsonpath={.data}"))).toEqual({
+    sent: verb === "undoes" ? "file" : "hotfix",
+    extra: "hotfix",
+  });
+});
