@@ -17,6 +17,7 @@ import {
   explainRefusalCommand,
   openLiveObjectCommand,
   refreshCommand,
+  type StatusMenuParams,
   showStatusMenuCommand,
   type UseProposalParams,
   useProposalCommand,
@@ -50,9 +51,7 @@ export function registerCommands(host: FeatureHost, liveObjects: LiveObjectViewe
     registerCommand(dryRunCommand, (lens) =>
       runAtObject(host, lens, (location) => tryDryRun(host, confirmedClusters, location)),
     ),
-    registerCommand(showStatusMenuCommand, (lens?: DocumentPositionParams) =>
-      showMenu(host, lens ?? getParamsAtCursor()),
-    ),
+    registerCommand(showStatusMenuCommand, (lens?: StatusMenuParams) => showMenu(host, lens ?? getParamsAtCursor())),
     registerCommand(refreshCommand, host.refreshServer),
     registerCommand("fieldOwnership.showLog", () => host.log.show()),
     registerCommand(applyFixCommand, (params: ApplyFixParams) => applyFix(host, params)),

@@ -44,13 +44,13 @@ async function askToConnect(host: FeatureHost, uri: string): Promise<TargetClust
     void promptToOpenSettings(`Cannot connect: ${target.problem}.`, "cluster");
     return undefined;
   }
-  if (target.connected) {
+  if (target.connected && !target.needsReleaseConsent) {
     void notify(`Already connected to context ${target.context} (${target.server}).`);
     completeWalkthroughStep("connect");
     return undefined;
   }
   if (!(await confirm(target.question, target.detail, "Connect"))) return undefined;
-  await host.connections.add(target);
+  await host.connections.add({ ...target, readsReleases: true });
   completeWalkthroughStep("connect");
   return target;
 }

@@ -1,9 +1,12 @@
 /** Stores approved cluster connections and context choices. They are local to this machine and never synced. */
 import os from "node:os";
 import * as vscode from "vscode";
-import type { TargetCluster } from "../shared/messages.ts";
+import { type TargetCluster, toReleaseIdentity } from "../shared/messages.ts";
 
-export type ClusterConnection = Pick<TargetCluster, "context" | "server" | "identity">;
+export interface ClusterConnection extends Pick<TargetCluster, "context" | "server" | "identity"> {
+  /** Whether Helm's releases may be read. Undefined until the user is asked, which versions up to 0.6.0 did not do. */
+  readonly readsReleases?: boolean | undefined;
+}
 
 export interface ConnectionStore {
   list(): readonly ClusterConnection[];
@@ -54,14 +57,16 @@ export function openConnectionStore(
   const listConnectionsExcept = (identity: string): readonly StoredConnection[] =>
     listStoredConnections().filter((connection) => !isOfThisMachine(connection) || connection.identity !== identity);
   const saveConnections = async (connections: readonly StoredConnection[]): Promise<void> => {
-    await globalState.update("connections", undefined);
-    await globalState.update(connectionsKey, connections);
+    await Promise.all([globalState.update(connectionsKey, connections), globalState.update("connections", undefined)]);
     connectionsEmitter.fire();
   };
   return {
     list: () => listStoredConnections().filter(isOfThisMachine),
-    add: ({ context, server, identity }) =>
-      saveConnections([...listConnectionsExcept(identity), { context, server, identity, machine: thisMachine }]),
+    add: ({ context, server, identity, readsReleases }) =>
+      saveConnections([
+        ...listConnectionsExcept(identity),
+        { context, server, identity, readsReleases, machine: thisMachine },
+      ]),
     remove: ({ identity }) => saveConnections(listConnectionsExcept(identity)),
     onChange: connectionsEmitter.event,
     getContextOverrides,
@@ -79,4 +84,10 @@ export function openConnectionStore(
       contextEmitter.dispose();
     },
   };
+}
+
+export function listApprovedIdentities(connections: ConnectionStore): readonly string[] {
+  return connections
+    .list()
+    .flatMap(({ identity, readsReleases }) => (readsReleases ? [identity, toReleaseIdentity(identity)] : identity));
 }

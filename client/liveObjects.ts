@@ -11,6 +11,7 @@ import {
   type LiveObjectResponse,
   type LiveObjectUnavailable,
   liveObjectRequest,
+  showStatusMenuCommand,
 } from "../shared/messages.ts";
 import { type TreeNodeLiveObjectParams, treeNodeLiveObjectRequest } from "../shared/protocol/units.ts";
 import type { FeatureHost } from "./feature.ts";
@@ -121,6 +122,7 @@ export async function offerNextStep(
 
 const nextSteps = {
   connect: { button: "Connect to Cluster", command: connectCommand, argument: undefined },
+  menu: { button: "Show Options", command: showStatusMenuCommand, argument: undefined },
   chooseCluster: {
     button: "Choose Cluster",
     command: "workbench.action.openSettings",

@@ -20,6 +20,7 @@ import {
   refreshCommand,
   type StatusMenu,
   type StatusMenuChoice,
+  type StatusMenuParams,
   statusMenuRequest,
   type TextPosition,
   targetClusterRequest,
@@ -40,14 +41,14 @@ import { createHelmReleasePicker } from "./releases.ts";
 /** A menu, with the cursor or the object that it was opened for. */
 interface OpenMenu extends StatusMenu {
   readonly host: FeatureHost;
-  readonly location: DocumentPositionParams;
+  readonly location: StatusMenuParams;
 }
 
 /**
  * Shows the status menu for the manifest at `location`. If there is no manifest, shows a menu with only the commands
  * that work without one.
  */
-export async function showMenu(host: FeatureHost, location: DocumentPositionParams | undefined): Promise<void> {
+export async function showMenu(host: FeatureHost, location: StatusMenuParams | undefined): Promise<void> {
   const content =
     location !== undefined && host.isServerStarted() ? await host.request(statusMenuRequest, location) : null;
   if (content !== null && location !== undefined) return showFileMenu({ ...content, host, location });
@@ -69,8 +70,8 @@ const trustRow = createCommandRow("Trust this workspace…", manageTrustCommand,
 async function showFileMenu(menu: OpenMenu): Promise<void> {
   const { host, location } = menu;
   if (menu.isKubectlEdit) return showKubectlEditMenu(menu);
-  const releaseSetup = await createHelmReleasePicker(host, location, menu.ruleFile, menu.opensAt === "release");
-  const onlyReleaseRow = menu.opensAt === "release" ? await releaseSetup?.offerOnlyRelease() : undefined;
+  const chooseRelease = await createHelmReleasePicker(host, location, menu);
+  if (location.choosesRelease && chooseRelease !== undefined) return chooseRelease();
   // Repeat the question about downloads, whose notification is easy to miss.
   const hosts = host.fetchConsent.listPendingHosts();
   const fetchNote = escapeUiText(`charts and bases from ${hosts.join(", ")} are not checked until then`);
@@ -95,13 +96,13 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
     ),
     run: () => chooseOverlay(menu, menu.overlays ?? []),
   };
-  const chartRow: QuickPickRow | undefined = releaseSetup && {
+  const chartRow: QuickPickRow | undefined = chooseRelease && {
     label: "Release",
     description:
       menu.partOf === undefined
         ? "choose the Helm release to check this chart against"
         : "choose another Helm release or values file",
-    run: releaseSetup.chooseRelease,
+    run: chooseRelease,
   };
   const lastReleaseRow: QuickPickRow | undefined = menu.release && {
     label: "Helm's last release",
@@ -114,7 +115,7 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
     appliedBy: applierRow,
     comparedWith: connectRow ?? clusterRow,
     overlay: overlayRow,
-    release: onlyReleaseRow ?? chartRow,
+    release: chartRow,
   };
   const isReleaseUnread = menu.release?.isKnown === false;
   const proposalRows = listProposalRows(host, menu);
@@ -128,7 +129,6 @@ async function showFileMenu(menu: OpenMenu): Promise<void> {
     vscode.workspace.isTrusted ? undefined : trustRow,
     fetchRow,
     ...proposalRows,
-    onlyReleaseRow,
     overlayRow,
     chartRow,
     applierRow,
@@ -224,6 +224,8 @@ function listOtherWorkspaceRows(host: FeatureHost): readonly QuickPickRow[] {
 
 /** Reads the Helm release. The server then refreshes the file's results itself. */
 async function readHelmRelease({ host, location }: OpenMenu, name: string): Promise<void> {
+  const target = await host.request(targetClusterRequest, { uri: location.uri });
+  if ("needsReleaseConsent" in target) await vscode.commands.executeCommand(connectCommand, location);
   const problem = await host.request(readReleaseRequest, location);
   if (problem !== null) return void notify(`Release ${name} can't be read: ${problem}.`);
   vscode.window.setStatusBarMessage(escapeUiText(`Read what Helm sent last with ${name}`), 10_000);

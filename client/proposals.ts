@@ -50,6 +50,6 @@ export function createPasteRow(host: FeatureHost, { uri }: DocumentPositionParam
   return { label: "Paste the deploy command…", description: "helm upgrade or kubectl apply", run: askForCommand };
 }
 
-function saveEntry(host: FeatureHost, { configFile, path, chosen }: ProposedEntry): Promise<void> {
+export function saveEntry(host: FeatureHost, { configFile, path, chosen }: ProposedEntry): Promise<void> {
   return saveInProjectConfig(host, vscode.Uri.file(configFile), path, chosen);
 }

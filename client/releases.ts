@@ -5,22 +5,18 @@ import * as vscode from "vscode";
 import {
   type ClusterHelmRelease,
   connectCommand,
-  type DocumentPositionParams,
   helmReleasesRequest,
+  type StatusMenu,
   type StatusMenuChoice,
+  type StatusMenuParams,
   targetClusterRequest,
 } from "../shared/messages.ts";
 import { listEnclosingFolders, readTextIfExists } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { escapeUiText } from "./plainText.ts";
 import { locateProjectConfig, saveInProjectConfig, toProjectConfigPath } from "./projectConfig.ts";
+import { createPasteRow, listProposalRows, saveEntry } from "./proposals.ts";
 import { pickAndRun, type QuickPickRow } from "./quickPick.ts";
-
-export interface HelmReleasePicker {
-  /** If the cluster has exactly one release of the chart, returns a menu row that saves it in the project config. */
-  offerOnlyRelease(): Promise<QuickPickRow | undefined>;
-  chooseRelease(): Promise<void>;
-}
 
 interface LocalChart {
   readonly folder: vscode.Uri;
@@ -36,15 +32,15 @@ const releasePromptTitle = `Which Helm release is this? (${savedNote})`;
 /** Prepares the release picker. Returns undefined unless the file is in a chart or is a values file. */
 export async function createHelmReleasePicker(
   host: FeatureHost,
-  location: DocumentPositionParams,
-  projectConfigPath: string | undefined,
-  isValuesFile: boolean,
-): Promise<HelmReleasePicker | undefined> {
+  location: StatusMenuParams,
+  menu: StatusMenu,
+): Promise<(() => Promise<void>) | undefined> {
+  const isValuesFile = menu.opensAt === "release" || location.choosesRelease;
   const file = vscode.Uri.parse(location.uri);
   const workspace = vscode.workspace.getWorkspaceFolder(file);
   const chart = await findEnclosingChart(file);
   if (workspace === undefined || (chart === undefined && !isValuesFile)) return undefined;
-  const configUri = locateProjectConfig(workspace, projectConfigPath);
+  const configUri = locateProjectConfig(workspace, menu.ruleFile);
   const relativeToConfig = (uri: vscode.Uri): string => toProjectConfigPath(configUri, uri.fsPath);
   const pathInChart = chart && path.posix.relative(chart.folder.path, file.path);
   const isValuesOverride =
@@ -62,6 +58,7 @@ export async function createHelmReleasePicker(
   }
 
   const completeReleaseChoice = async (choice: ReleaseChoice, release?: ClusterHelmRelease): Promise<void> => {
+    if (release?.entry !== undefined) return saveEntry(host, release.entry);
     if (chart === undefined) {
       const source = await askForChartSource(release);
       return source && saveInProjectConfig(host, configUri, relativeToConfig(file), { ...choice, ...source });
@@ -90,21 +87,8 @@ export async function createHelmReleasePicker(
     if (release !== undefined) await completeReleaseChoice({ release });
   }
 
-  async function listReleases(): Promise<Record<"all" | "chartReleases", readonly ClusterHelmRelease[]>> {
-    // A release is listed once for each of its subcharts.
-    const all = await host.request(helmReleasesRequest, { uri: location.uri });
-    const chartReleases = all.filter((release) => chart !== undefined && release.chartName === chart.name);
-    return {
-      all,
-      chartReleases: [
-        ...new Map(chartReleases.map((release) => [`${release.namespace}/${release.name}`, release])).values(),
-      ],
-    };
-  }
-
   async function chooseRelease(): Promise<void> {
-    const { all, chartReleases } = await listReleases();
-    const rows = (chartReleases.length > 0 ? chartReleases : all).map(
+    const rows = (await host.request(helmReleasesRequest, { uri: location.uri })).map(
       (release): QuickPickRow => ({
         label: escapeUiText(release.name),
         description: escapeUiText(
@@ -114,34 +98,22 @@ export async function createHelmReleasePicker(
       }),
     );
     const target = await host.request(targetClusterRequest, { uri: location.uri });
-    if (!("problem" in target) && !target.connected)
+    if (!("problem" in target) && (!target.connected || target.needsReleaseConsent))
       rows.push({
         label: "Connect…",
-        description: "to list the cluster's releases",
+        description: "to read the cluster's releases",
         run: () => vscode.commands.executeCommand(connectCommand, location).then(chooseRelease),
       });
-    return rows.length === 0
-      ? askForReleaseName()
-      : pickAndRun(releasePromptTitle, [...rows, { label: "Another name…", run: askForReleaseName }]);
+    await pickAndRun(releasePromptTitle, [
+      // The status menu has shown the proposals already.
+      ...(location.choosesRelease ? listProposalRows(host, menu) : []),
+      ...rows,
+      { label: "Another name…", run: askForReleaseName },
+      createPasteRow(host, location),
+    ]);
   }
 
-  return {
-    chooseRelease,
-    async offerOnlyRelease() {
-      // Do not offer the cluster's only release for an additional values file if the project config already names a
-      // release. Such a file is probably meant for another cluster.
-      if (chart === undefined || (isValuesOverride && (await readTextIfExists(configUri))?.includes("release:")))
-        return undefined;
-      const [firstRelease, secondRelease] = (await listReleases()).chartReleases;
-      if (firstRelease === undefined || secondRelease !== undefined) return undefined;
-      const { name, namespace } = firstRelease;
-      return {
-        label: escapeUiText(`Use the release ${name}`),
-        description: escapeUiText(`namespace ${namespace} · ${savedNote}`),
-        run: () => saveLocalChartRelease(chart, { release: name, namespace }, isValuesOverride ? file : undefined),
-      };
-    },
-  };
+  return chooseRelease;
 }
 
 /**

@@ -25,6 +25,7 @@ import {
   openLiveObjectCommand,
   refreshCommand,
   refreshNotification,
+  releaseConsentNotification,
   serverHeapLimits,
   useProposalCommand,
   visibleDocumentsNotification,
@@ -32,11 +33,13 @@ import {
 } from "../shared/messages.ts";
 import { compareFieldCommand, resolveFieldCommand, reviewCommand } from "../shared/protocol/review.ts";
 import { checkProgressNotification } from "../shared/protocol/units.ts";
+import { listApprovedIdentities } from "./connections.ts";
 import { supportedLanguageIds } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { revealAndSaveEdits } from "./fixes/editedFiles.ts";
 import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.ts";
 import { createRedactedTraceChannel } from "./plainText.ts";
+import { askToReadReleases } from "./releaseConsent.ts";
 import { createLensShortener } from "./review/shortLenses.ts";
 import { registerStatusBarItem } from "./statusBar.ts";
 import { completeWalkthroughStep } from "./walkthrough.ts";
@@ -70,11 +73,10 @@ export function startServer(
 ): LanguageServerProxy {
   const serverModulePath = context.asAbsolutePath("dist/server.cjs");
   const serverWatch = createServerHangMonitor(log);
-  const listClusterIdentities = (): readonly string[] => connections.list().map(({ identity }) => identity);
   // Evaluated on every start, since the state may have changed before a crashed server restarts.
   const initializationOptions = (): InitializationOptions => ({
     trusted: vscode.workspace.isTrusted,
-    connected: listClusterIdentities(),
+    connected: listApprovedIdentities(connections),
     contexts: connections.getContextOverrides(),
     settings: markWorkspaceClusterOverride(vscode.workspace.getConfiguration(settingsSection), undefined),
     ruleDocs: vscode.Uri.joinPath(context.extensionUri, "docs/rules").toString(),
@@ -192,11 +194,14 @@ export function startServer(
       if (listPreviewedFiles().length > 0) sendVisibleFiles();
     }),
     onNotification(fetchHostNotAllowedNotification, ({ host }) => fetchConsent.onHostNeeded(host)),
+    onNotification(releaseConsentNotification, ({ identity }) => askToReadReleases(connections, identity)),
     onNotification(liveObjectsStaleNotification, ({ uris }) => {
       serverResults.fire();
       return liveObjects.refresh(uris.map((uri) => client.protocol2CodeConverter.asUri(uri)));
     }),
-    connections.onChange(() => sendNotification(approvedClustersNotification, { identities: listClusterIdentities() })),
+    connections.onChange(() =>
+      sendNotification(approvedClustersNotification, { identities: listApprovedIdentities(connections) }),
+    ),
     connections.onContextChange(() =>
       sendNotification(chosenContextsNotification, { contexts: connections.getContextOverrides() }),
     ),

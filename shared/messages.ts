@@ -234,6 +234,8 @@ export interface TargetCluster {
   /** A digest of the connection. It changes if the context would run, read or contact anything different. */
   readonly identity: string;
   readonly connected: boolean;
+  /** Set if the user connected before that included Helm's releases, and has not allowed reading them since. */
+  readonly needsReleaseConsent?: true;
   /** The consent prompt shown before connecting: what is run, read and contacted, and who chose it. */
   readonly question: string;
   readonly detail: string;
@@ -248,6 +250,15 @@ export const livenessRequest = "fieldOwnership/alive";
  */
 export const approvedClustersNotification: NotificationType<{ readonly identities: readonly string[] }> =
   "fieldOwnership/connected";
+
+/** The further identity to approve, so that a connection may read Helm's releases. */
+export function toReleaseIdentity(identity: string): string {
+  return `releases of ${identity}`;
+}
+
+/** Server to client: a release was not read, since only the connection with this identity is approved. */
+export const releaseConsentNotification: NotificationType<{ readonly identity: string }> =
+  "fieldOwnership/releaseConsentNeeded";
 
 /**
  * Client to server: describe the dry run for the object at a position, so that the user can approve it. Sends nothing
@@ -290,8 +301,12 @@ export interface DryRunResponse {
 
 /** The command that sends a server-side dry run. It is used by the CodeLens above an object and by a link in hovers. */
 export const dryRunCommand = "fieldOwnership.verify";
-/** The command that opens the menu, from the status bar item or an object's CodeLens. Takes DocumentPositionParams. */
+/** The command that opens the menu, from the status bar item or an object's CodeLens. Takes StatusMenuParams. */
 export const showStatusMenuCommand = "fieldOwnership.showMenu";
+export interface StatusMenuParams extends DocumentPositionParams {
+  /** Goes straight to the list of releases. */
+  readonly choosesRelease?: true;
+}
 
 /**
  * The command that shows the live object with its field owners. Takes DocumentPositionParams, or defaults to the
@@ -327,7 +342,7 @@ export interface LiveObjectUnavailable {
   /** One sentence on why there is no live object and what to do. */
   readonly problem: string;
   /** The action to offer as a button. */
-  readonly next?: "connect" | "chooseCluster";
+  readonly next?: "connect" | "chooseCluster" | "menu";
 }
 
 /**
@@ -370,7 +385,7 @@ export type MigrateFilesResponse =
     }
   | LiveObjectUnavailable;
 
-/** Client to server: list the Helm releases in a document's cluster. Empty if the user has not connected to it. */
+/** Client to server: list the Helm releases in a document's cluster, the likeliest first. Empty until connected. */
 export const helmReleasesRequest: RequestType<{ readonly uri: string }, readonly ClusterHelmRelease[]> =
   "fieldOwnership/helmReleases";
 export interface ClusterHelmRelease {
@@ -381,6 +396,8 @@ export interface ClusterHelmRelease {
   /** The name and the version in `chart`, as separate values. */
   readonly chartName: string | undefined;
   readonly chartVersion: string | undefined;
+  /** What choosing the release saves, if nothing else has to be asked. */
+  readonly entry?: ProposedEntry | undefined;
 }
 
 /**

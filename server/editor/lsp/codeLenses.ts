@@ -5,6 +5,7 @@ import {
   type ApplyFixParams,
   applyFixCommand,
   connectCommand,
+  type StatusMenuParams,
   showStatusMenuCommand,
   type UseProposalParams,
   useProposalCommand,
@@ -27,6 +28,8 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
   const position = document.positionAt(range.start);
   const { uri } = document;
   const openMenu = { command: showStatusMenuCommand, arguments: [{ uri, position }] };
+  const releaseParams: StatusMenuParams = { uri, position, choosesRelease: true };
+  const openReleases = { command: showStatusMenuCommand, arguments: [releaseParams] };
   const target: PreviewTarget = {
     uri,
     ...(unit !== undefined && { unit }),
@@ -39,6 +42,8 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
     switch (step.runs) {
       case "menu":
         return { title: stepTitle, ...openMenu };
+      case "releases":
+        return { title: stepTitle, ...openReleases };
       case "connect":
         return { title: stepTitle, command: connectCommand, arguments: [{ uri, position }] };
       case "useProposal": {
@@ -60,7 +65,7 @@ export function toVerdictRow(document: TextDocument, lens: LocatedLens, forcedAp
 
   const verdict = {
     title: (isFailure ? failurePrefix : "") + escapeTitle(title),
-    ...(opens === "preview" ? openPreview : openMenu),
+    ...{ preview: openPreview, menu: openMenu, releases: openReleases }[opens],
   };
   return { position, commands: [verdict, ...steps.map(toStepCommand)] };
 }

@@ -260,7 +260,7 @@ export function registerHandlers(
   handleRequest(context, migrateFilesRequest, requestFailed, (session, params, token) =>
     migrateFiles(session, params, toAbortSignal(token), log),
   );
-  handleRequest(context, helmReleasesRequest, [], (session, { uri }) => session.listHelmReleases(uri));
+  handleRequest(context, helmReleasesRequest, [], async (session, { uri }) => session.listHelmReleases?.(uri) ?? []);
   handleRequest(context, readReleaseRequest, requestFailed.problem, async (session, params) => {
     return (await session.readReleaseAt(params.uri, getOffset(params))) ?? null;
   });

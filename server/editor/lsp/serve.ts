@@ -9,7 +9,7 @@ import {
   TextDocumentSyncKind,
   type WorkspaceFolder,
 } from "vscode-languageserver";
-import { fetchHostNotAllowedNotification } from "../../../shared/messages.ts";
+import { fetchHostNotAllowedNotification, releaseConsentNotification } from "../../../shared/messages.ts";
 import type { Cluster, Log } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { SessionOptions } from "../../unit/types/public.ts";
@@ -87,6 +87,7 @@ async function startSession(
   const roots = listWorkspaceRoots(workspaceFolders);
   const { settings, folders } =
     (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
+  const logFailure = (error: unknown): void => log("warn", formatStackWithoutMessage(error));
   return openSession({
     disk: {
       roots,
@@ -108,9 +109,11 @@ async function startSession(
     keepsFresh: true,
     followsChanges: true,
     onHostNeeded(host) {
-      const logFailure = (error: unknown): void => log("warn", formatStackWithoutMessage(error));
       if (client.isOwnExtension)
         connection.sendNotification(fetchHostNotAllowedNotification, { host }).catch(logFailure);
+    },
+    onReleaseConsentNeeded(identity) {
+      connection.sendNotification(releaseConsentNotification, { identity }).catch(logFailure);
     },
     ...ports.timing,
   });

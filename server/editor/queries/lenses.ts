@@ -36,7 +36,7 @@ const maxVerdictsPerLens = 2;
 const releaseChoiceLens: LocatedLens = {
   range: { start: 0, end: 0 },
   title: "Not checked: choose the release",
-  opens: "menu",
+  opens: "releases",
 };
 
 export function listLenses(context: QueryContext, file: OpenFile): readonly LocatedLens[] {

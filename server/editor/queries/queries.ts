@@ -4,10 +4,7 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
 import { parsePathRules } from "../../../shared/manifest/pathRules.ts";
-import type { ClusterHelmRelease } from "../../../shared/messages.ts";
-import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
 import {
   buildLiveObjectDocument,
@@ -64,8 +61,6 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
         buildLiveObjectDocument(context, file, offsetOrId, manager),
       ),
     migrationAt: (uri, offset) => withObjectAt(uri, offset, noObject, (object) => previewMigration(context, object)),
-    listHelmReleases: (uri) =>
-      withFile(uri, [], async (file) => (await releases.listClusterReleases(file.target)).flatMap(toReleaseChoices)),
     readReleaseAt: (uri, offset) =>
       withObjectAt<string | undefined>(uri, offset, noObjectHereMessage, (object) => {
         const snapshot = analysis.getSnapshot(object);
@@ -86,14 +81,4 @@ export function createEditorQueries(context: QueryContext): Omit<EditorQueries, 
       return clusters.resolveTarget(target);
     },
   };
-}
-
-/**
- * Converts an installed release to choices for the user: one for each distinct chart label on the release's objects.
- */
-function toReleaseChoices({ name, namespace, chartLabels }: InstalledRelease): readonly ClusterHelmRelease[] {
-  return (chartLabels.length === 0 ? [undefined] : chartLabels).map((chart) => {
-    const { name: chartName, version: chartVersion } = parseChartLabel(chart);
-    return { name, namespace, chart, chartName, chartVersion };
-  });
 }

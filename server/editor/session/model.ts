@@ -40,6 +40,8 @@ export interface Session extends SessionHost, EditorQueries {
   readonly store?: PlanStore;
   /** Turns a deploy command of an open file into an entry of `.field-ownership.yaml`. Set if `changes` is. */
   readPastedCommand?(uri: string, text: string): Promise<PastedCommandResponse>;
+  /** Lists the Helm releases that an open file may belong to, the likeliest first. Set if `changes` is. */
+  listHelmReleases?(uri: string): Promise<readonly ClusterHelmRelease[]>;
 }
 
 /**
@@ -88,8 +90,6 @@ export interface EditorQueries extends ObjectQueries {
   getLiveObject(uri: string, offsetOrId: number | string, extractForManager?: string): Promise<LiveObjectResponse>;
   /** Previews the migration to server-side apply for the object at an offset. */
   migrationAt(uri: string, offset: number): Promise<BeforeAfterPreview>;
-  /** Lists the Helm releases in the file's target cluster. */
-  listHelmReleases(uri: string): Promise<readonly ClusterHelmRelease[]>;
   /** Reads the Helm release Secret for the object at an offset. Returns an error message on failure. */
   readReleaseAt(uri: string, offset: number): Promise<string | undefined>;
   /** Returns the status item's content; undefined if the file has no Kubernetes objects. */

@@ -10,6 +10,7 @@ import { findChartFile } from "../../repository/deployers/public.ts";
 import { listFlagAssignments } from "../../repository/render/public.ts";
 import type { FoundCommand } from "./scripts/findCommands.ts";
 import { unknownMark } from "./scripts/variables.ts";
+import { toDottedKey } from "./valueDigests.ts";
 
 /** Its paths are absolute. The command's context and kubeconfig are left out: a workspace must not choose them. */
 export type ProposedDeployment = ReleaseDeployment | ManifestDeployment;
@@ -157,7 +158,7 @@ function listAssignments({ flag, assignments: { text } }: SetValue): readonly Va
   const assignments = listFlagAssignments([`--${flag}=${text}`]);
   if (assignments.length === 0) return [{ key: anyKey }];
   return assignments.map(({ keys, source, text: value }) => {
-    const dottedKey = keys.map((part) => part.replaceAll(".", "\\.")).join(".");
+    const dottedKey = toDottedKey(keys);
     const key = dottedKey === "" || dottedKey.includes(unknownMark) ? anyKey : dottedKey;
     const name = source.slice(0, source.indexOf("="));
     const isStorable = flag !== "set-file" && !source.includes(unknownMark) && !looksSecret(name, value);

@@ -31,11 +31,15 @@ export async function askAboutManifests(
   const missing = findMissingObjects(context, appliedFile);
   const isManagerConfigured = context.sources.files.getRules(build?.path ?? scope.path)?.manager !== undefined;
   if (snapshots.length === 0 || (missing === undefined && isManagerConfigured)) return undefined;
-  const allCommands = (await listDeployments()).flatMap(({ deployment, source, isFromDocs }) => {
+  const allCommands = (await listDeployments()).flatMap(({ deployment, source, isFromDocs, isUncertain }) => {
     const entry = toManifestEntry(scope, build, deployment);
     return entry === undefined
       ? []
-      : { title: `${source} applies this ${describeApply(entry.chosen)}`, entry, isFromDocs };
+      : {
+          title: `${source} ${isUncertain ? "may apply" : "applies"} this ${describeApply(entry.chosen)}`,
+          entry,
+          isFromDocs,
+        };
   });
   const commands = preferScripts(allCommands).map(({ title, entry }) => ({ title, entry }));
   if (missing === undefined) return askForApplier(snapshots, commands);

@@ -1,7 +1,8 @@
+import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { ProposedEntry } from "../../../shared/messages.ts";
-import type { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile } from "../../unit/openFiles/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
+import type { ValueDigests } from "./valueDigests.ts";
 
 /** Asks how an open file is deployed, where a guess would decide its verdict. */
 export interface SetupQuestion {
@@ -15,6 +16,8 @@ export interface SetupQuestion {
   readonly acceptLabel?: string | undefined;
   /** Set if a predicted failure holds whatever the answer is. */
   readonly keepsFailures?: true;
+  /** Set if the verdict is no guess, so that the question only stands beside it. */
+  readonly keepsVerdict?: boolean;
   /** Set if the verdict may hold later, such as "Once Application web exists". It is then shown after these words. */
   readonly condition?: string;
 }
@@ -33,6 +36,24 @@ export interface SetupScope {
   readonly root: string;
   /** The `.field-ownership.yaml` that applies to the file, or that would. */
   readonly configFile: string;
-  /** The results of trying releases against the cluster, which cost runs of Helm. */
-  readonly trials: LRUCache<string, Promise<number | undefined>>;
+  readonly records: ReleaseRecords;
+}
+
+export interface ReleaseRecords {
+  /** Lists the releases of the file's cluster. Those that its path names come first. */
+  list(scope: SetupScope, isWanted?: (release: HelmRelease) => boolean): Promise<readonly ReleaseRecord[]>;
+  clear(): void;
+}
+
+export interface ReleaseRecord extends HelmRelease {
+  /** The stored chart. For a release that was not read, those of its objects' labels, which include subcharts. */
+  readonly charts: readonly ChartName[];
+  /** Absent if the release was not read. */
+  readonly values?: ValueDigests;
+  readonly holdsWholeChart?: boolean;
+}
+
+export interface ChartName {
+  readonly name?: string | undefined;
+  readonly version?: string | undefined;
 }

@@ -1,14 +1,12 @@
 /** Finds the question about how an open file is deployed, and keeps what was read for it. */
 
 import path from "node:path";
-import type { PastedCommandResponse } from "../../../shared/messages.ts";
+import type { ClusterHelmRelease, PastedCommandResponse } from "../../../shared/messages.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { LRUCache } from "../../io/caching/lruCache.ts";
 import { getDisplayName, isChartRole, isWithin, projectConfigName, toSlashes } from "../../io/files/public.ts";
 import type { UnitBuild } from "../../unit/builds/public.ts";
 import type { OpenFile } from "../../unit/openFiles/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
-import { needsHelmReleaseChoice } from "../queries/unitStatus.ts";
 import { type ProposedDeployment, resolveDeployment } from "./deployments.ts";
 import { toReleaseEntry } from "./entries.ts";
 import { askAboutManifests, toManifestEntry } from "./manifestQuestions.ts";
@@ -19,15 +17,18 @@ import {
   askForValues,
   completeRelease,
   isDeployedByHelmInstead,
+  listReleaseChoices,
   type Sourced,
   usesFile,
 } from "./releaseQuestions.ts";
+import { createReleaseRecords } from "./releaseRecords.ts";
 import { findScriptKind } from "./scripts/fileNames.ts";
 import { findDeployCommands, readPastedCommands } from "./scripts/findCommands.ts";
-import { countContradictions } from "./valuesFiles.ts";
+import { isChartsOwnFile } from "./valuesFiles.ts";
 
 export interface SetupQuestions {
   ask(file: OpenFile): Promise<SetupQuestion | undefined>;
+  listReleases(file: OpenFile): Promise<readonly ClusterHelmRelease[]>;
   readPastedCommand(file: OpenFile, text: string): Promise<PastedCommandResponse>;
   /** Call when a script, or a file that one names, may have changed. */
   forgetCommands(): void;
@@ -37,8 +38,7 @@ export interface SetupQuestions {
 export function createSetupQuestions(context: QueryContext): SetupQuestions {
   const { builds, sources } = context;
   const deploymentsByRoot = new Map<string, Promise<readonly Sourced<ProposedDeployment>[]>>();
-  const valuesQuestionsByBuild = new LRUCache<string, Promise<SetupQuestion | undefined>>({ max: 16 });
-  const trials: SetupScope["trials"] = new LRUCache({ max: 128, ttl: 300_000 });
+  const records = createReleaseRecords(context);
 
   function toScope(file: OpenFile): SetupScope | undefined {
     const { path: filePath } = file;
@@ -51,7 +51,7 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
       file,
       path: filePath,
       root,
-      trials,
+      records,
       configFile: rules?.file ?? path.join(root, projectConfigName),
     };
   }
@@ -66,15 +66,15 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
     );
   }
 
-  /** The trials run Helm, so typing repeats them only if it changes the number of contradictions. */
   async function askAboutRelease(scope: SetupScope, build: UnitBuild): Promise<SetupQuestion | undefined> {
     if (isDeployedByHelmInstead(scope, build))
       return askForDeployer(scope, await listDeployments(scope, "release"), build);
-    const count = build.release?.isOnlyInCluster ? countContradictions(scope, build) : 0;
-    if (count === 0) return undefined;
-    return getOrCompute(valuesQuestionsByBuild, [scope.path, build.unit.id, count].join("\n"), async () =>
-      askForValues(scope, await listDeployments(scope, "release"), build),
-    );
+    if (!build.release?.isOnlyInCluster) return undefined;
+    const deployments = await listDeployments(scope, "release");
+    const question = await askForValues(scope, deployments, build);
+    if (isChartsOwnFile(scope.path, build.release.chart) || !question?.keepsVerdict) return question;
+    // The verdict does not follow the edits of a values file that merely lies in the chart.
+    return { ...question, keepsVerdict: false };
   }
 
   return {
@@ -83,12 +83,14 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
       if (scope === undefined) return undefined;
       const build = builds.getBuild(file);
       if (build?.release !== undefined) return askAboutRelease(scope, build);
-      if (build === undefined && mayBelongToRelease(context, file)) {
-        const isValuesFile = !isChartRole(file.role) && needsHelmReleaseChoice(context, file);
-        return askForRelease(scope, await listDeployments(scope, "release"), isValuesFile);
-      }
+      if (build === undefined && mayBelongToRelease(scope))
+        return askForRelease(scope, await listDeployments(scope, "release"));
       if (build?.deployer !== undefined) return undefined;
       return askAboutManifests(scope, build, () => listDeployments(scope, "manifests"));
+    },
+    async listReleases(file) {
+      const scope = toScope(file);
+      return scope === undefined ? [] : listReleaseChoices(scope, await listDeployments(scope, "release"));
     },
     async readPastedCommand(file, text) {
       const scope = toScope(file);
@@ -102,26 +104,23 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
       if (deployment.kind === "manifests")
         return toManifestEntry(scope, builds.getBuild(file), deployment) ?? notThisFile;
       if (!usesFile(deployment, scope.path)) return notThisFile;
-      const known = completeRelease(deployment, await sources.releases.listClusterReleases(file.target));
+      const known = completeRelease(deployment, await records.list(scope, ({ name }) => name === deployment.release));
       if (known === undefined) return { problem: "replace its variables with their values" };
       return toReleaseEntry(scope, known) ?? { problem: `its files are not below ${projectConfigName}` };
     },
     forgetCommands() {
       deploymentsByRoot.clear();
-      valuesQuestionsByBuild.clear();
-      trials.clear();
     },
     forgetCluster() {
       sources.options.sharedNamespaceSearches?.clear();
-      valuesQuestionsByBuild.clear();
-      trials.clear();
+      records.clear();
     },
   };
 }
 
 /** A values file can have any name, so every file without Kubernetes objects may be one. */
-function mayBelongToRelease({ builds, sources }: QueryContext, file: OpenFile): boolean {
-  if (builds.isBuildSource(file)) return false;
+function mayBelongToRelease({ context: { builds, sources }, file, path: filePath }: SetupScope): boolean {
+  if (builds.isBuildSource(file) || findScriptKind(filePath) !== undefined) return false;
   const hasNoObjects = (): boolean => file.parts.every((part) => sources.documentCache.summary(part).kind === "other");
   return isChartRole(file.role) || (file.role.kind === "manifest" && hasNoObjects());
 }
@@ -132,7 +131,10 @@ async function findDeployments(root: string): Promise<readonly Sourced<ProposedD
     const deployment = await resolveDeployment(found, root);
     const source = toSlashes(getDisplayName(found.file ?? root, [root]));
     const isFromDocs = findScriptKind(found.file ?? "") === "markdown";
-    if (deployment.kind !== "unusable") deployments.push({ deployment, source: shortenSource(source), isFromDocs });
+    const { problems, namespace } = found.command;
+    const isUncertain = found.isConditional || problems.length > 0 || namespace?.isUnknown === true;
+    if (deployment.kind !== "unusable")
+      deployments.push({ deployment, source: shortenSource(source), isFromDocs, isUncertain });
   }
   return deployments;
 }

@@ -1,18 +1,22 @@
 /** Asks for the release of a chart or values file, if none is known or the cluster contradicts the assumed one. */
 
 import path from "node:path";
-import { parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
-import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
+import type { ClusterHelmRelease } from "../../../shared/messages.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { contradictsFiles } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, truncateStart } from "../../../shared/util/text.ts";
-import { findStats, isChartRole, selectReleasesUsingFile } from "../../io/files/public.ts";
+import { installedChartReference, selectReleasesUsingFile } from "../../io/files/public.ts";
 import { describeController, getControllerKey, helmCliDeployer } from "../../repository/deployers/public.ts";
+import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import type { UnitBuild } from "../../unit/builds/public.ts";
-import type { ReleaseDeployment } from "./deployments.ts";
+import { anyKey, type ReleaseDeployment } from "./deployments.ts";
 import { type KnownRelease, toConfigPath, toReleaseEntry } from "./entries.ts";
-import type { SetupProposal, SetupQuestion, SetupScope } from "./model.ts";
-import { findReleasesOfValuesFile, listLikelyCharts, selectBestMatches } from "./releaseTrials.ts";
-import { findMatchingValuesFiles, listLiveSnapshots } from "./valuesFiles.ts";
+import type { ReleaseRecord, SetupProposal, SetupQuestion, SetupScope } from "./model.ts";
+import { type RankedRelease, rankReleases, toUnknownValues } from "./releaseMatches.ts";
+import { compareDigests, digestFlags, mergeDigests, type ValueComparison } from "./valueDigests.ts";
+import { readValuesFile } from "./valuesFiles.ts";
 
 /** A deployment, with the name of the file that has its command. */
 export interface Sourced<T> {
@@ -20,6 +24,8 @@ export interface Sourced<T> {
   readonly source: string;
   /** Documentation also has examples that nobody runs. */
   readonly isFromDocs: boolean;
+  /** Set if a condition decides whether the command runs, or variables decide its flags or its namespace. */
+  readonly isUncertain: boolean;
 }
 
 type SourcedRelease = Sourced<ReleaseDeployment>;
@@ -28,67 +34,117 @@ type SourcedRelease = Sourced<ReleaseDeployment>;
 export async function askForRelease(
   scope: SetupScope,
   deployments: readonly SourcedRelease[],
-  isValuesFile: boolean,
 ): Promise<SetupQuestion | undefined> {
   const candidates = deployments.filter(({ deployment }) => usesFile(deployment, scope.path));
-  const mayBeValuesFile = !isChartRole(scope.file.role) || !isChartsOwnFile(scope.path);
-  if (candidates.length === 0 && !mayBeValuesFile) return undefined;
-  const charts = mayBeValuesFile ? await listLikelyCharts(scope) : [];
-  if (candidates.length + charts.length === 0 && !isValuesFile) return undefined;
-  const installed = await scope.context.sources.releases.listClusterReleases(scope.file.target);
+  // Opening a package.json or a linter's settings is no reason to read every release.
+  if (candidates.length === 0 && !/^[^.].{0,250}\.(?:ya?ml|tpl)$/.test(path.basename(scope.path))) return undefined;
+  const records = await scope.records.list(scope);
   // A workflow's test installs, and the commands for other clusters, have no release here.
-  const confirmed = candidates.filter(({ deployment }) => findInstalled(deployment, installed) !== undefined);
-  const searches = [
-    () => proposeCommands(scope, confirmed, installed),
-    async () =>
-      (await findReleasesOfValuesFile(scope, charts, installed)).flatMap((known) => proposeMatch(scope, known)),
-    () => proposeCommands(scope, candidates, installed),
-    () => proposeArchives(scope, isValuesFile ? installed : []),
-  ];
-  for (const search of searches) {
-    const question = toReleaseQuestion(await search());
-    if (question !== undefined) return question;
+  const confirmed = candidates.filter(({ deployment }) => findInstalled(deployment, records) !== undefined);
+  const confirmedQuestion = toReleaseQuestion(await proposeCommands(scope, confirmed, records));
+  if (confirmedQuestion !== undefined) return confirmedQuestion;
+  const ranked = await rankReleases(
+    scope,
+    records,
+    deployments.map(({ deployment }) => deployment),
+  );
+  const matches = ranked.filter(({ match }) => match && match.differenceCount === ranked[0]?.match?.differenceCount);
+  // A script that puts the same release into another namespace says where the next deploy goes.
+  const namesakes = candidates.filter(
+    ({ deployment, isFromDocs }) => !isFromDocs && matches.some(({ record }) => record.name === deployment.release),
+  );
+  return (
+    toReleaseQuestion(await proposeCommands(scope, namesakes, records)) ??
+    (await askAboutMatches(scope, matches)) ??
+    toReleaseQuestion(await proposeCommands(scope, candidates, records))
+  );
+}
+
+/** Lists the releases for the user to choose from. One that was not read is listed for each of its chart labels. */
+export async function listReleaseChoices(
+  scope: SetupScope,
+  deployments: readonly SourcedRelease[],
+): Promise<readonly ClusterHelmRelease[]> {
+  const records = await scope.records.list(scope);
+  const choices: ClusterHelmRelease[] = [];
+  for (const { record, complete } of await rankReleases(
+    scope,
+    records,
+    deployments.map(({ deployment }) => deployment),
+  )) {
+    const { name, namespace, charts } = record;
+    const known = await complete();
+    const entry = known && toReleaseEntry(scope, known);
+    for (const { name: chartName, version: chartVersion } of charts.length === 0 ? [{}] : charts) {
+      const chart = chartName && [chartName, chartVersion].filter(Boolean).join("-");
+      choices.push({ name, namespace, chart, chartName, chartVersion, entry });
+    }
   }
-  return undefined;
+  return choices;
 }
 
-function isChartsOwnFile(file: string): boolean {
-  return ["Chart.yaml", "values.yaml"].includes(path.basename(file)) || file.split(path.sep).includes("templates");
+async function askAboutMatches(
+  scope: SetupScope,
+  matches: readonly RankedRelease[],
+): Promise<SetupQuestion | undefined> {
+  const [first, second] = matches;
+  const subject = "the release";
+  if (first?.match === undefined) return undefined;
+  const { record, match } = first;
+  const isOpen = match.files.some((file) => file.path === scope.path);
+  if (second !== undefined) {
+    const title = isOpen ? `These values fit ${matches.length} releases` : "This chart has several releases";
+    return { title, subject, proposals: [] };
+  }
+  const { changedKeys, missingKeys, differenceCount } = match;
+  const lead = isOpen ? "These values match" : "This chart runs as";
+  const exception = differenceCount === 0 ? "" : `, except for ${formatList([...changedKeys, ...missingKeys], 2)}`;
+  const known = await first.complete();
+  if (known === undefined) {
+    const title = `${lead} release ${record.name} in ${record.namespace}${exception}. Its chart was not found`;
+    return { title, subject, proposals: [] };
+  }
+  const question = toReleaseQuestion(propose(scope, `${lead} ${describeRelease(scope, known)}${exception}`, known));
+  if (question === undefined || changedKeys.length === 0) return question;
+  // Nothing tells an edit that waits for its upgrade from a value that a flag overrides.
+  const overridden = propose(scope, `The same, but the deploy sets ${formatList(changedKeys, 2)}`, {
+    ...known,
+    unknownValues: toUnknownValues([...changedKeys, ...missingKeys]),
+  });
+  return { ...question, proposals: [...question.proposals, ...overridden] };
 }
 
-function proposeMatch(scope: SetupScope, known: KnownRelease): readonly SetupProposal[] {
-  const verb = known.unknownValues.length === 0 ? "match" : "come closest to";
-  return propose(scope, `These values ${verb} ${describeRelease(scope, known)}`, known);
-}
-
-/** For a chart's only release, whose live objects do not have the chart's default values. */
+/** For a chart's only release, which is checked as an upgrade without values until its own are named. */
 export async function askForValues(
   scope: SetupScope,
   deployments: readonly SourcedRelease[],
   build: UnitBuild,
 ): Promise<SetupQuestion | undefined> {
-  const { release } = build;
-  if (release === undefined) return undefined;
-  const { name, namespace, chart } = release;
-  const commandQuestion = toReleaseQuestion(await proposeCommandsOfRelease(scope, deployments, build));
-  if (commandQuestion?.acceptLabel !== undefined) return { ...commandQuestion, keepsFailures: true };
-  const { files, isExact } = await findMatchingValuesFiles(scope, build);
-  const names = files.map((file) => toConfigPath({ ...scope, configFile: path.join(chart, "Chart.yaml") }, file));
-  const fileProposals = files.flatMap((file, index) =>
-    propose(scope, `Use ${names[index]} for release ${name}`, {
-      ...{ release: name, namespace, chart: { path: chart } },
-      ...{ valuesFiles: [file], helmFlags: [], unknownValues: [] },
-    }),
+  const isRead = build.rendering.storedValues === "read";
+  if (!isRead && !contradictsCluster(scope, build)) return undefined;
+  const question =
+    toReleaseQuestion(await proposeCommandsOfRelease(scope, deployments, build)) ??
+    (await askAboutMatches(scope, await rankReleases(scope, await listOwnRecords(scope, build), [])));
+  if (isRead) return question && { ...question, keepsVerdict: true };
+  const title = `These values do not match release ${build.release?.name}`;
+  return { ...(question ?? { title, subject: "the values", proposals: [] }), keepsFailures: true };
+}
+
+function contradictsCluster(scope: SetupScope, build: UnitBuild): boolean {
+  return listLiveSnapshots(scope, build).some((snapshot) =>
+    listLedgerRows(snapshot).some((row) => contradictsFiles(snapshot, row)),
   );
-  const isOne = fileProposals.length === 1;
-  const verb = isExact ? (isOne ? "does" : "do") : isOne ? "comes closer" : "come closer";
-  return {
-    title: `These values do not match release ${name}${files.length === 0 ? "" : `. ${formatList(names)} ${verb}`}`,
-    subject: "the values",
-    proposals: [...fileProposals, ...(commandQuestion?.proposals ?? [])],
-    acceptLabel: isOne ? "Use it" : undefined,
-    keepsFailures: true,
-  };
+}
+
+function listLiveSnapshots({ context: { analysis } }: SetupScope, build: UnitBuild): readonly Snapshot[] {
+  return listObjectsOfFile(analysis, build.file).flatMap((object) => {
+    const snapshot = analysis.getSnapshot(object);
+    return snapshot?.live.state === "live" ? snapshot : [];
+  });
+}
+
+function listOwnRecords(scope: SetupScope, { release }: UnitBuild): Promise<readonly ReleaseRecord[]> {
+  return scope.records.list(scope, ({ name, namespace }) => name === release?.name && namespace === release.namespace);
 }
 
 /**
@@ -134,12 +190,9 @@ export async function askForDeployer(
 async function proposeCommandsOfRelease(
   scope: SetupScope,
   deployments: readonly SourcedRelease[],
-  { file, release }: UnitBuild,
+  build: UnitBuild,
 ): Promise<readonly SetupProposal[]> {
-  const clusterReleases = await scope.context.sources.releases.listClusterReleases(file.target);
-  const installed = clusterReleases.filter(
-    ({ name, namespace }) => name === release?.name && namespace === release.namespace,
-  );
+  const installed = await listOwnRecords(scope, build);
   const candidates = deployments.filter(
     ({ deployment }) => usesFile(deployment, scope.path) && findInstalled(deployment, installed) !== undefined,
   );
@@ -159,8 +212,8 @@ export function usesFile({ release, chart, valuesFiles }: ReleaseDeployment, fil
 /** Finds the one release in the cluster that the command may have installed. */
 function findInstalled(
   { release, namespace }: ReleaseDeployment,
-  installed: readonly InstalledRelease[],
-): InstalledRelease | undefined {
+  installed: readonly ReleaseRecord[],
+): ReleaseRecord | undefined {
   const isAnyNamespace = namespace === undefined || namespace.isUnknown;
   const [match, rival] = installed.filter(
     (candidate) => candidate.name === release && (isAnyNamespace || candidate.namespace === namespace.text),
@@ -171,38 +224,76 @@ function findInstalled(
 /** Takes from the cluster what the command leaves to a variable. Undefined if the cluster does not show it. */
 export function completeRelease(
   deployment: ReleaseDeployment,
-  installed: readonly InstalledRelease[],
+  installed: readonly ReleaseRecord[],
 ): KnownRelease | undefined {
   const { namespace, version, chart } = deployment;
   const match = findInstalled(deployment, installed);
   if (namespace?.isUnknown && match === undefined) return undefined;
   const known = { ...deployment, namespace: match?.namespace ?? namespace?.text, version: version?.text };
   if (!version?.isUnknown || "path" in chart) return known;
-  const label = match?.chartLabels.map(parseChartLabel).find(({ name }) => chart.reference.endsWith(`/${name}`));
+  const label = match?.charts.find(({ name }) => chart.reference.endsWith(`/${name}`));
   return label?.version === undefined ? undefined : { ...known, version: label.version };
 }
 
 async function proposeCommands(
   scope: SetupScope,
   candidates: readonly SourcedRelease[],
-  installed: readonly InstalledRelease[],
+  installed: readonly ReleaseRecord[],
 ): Promise<readonly SetupProposal[]> {
-  const releases = candidates.flatMap(({ deployment, ...origin }) => {
+  const releases = [];
+  for (const { deployment, ...origin } of candidates.slice(0, maxCommands)) {
     const known = completeRelease(deployment, installed);
-    return known === undefined ? [] : { known, ...origin };
-  });
-  // The targets for a first install and for an upgrade are one deployment, although their switches differ.
-  const identify = ({ known }: (typeof releases)[number]): string =>
-    JSON.stringify({ ...known, helmFlags: known.helmFlags.filter((flag) => flag.startsWith("--set")) });
+    if (known === undefined) continue;
+    const comparison = await compareWithRecord(scope, known, findInstalled(deployment, installed));
+    const differenceCount = comparison?.differenceCount ?? 0;
+    releases.push({ ...origin, known: narrowUnknownValues(known, comparison), differenceCount });
+  }
+  // The targets for a first install and for an upgrade are one deployment.
+  const identify = ({ known }: { readonly known: KnownRelease }): string =>
+    JSON.stringify({ ...known, helmFlags: known.helmFlags.filter(affectsUpgrade) });
   const distinct = [...groupBy(releases, identify).values()].map(([first]) => first);
-  return preferScripts(await selectBestMatches(scope, distinct, installed)).flatMap(({ known, source }) =>
-    propose(scope, `${source} deploys this as ${describeRelease(scope, known)}`, known),
+  const fewest = Math.min(...distinct.map(({ differenceCount }) => differenceCount));
+  const closest = distinct.filter(({ differenceCount }) => differenceCount === fewest);
+  return preferScripts(closest).flatMap(({ known, source, isUncertain }) =>
+    propose(
+      scope,
+      `${source} ${isUncertain ? "may deploy" : "deploys"} this as ${describeRelease(scope, known)}`,
+      known,
+    ),
   );
+}
+
+const maxCommands = 50;
+
+function affectsUpgrade(flag: string): boolean {
+  return flag !== "--create-namespace";
+}
+
+/** The keys that the command leaves to variables are no difference. */
+async function compareWithRecord(
+  scope: SetupScope,
+  { valuesFiles, helmFlags, unknownValues }: KnownRelease,
+  record: ReleaseRecord | undefined,
+): Promise<ValueComparison | undefined> {
+  if (record?.values === undefined) return undefined;
+  const files = await Promise.all(valuesFiles.map((file) => readValuesFile(scope, file)));
+  const variableValues = new Map([...record.values].filter(([key]) => unknownValues.includes(key)));
+  const given = mergeDigests([...files.map(({ values }) => values), digestFlags(helmFlags), variableValues]);
+  return compareDigests(given, record.values);
+}
+
+/** Where a command may set any value, the release shows which ones it did set. */
+function narrowUnknownValues(known: KnownRelease, comparison: ValueComparison | undefined): KnownRelease {
+  if (comparison === undefined || !known.unknownValues.includes(anyKey)) return known;
+  return { ...known, unknownValues: toUnknownValues([...comparison.changedKeys, ...comparison.missingKeys]) };
 }
 
 const maxChartNameLength = 32;
 
-function describeRelease(scope: SetupScope, { release, namespace, chart, valuesFiles }: KnownRelease): string {
+function describeRelease(
+  scope: SetupScope,
+  { release, namespace, chart, valuesFiles, helmFlags }: KnownRelease,
+): string {
   const place = namespace === undefined ? "" : ` in ${namespace}`;
   const otherFiles = valuesFiles.filter((file) => file !== scope.path).map((file) => path.basename(file));
   const chartName = truncateStart(
@@ -210,24 +301,12 @@ function describeRelease(scope: SetupScope, { release, namespace, chart, valuesF
     maxChartNameLength,
   );
   const isInChart = "path" in chart && scope.path.startsWith(chart.path + path.sep);
-  const origin = isInChart ? "" : `, from ${chartName}`;
-  return `release ${release}${place}${origin}${otherFiles.length === 0 ? "" : `, with ${formatList(otherFiles, 2)}`}`;
-}
-
-/** A release's chart label is also the name that `helm package` and `helm pull` give its archive. */
-async function proposeArchives(
-  scope: SetupScope,
-  installed: readonly InstalledRelease[],
-): Promise<readonly SetupProposal[]> {
-  const proposals: SetupProposal[] = [];
-  for (const { name, namespace, chartLabels } of installed)
-    for (const archive of chartLabels.map((label) => `${path.basename(label)}.tgz`)) {
-      const chart = { path: path.join(path.dirname(scope.path), archive) };
-      if ((await findStats(chart.path)) === undefined) continue;
-      const known = { release: name, namespace, chart, valuesFiles: [scope.path], helmFlags: [], unknownValues: [] };
-      proposals.push(...propose(scope, `Release ${name} in ${namespace} runs ${archive}`, known));
-    }
-  return proposals;
+  const isInstalled = "reference" in chart && chart.reference === installedChartReference;
+  const origin = isInChart || isInstalled ? "" : `, from ${chartName}`;
+  // A switch such as --force-conflicts decides the verdict, so none is left out.
+  const switches = helmFlags.filter((flag) => affectsUpgrade(flag) && !flag.startsWith("--set"));
+  const extras = [...switches, ...otherFiles];
+  return `release ${release}${place}${origin}${extras.length === 0 ? "" : `, with ${formatList(extras, switches.length + 2)}`}`;
 }
 
 function propose(scope: SetupScope, title: string, known: KnownRelease): readonly SetupProposal[] {

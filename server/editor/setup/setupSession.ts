@@ -3,7 +3,8 @@
  * verdict. An answer is an entry of `.field-ownership.yaml`, and takes effect only once the user has saved it by a click.
  *
  * This is the folder's main file. `scripts` finds the deploy commands of the workspace, `deployments.ts` works out what
- * each deploys, and `questions.ts` tests that against the cluster.
+ * each deploys, and `questions.ts` tests that against the cluster. `releaseMatches.ts` needs no command: it compares
+ * values files with what the releases have stored.
  *
  * Invariant: findings and hovers never wait for a question. Lenses and the status do, since they would show the guess.
  */
@@ -39,7 +40,11 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
     const file = context.sources.openFiles.get(uri);
     if (file === undefined || !needsHelmReleaseChoice(context, file)) return false;
     const target = await session.getTarget(uri);
-    return "connected" in target && !target.connected && session.settings()["cluster.connect"] !== "off";
+    return (
+      "connected" in target &&
+      (!target.connected || target.needsReleaseConsent === true) &&
+      session.settings()["cluster.connect"] !== "off"
+    );
   }
 
   function announce(uris: readonly string[]): void {
@@ -76,18 +81,21 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
       const question = await getQuestion(uri);
       const keepsFailure = question?.keepsFailures || question?.condition !== undefined;
       const isHarmKept = status?.icon === "dataLoss" || (status?.icon === "fails" && keepsFailure);
-      return question === undefined || isHarmKept ? status : toStatus(question);
+      return question === undefined || question.keepsVerdict || isHarmKept ? status : toStatus(question);
     },
     async hoverAt(uri, offset) {
       const hover = await session.hoverAt(uri, offset);
       const question = lastQuestionsByUri.get(uri);
-      return hover && question ? { ...hover, question: { title: question.title, link: toLink(question) } } : hover;
+      return hover && question && !question.keepsVerdict
+        ? { ...hover, question: { title: question.title, link: toLink(question) } }
+        : hover;
     },
     async menuAt(uri, offset) {
       const menu = await session.menuAt(uri, offset);
       const question = await getQuestion(uri);
       return menu && question ? { ...menu, proposals: question.proposals } : menu;
     },
+    listHelmReleases: (uri) => context.withFile(uri, [], questions.listReleases),
     readPastedCommand: (uri, text) =>
       context.withFile<PastedCommandResponse>(uri, { problem: "the file is no longer open" }, (file) =>
         questions.readPastedCommand(file, text),
@@ -115,11 +123,11 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
 }
 
 function keepVerdicts(
-  { condition, keepsFailures }: SetupQuestion,
+  { condition, keepsFailures, keepsVerdict }: SetupQuestion,
   lenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
   return condition === undefined
-    ? lenses.filter(({ isFailure }) => isFailure && keepsFailures)
+    ? lenses.filter(({ isFailure }) => keepsVerdict || (isFailure && keepsFailures))
     : lenses.map((lens) => ({ ...lens, title: `${condition}: ${lens.title}` }));
 }
 
@@ -133,14 +141,15 @@ function toLink({ acceptLabel, proposals: [first] }: SetupQuestion): ProposalLin
 
 function toLens(question: SetupQuestion): LocatedLens {
   const link = toLink(question);
+  const opens = question.subject === "the release" ? "releases" : "menu";
   const steps: readonly LensStep[] =
     link === undefined
-      ? [{ title: "Choose…", runs: "menu" }]
+      ? [{ title: "Choose…", runs: opens }]
       : [
           { ...link, runs: "useProposal" },
-          { title: "Other…", runs: "menu" },
+          { title: "Other…", runs: opens },
         ];
-  return { range: { start: 0, end: 0 }, title: question.title, opens: "menu", steps };
+  return { range: { start: 0, end: 0 }, title: question.title, opens, steps };
 }
 
 function toStatus({ title, subject }: SetupQuestion): StatusBarState {

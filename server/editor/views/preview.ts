@@ -92,7 +92,7 @@ function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean)
   const failure = plans.flatMap(({ findings }) => findings).find(isUnitFailure);
   if (failure !== undefined) return { problem: toSanitizedLine(failure.message) };
   const reason = (objects[0]?.notChecked ?? plans.flatMap(({ gaps, leftOut }) => [...gaps, ...leftOut])[0])?.reason;
-  if (reason !== undefined) return { problem: toSanitizedLine(`Not checked: ${reason}`) };
+  if (reason !== undefined) return { problem: toSanitizedLine(`Not checked: ${reason}`), next: "menu" };
   return {
     problem: isForSingleObject
       ? "This object is no longer in the source"

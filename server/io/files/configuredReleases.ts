@@ -13,7 +13,10 @@ export interface ReleaseEntry extends Pick<PathRule, "helmFlags" | "unknownValue
   readonly name: string;
   /** The absolute path of a local chart; empty for a remote one. */
   readonly chart: string;
-  readonly remote?: ChartReference & { readonly version?: string; readonly range: Range };
+  readonly remote?: (ChartReference | { readonly isInstalled: true }) & {
+    readonly version?: string;
+    readonly range: Range;
+  };
   readonly values: readonly string[];
   /**
    * The file that stands for the release when its settings are looked up. A `.field-ownership.yaml` entry applies to
@@ -21,6 +24,9 @@ export interface ReleaseEntry extends Pick<PathRule, "helmFlags" | "unknownValue
    */
   readonly anchor: string;
 }
+
+/** As `chart`: the copy that the release holds. */
+export const installedChartReference = "installed";
 
 interface ChartReference {
   readonly repository: string;
@@ -73,11 +79,14 @@ export function listReleaseEntries(rules: readonly PathRule[], folder: string): 
           ];
     const entryFiles = /[*?{]|\/$/.test(relativePattern) ? [] : [path.resolve(folder, relativePattern)];
     const { reference, ...chartOptions } = chart;
-    const remote = parseChartReference(reference, folder);
+    const published = parseChartReference(reference, folder);
+    const isInstalled =
+      reference === installedChartReference && !pathExistsSync(path.resolve(folder, reference, "Chart.yaml"));
+    const remote = isInstalled ? { isInstalled } : published;
     return [
       {
         index,
-        name: release ?? remote?.chart ?? path.basename(reference),
+        name: release ?? published?.chart ?? path.basename(reference),
         chart: remote === undefined ? path.resolve(folder, reference) : "",
         ...(remote !== undefined && { remote: { ...remote, ...chartOptions } }),
         values: valuesFiles ?? entryFiles,

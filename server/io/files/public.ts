@@ -8,7 +8,7 @@
  * one plan it also caches disk reads (`diskMemo.ts`), except in the cache of downloads.
  */
 
-export { parseChartReference, selectReleasesUsingFile } from "./configuredReleases.ts";
+export { installedChartReference, parseChartReference, selectReleasesUsingFile } from "./configuredReleases.ts";
 export {
   couldBeDeploymentInput,
   hasDeploymentInputName,

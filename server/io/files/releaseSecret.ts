@@ -3,6 +3,7 @@ import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { readStoredChart, type StoredChart } from "./storedChart.ts";
 
 /** What Helm stores of a revision, including Secret values. */
 export interface StoredRelease {
@@ -11,6 +12,8 @@ export interface StoredRelease {
   readonly isServerSide?: true;
   /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
   readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
+  /** Present if `values` are, and as private as they. */
+  readonly chart?: StoredChart;
 }
 
 /**
@@ -45,6 +48,7 @@ export async function decodeReleaseSecret(
     manifest,
     ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
     ...(withValues && {
+      chart: readStoredChart(release),
       values: {
         supplied: asMap(valueAt(release, "config")),
         chartDefaults: asMap(valueAt(release, "chart", "values")),

@@ -38,13 +38,14 @@ export interface ClusterAccess {
 }
 
 export function createClusterAccess(
-  { cluster, connected }: SessionOptions,
+  { cluster, connected, onReleaseConsentNeeded }: SessionOptions,
   getConfig: () => SessionConfig,
 ): ClusterAccess {
   const targetChanges = createKubeconfigChangeDetector();
   const getMode = () => getConfig().settings["cluster.connect"];
   const consent = createConsent({
     connected,
+    onReleaseConsentNeeded,
     getPolicy: () => ({ mode: getMode(), folders: getConfig().folders }),
     onTargetQueried: targetChanges.recordResolvedTarget,
   });
@@ -73,7 +74,7 @@ export function createClusterAccess(
       const description = client.describe(target);
       targetChanges.recordResolvedTarget(target, description);
       if ("problem" in description) return description;
-      const { context, server, identity, allowed } = consent.describeConnection(target, description);
+      const { context, server, identity, allowed, allowsReleases } = consent.describeConnection(target, description);
       const { chosenBy } = target;
       const detailLines = [...describeConnection(server, description.reach)];
       if (chosenBy !== undefined) detailLines.unshift(describeWorkspaceChoice(chosenBy));
@@ -82,6 +83,7 @@ export function createClusterAccess(
         server,
         identity,
         connected: allowed,
+        ...(allowed && !allowsReleases && { needsReleaseConsent: true }),
         question: toSanitizedLine(`Connect to ${context}?`),
         detail: detailLines.map(toSanitizedLine).join("\n"),
       };
@@ -125,6 +127,7 @@ function describeConnection(
   const envNote = runs === undefined || runs.env.length === 0 ? "" : `, with ${truncate(runs.env.join(", "))} set`;
   const lines = [
     `Live objects are read from ${truncate(server)}${checksCertificate ? "" : ", whose certificate isn't checked"}. Nothing is changed there.`,
+    "Helm releases are read from their Secrets. A chart gets their stored values where Helm would reuse them.",
   ];
   if (proxy !== undefined) lines.push(`All of it goes through the proxy ${truncate(proxy)}.`);
   if (commandLine !== undefined) lines.push(`To sign in this is run: ${truncate(commandLine)}${envNote}`);

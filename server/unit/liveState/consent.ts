@@ -2,6 +2,7 @@
  * Gates cluster access on consent. For a context that the user has not connected to, only the kubeconfig is read: no
  * request is sent and no program runs. The session has no other route to a cluster.
  */
+import { toReleaseIdentity } from "../../../shared/messages.ts";
 import type { ConnectableContext, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
 import type { Cluster, ClusterTarget, ObjectReadResult, TargetDescription } from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/public.ts";
@@ -9,13 +10,14 @@ import { isWithin } from "../../io/files/public.ts";
 /** Messages that explain why cluster access is disabled. */
 export const connectOffMessage = "fieldOwnership.cluster.connect is off";
 export const untrustedMessage = "The workspace isn't trusted: no kubeconfig is read and no cluster is asked";
+const releasesOffMessage = 'you have not allowed reading releases: run "Field Ownership: Connect to Cluster"';
 
 export interface ClusterConsent {
   /** Describes the connection that a target needs, and whether the user allowed it. */
   describeConnection(
     target: ClusterTarget,
     description: ResolvedTargetDescription,
-  ): ConnectableContext & { readonly allowed: boolean };
+  ): ConnectableContext & { readonly allowed: boolean; readonly allowsReleases: boolean };
   /** Replaces the set of approved connections. */
   connect(identities: readonly string[]): void;
   /** Wraps a cluster client so that every call checks consent. */
@@ -35,11 +37,13 @@ export interface ConsentOptions {
   };
   /** Called with the resolved description whenever a target is queried. */
   readonly onTargetQueried: (target: ClusterTarget, description: TargetDescription) => void;
+  readonly onReleaseConsentNeeded?: ((identity: string) => void) | undefined;
 }
 
 export function createConsent({
   connected: initialIdentities,
   onTargetQueried,
+  onReleaseConsentNeeded,
   getPolicy,
 }: ConsentOptions): ClusterConsent {
   const canConnect = initialIdentities !== undefined;
@@ -64,16 +68,21 @@ export function createConsent({
     const { mode } = getPolicy();
     const isAutoAllowed = mode === "auto" && !(canConnect && isFromWorkspace(target, description));
     const allowed = mode !== "off" && (isAutoAllowed || approvedIdentities.has(identity));
-    return { context, server, executes: reach.runs?.program, identity, allowed };
+    const allowsReleases = isAutoAllowed || approvedIdentities.has(toReleaseIdentity(identity));
+    return { context, server, executes: reach.runs?.program, identity, allowed, allowsReleases };
   };
 
   /** Pins the target to its current identity, or returns why access is refused. */
-  function checkConsent(cluster: Cluster, target: ClusterTarget): ConsentResult {
+  function checkConsent(cluster: Cluster, target: ClusterTarget, subject?: "releases"): ConsentResult {
     if (getPolicy().mode === "off") return { kind: "refused", refusal: { state: "off", message: connectOffMessage } };
     const description = cluster.describe(target);
     onTargetQueried(target, description);
     if ("problem" in description) return { kind: "refused", refusal: { state: "off", message: description.problem } };
-    const { allowed, ...connect } = describe(target, description);
+    const { allowed, allowsReleases, ...connect } = describe(target, description);
+    if (allowed && subject === "releases" && !allowsReleases) {
+      onReleaseConsentNeeded?.(connect.identity);
+      return { kind: "refused", refusal: { state: "off", message: releasesOffMessage } };
+    }
     if (allowed) return { kind: "allowed", target: { ...target, identity: description.identity } };
     const advice = canConnect
       ? 'run "Field Ownership: Connect to Cluster"'
@@ -87,9 +96,10 @@ export function createConsent({
     cluster: Cluster,
     method: (target: ClusterTarget, ...args: Args) => Promise<Result>,
     refuse: (refusal: ConsentRefusal) => NoInfer<Result>,
+    subject?: "releases",
   ): typeof method {
     return async (requestedTarget, ...args) => {
-      const consent = checkConsent(cluster, requestedTarget);
+      const consent = checkConsent(cluster, requestedTarget, subject);
       return consent.kind === "refused" ? refuse(consent.refusal) : method.call(cluster, consent.target, ...args);
     };
   }
@@ -132,7 +142,7 @@ export function createConsent({
       findReleaseObjects: guard(cluster, cluster.findReleaseObjects, ({ message }) => ({ problem: message })),
       hasRelease: guard(cluster, cluster.hasRelease, () => undefined),
       listReleaseRevisions: guard(cluster, cluster.listReleaseRevisions, () => undefined),
-      readStoredRelease: guard(cluster, cluster.readStoredRelease, ({ message }) => ({ problem: message })),
+      readStoredRelease: guard(cluster, cluster.readStoredRelease, ({ message }) => ({ problem: message }), "releases"),
       ...(cluster.findNamespaces && { findNamespaces: guard(cluster, cluster.findNamespaces, () => []) }),
       refresh: () => cluster.refresh(),
       dispose: () => cluster.dispose(),

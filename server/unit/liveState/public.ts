@@ -9,4 +9,4 @@ export {
 export { isLiveDumpWithoutFindings, usesEmbeddedManagedFields } from "./dumps.ts";
 export { createSessionEnvironment } from "./environment.ts";
 export { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer, toSavedAnswer } from "./liveAnswers.ts";
-export { findHelmReleaseOfObject } from "./releases.ts";
+export { findHelmReleaseOfObject, getReleaseId } from "./releases.ts";

@@ -37,7 +37,6 @@ export {
 export { createFailedDryRunReport } from "./sendDryRun.ts";
 export { listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
 export { needsDecision } from "./unowned/disputeChoices.ts";
-export { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
 export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCluster.ts";
 export { describeOpenChoices } from "./unowned/unitRemoval.ts";
 export { getUnownedFields } from "./unowned.ts";

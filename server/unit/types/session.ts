@@ -97,6 +97,8 @@ export interface SessionOptions {
   readonly trusted: boolean;
   /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */
   readonly connected?: readonly string[];
+  /** Called with the identity of a connection whose Helm releases are needed, and may not be read. */
+  readonly onReleaseConsentNeeded?: (identity: string) => void;
   /** The initial kubeconfig context overrides. See `SessionHost.setContextOverrides`. */
   readonly contexts?: Readonly<Record<string, string>>;
   readonly files: WorkspaceFiles;
@@ -303,13 +305,13 @@ export interface LocatedLens {
   /** Set if the lens says that the user's changes delete or replace an object, or lose data. */
   readonly isDestructive?: true;
   /** What a click on the lens opens. */
-  readonly opens: "preview" | "menu";
+  readonly opens: "preview" | "menu" | "releases";
   /** What the user can do about the verdict. Each is a lens of its own beside it. */
   readonly steps?: readonly LensStep[];
 }
 
 export type LensStep = { readonly title: string } & (
-  | { readonly runs: "menu" | "connect" }
+  | { readonly runs: "menu" | "releases" | "connect" }
   | ({ readonly runs: "useProposal" } & ProposalLink)
   /** Runs "Remove Fields I Don't Own" on the unit with this ID or, without `unit`, on the file that shows the lens. */
   | { readonly runs: "removeUnowned"; readonly unit?: string }

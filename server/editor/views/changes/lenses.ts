@@ -55,6 +55,8 @@ export function listChangeLenses(
 ): readonly LocatedLens[] {
   if (plans.length === 0) return ownLenses;
   const losses = listFindings(plans).filter(losesData);
+  if (losses.length === 0 && plans.every(({ objects }) => objects.length === 0) && ownLenses[0]?.opens === "releases")
+    return ownLenses;
   if (source === "own" && losses.length === 0 && ownLenses.length > 0) return ownLenses;
 
   const findDocument = createDocumentFinder(text);

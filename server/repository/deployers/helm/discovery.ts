@@ -35,12 +35,11 @@ export function createConfiguredUnit(entry: ConfiguredRelease, files: WorkspaceF
   const release = { name, chart, ...readConfiguredOptions(entry), namespace: rules.namespace, rules };
   const { repositoryRoots } = files.getWorkspaceScope();
   if (remote === undefined) return createReleaseUnit(release, repositoryRoots);
-  const { range, ...source } = remote;
+  const { range, ...reference } = remote;
+  const source =
+    "isInstalled" in reference ? ({ kind: "installed" } as const) : ({ kind: "chart", ...reference } as const);
   const declaredAt = { file: rules.file, range, text };
-  return createReleaseUnit(
-    { ...release, remote: { source: { kind: "chart", ...source }, declaredAt } },
-    repositoryRoots,
-  );
+  return createReleaseUnit({ ...release, remote: { source, declaredAt } }, repositoryRoots);
 }
 
 /** Tells the user which release was chosen for a chart without being named. */

@@ -21,6 +21,7 @@ import {
 } from "./chartFiles.ts";
 import { readChartLock } from "./chartLock.ts";
 import { type ChartDependency, readChartMetadata } from "./dependencies.ts";
+import { readInstalledChart } from "./installedChart.ts";
 import type { DeclarationLocation, Release } from "./release.ts";
 
 export interface Chart {
@@ -34,6 +35,8 @@ export interface Chart {
   readonly location: string;
   readonly root: string;
   readonly declaredAt: DeclarationLocation;
+  /** The key paths of values.yaml whose real defaults are not known. */
+  readonly unknownDefaults?: readonly (readonly string[])[] | undefined;
   readonly notes: readonly string[];
   /**
    * The problems found while assembling the chart: files that the read policy forbids, and reasons why `helm dependency
@@ -53,7 +56,7 @@ export interface ChartScope {
   readonly declaredAt: DeclarationLocation;
 }
 
-export interface ChartLoadOptions extends Pick<RenderContext, "sources" | "signal"> {
+export interface ChartLoadOptions extends Pick<RenderContext, "sources" | "signal" | "readLastRelease"> {
   /** The repository's root. */
   readonly top: string;
   /** True for the plain helm command, which unlike the other deployers does not build missing dependencies. */
@@ -63,7 +66,7 @@ export interface ChartLoadOptions extends Pick<RenderContext, "sources" | "signa
   readonly fetchedChartCache: LRUCache<string, Promise<ChartFiles>>;
 }
 
-interface ChartContents extends Pick<Chart, "files" | "location" | "root"> {
+interface ChartContents extends Pick<Chart, "files" | "location" | "root" | "unknownDefaults"> {
   /** For a fetched chart, the line in the user's files that declares it. */
   readonly remoteDeclaration: DeclarationLocation | undefined;
 }
@@ -75,9 +78,10 @@ const updateDependenciesAdvice = 'Run "helm dependency update"';
 
 /** Loads a release's chart with all its dependencies. Throws `RenderError` if that is not possible. */
 export async function loadChart(
-  { chart, remote, values }: Release,
-  { top, isHelmCommand, reader, fetchedChartCache, sources, signal }: ChartLoadOptions,
+  release: Release,
+  { top, isHelmCommand, reader, fetchedChartCache, sources, signal, readLastRelease }: ChartLoadOptions,
 ): Promise<Chart> {
+  const { chart, remote, values } = release;
   const files = new Map<string, ChartFile>();
   const fetchedFolders = new Set<string>();
   const notes: string[] = [];
@@ -239,10 +243,16 @@ export async function loadChart(
       : { file: chart, text: "", range };
   }
 
-  const rootChart =
-    remote === undefined
-      ? { files: await reader.readChart(chart, top), location: chart, root: top, remoteDeclaration: undefined }
-      : await readRemoteChart(remote.source, chart, remote.declaredAt);
+  async function readRootChart(): Promise<ChartContents> {
+    if (remote === undefined)
+      return { files: await reader.readChart(chart, top), location: chart, root: top, remoteDeclaration: undefined };
+    if (remote.source.kind !== "installed") return readRemoteChart(remote.source, chart, remote.declaredAt);
+    const { note, ...contents } = await readInstalledChart(release, remote.declaredAt, readLastRelease);
+    notes.push(note);
+    return { ...contents, root: contents.location, remoteDeclaration: remote.declaredAt };
+  }
+
+  const rootChart = await readRootChart();
   await addChart(rootChart, "", 0);
   const isReadOnly = (folder: string): boolean =>
     fetchedFolders.has(folder) || files.get(`${folder}Chart.yaml`)?.isPacked === true;
@@ -252,7 +262,8 @@ export async function loadChart(
     if (refusal.effect === "lacks") notes.push(refusal.message);
     else leftOut.push(toReadProblem(refusal, declaredAt.file));
   const scopes = listChartScopes(files, declaredAt, isReadOnly);
-  return { files, scopes, location: rootChart.location, root: rootChart.root, declaredAt, notes, leftOut };
+  const { location, root, unknownDefaults } = rootChart;
+  return { files, scopes, location, root, unknownDefaults, declaredAt, notes, leftOut };
 }
 
 function listChartScopes(

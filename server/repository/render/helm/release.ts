@@ -113,7 +113,8 @@ export interface UpgradeFlags {
 }
 
 export interface RemoteChart {
-  readonly source: RemoteSource;
+  /** `installed` is the copy that the last release holds. */
+  readonly source: RemoteSource | { readonly kind: "installed" };
   /**
    * The line that declares the chart's version, or else its name. Findings caused only by the chart's own content are
    * reported here.

@@ -103,7 +103,7 @@ function toDeployedContent(file: ChartFile, content: string | Buffer = file.cont
  * folder, so that its .helmignore applies.
  */
 function isPassedAsArchive({ release: { chart, remote } }: HelmInputs): boolean {
-  return remote?.source.kind === "chart" || chart.endsWith(".tgz");
+  return remote?.source.kind === "chart" || remote?.source.kind === "installed" || chart.endsWith(".tgz");
 }
 
 const byteOrderMark = Buffer.from("\uFEFF");

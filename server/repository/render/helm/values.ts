@@ -81,16 +81,7 @@ export async function readValuesLayers(
       const { part, text } = source;
       layers.push({ name, content: printJson(part.value), file: part.text.file, text, documents: () => [part] });
     } else if ("unknown" in source) {
-      const stringKeyPaths = (source.paths ?? []).filter(
-        (keys) => typeof (findEffectiveChartValue(layers, keys)?.locatedValue.value ?? "") === "string",
-      );
-      const content = printJson(
-        stringKeyPaths.reduce<Value>(
-          (values, keys) => withValueAtKeyPath(values, keys, unknownValuePlaceholder),
-          new Map(),
-        ),
-      );
-      layers.push({ name, content, file: "", text: "", unknown: source, documents: () => [] });
+      layers.push(createUnknownLayer(name, source, layers));
     } else {
       try {
         const file =
@@ -107,7 +98,23 @@ export async function readValuesLayers(
       }
     }
   }
-  return layers;
+  const userLayers = layers.filter(({ scope }) => scope === undefined);
+  const paths = chart.unknownDefaults?.filter((keys) => findEffectiveChartValue(userLayers, keys) === undefined) ?? [];
+  const defaults = { unknown: "a default of the installed chart", nextStep: "Name the chart's repository", paths };
+  return paths.length === 0 ? layers : [...layers, createUnknownLayer("defaults.yaml", defaults, layers)];
+}
+
+function createUnknownLayer(name: string, source: UnknownValues, layers: readonly ValuesLayer[]): ValuesLayer {
+  const stringKeyPaths = (source.paths ?? []).filter(
+    (keys) => typeof (findEffectiveChartValue(layers, keys)?.locatedValue.value ?? "") === "string",
+  );
+  const content = printJson(
+    stringKeyPaths.reduce<Value>(
+      (values, keys) => withValueAtKeyPath(values, keys, unknownValuePlaceholder),
+      new Map(),
+    ),
+  );
+  return { name, content, file: "", text: "", unknown: source, documents: () => [] };
 }
 
 function createLayer(name: string, file: ChartFile, scope?: ChartScope): ValuesLayer {

@@ -126,6 +126,7 @@ test("a repository's kubeconfig that imitates a context of the user's gets nothi
     expect(target.detail.split("\n")).toEqual([
       `This workspace brings its own kubeconfig (${repository.root}). Connect only if you trust its authors.`,
       `Live objects are read from ${own.url}, whose certificate isn't checked. Nothing is changed there.`,
+      "Helm releases are read from their Secrets. A chart gets their stored values where Helm would reuse them.",
       `All of it goes through the proxy ${proxy.url}.`,
       `To sign in this is run: ${command} -m tool, with PYTHONPATH set`,
       `To connect these files are read: ${stolen}`,

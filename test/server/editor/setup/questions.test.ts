@@ -115,3 +115,21 @@ test("a new entry has only the files that it names checked", async () => {
   await edited.notify(".field-ownership.yaml");
   expect(String(await edited.viewWith("web"))).not.toContain("widget");
 });
+
+test.each([
+  [`if x; then ${deploy} --force-conflicts; else ${deploy}; fi`, /This may be deployed in 2 ways/],
+  [`[ "$FORCE" ] && ${deploy} --force-conflicts`, /up.sh may deploy this .*, with --force-conflicts/],
+  [`${deploy} $EXTRA`, /up.sh may deploy this/],
+])("%s is not proposed as a fact", async (script, title) => {
+  const edited = await edit({ "up.sh": script }, "prod.yaml");
+  expect((await edited.lensesWith("deploy"))[0]).toMatch(title);
+});
+
+test("a changed values file beside one that has a release still leads to the list of releases", async () => {
+  const config = "paths:\n- {path: values-a.yaml, release: a, chart: acme/web}\n";
+  const edited = await edit({ ".field-ownership.yaml": config, "values-a.yaml": "a: 1\n" }, "prod.yaml");
+  edited.write("values-b.yaml", "a: 2\n");
+  await edited.open("values-b.yaml");
+  await edited.viewWith("values-b.yaml");
+  expect(await edited.lensesWith("checked")).toEqual(["1: Not checked: choose the release"]);
+});

@@ -1,0 +1,79 @@
+/**
+ * Reads the cluster's releases, to find those that a file belongs to.
+ *
+ * Invariant: of a release's values, only keys and digests leave this file.
+ */
+
+import path from "node:path";
+import { parseChartLabel } from "../../../shared/manifest/helmMetadata.ts";
+import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import { createSemaphore } from "../../io/async/public.ts";
+import { LRUCache } from "../../io/caching/lruCache.ts";
+import type { ClusterTarget } from "../../io/cluster/ports.ts";
+import { getReleaseId } from "../../unit/liveState/public.ts";
+import type { QueryContext } from "../../unit/queries/public.ts";
+import type { ReleaseRecord, ReleaseRecords } from "./model.ts";
+import { digestValues } from "./valueDigests.ts";
+
+type StoredFacts = Pick<ReleaseRecord, "charts" | "values" | "holdsWholeChart">;
+
+/** Each is a Secret of up to 1 MB. */
+const maxReadReleases = 100;
+/** A lens waits for the reads. */
+const timeoutMs = 10_000;
+
+export function createReleaseRecords({ sources: { clusters, releases } }: QueryContext): ReleaseRecords {
+  const factsByRelease = new LRUCache<string, Promise<StoredFacts | undefined>>({ max: 256, ttl: 60_000 });
+  const factsByRevision = new LRUCache<string, StoredFacts>({ max: 256 });
+  const readSlots = createSemaphore(3);
+
+  /** The labels of its Secrets tell whether a release has to be read again. */
+  async function readFacts(
+    target: ClusterTarget,
+    { name, namespace }: InstalledRelease,
+    signal: AbortSignal,
+  ): Promise<StoredFacts | undefined> {
+    const cluster = await clusters.loadAllowed();
+    const revisions = await cluster?.listReleaseRevisions(target, { name, namespace }, signal);
+    if (cluster === undefined || !revisions?.length) return undefined;
+    const revisionId = JSON.stringify([getReleaseId(target, { name, namespace }), revisions]);
+    if (factsByRevision.has(revisionId)) return factsByRevision.get(revisionId);
+    const stored = await cluster.readStoredRelease(target, { name, namespace, withValues: true }, signal);
+    if ("problem" in stored || stored.chart === undefined) return undefined;
+    const { unpack, ...chart } = stored.chart;
+    const facts = {
+      charts: [chart],
+      values: digestValues(stored.values?.supplied),
+      holdsWholeChart: unpack !== undefined,
+    };
+    factsByRevision.set(revisionId, facts);
+    return facts;
+  }
+
+  return {
+    async list({ file: { target }, path: filePath, root }, isWanted = () => true) {
+      const fileName = path.relative(root, filePath);
+      const rank = ({ name, namespace }: InstalledRelease): number =>
+        2 * Number(fileName.includes(name)) + Number(fileName.includes(namespace));
+      const installed = (await releases.listClusterReleases(target)).filter(isWanted).sort((a, b) => rank(b) - rank(a));
+      const signal = AbortSignal.timeout(timeoutMs);
+      const getFacts = (release: InstalledRelease): Promise<StoredFacts | undefined> =>
+        getOrCompute(factsByRelease, getReleaseId(target, release), () =>
+          readSlots.run(() => readFacts(target, release, signal)),
+        );
+      return Promise.all(
+        installed.map(async (release, index) => ({
+          name: release.name,
+          namespace: release.namespace,
+          charts: release.chartLabels.map(parseChartLabel),
+          ...(index < maxReadReleases && (await getFacts(release))),
+        })),
+      );
+    },
+    clear() {
+      factsByRelease.clear();
+      factsByRevision.clear();
+    },
+  };
+}
