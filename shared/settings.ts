@@ -72,7 +72,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
     restricted: true,
     scope: "application",
     description:
-      'When objects are read from your clusters, in trusted workspaces. `ask`: once you chose "Connect to Cluster" for a context. That is remembered on this machine, and you are asked again before another server, file or program is used. `auto`: without asking, except where a workspace brings the context. `off`: never.',
+      'When objects and Helm releases are read from your clusters, in trusted workspaces. `ask`: once you chose "Connect to Cluster" for a context. That is remembered on this machine, and you are asked again before another server, file or program is used. `auto`: without asking, except where a workspace brings the context. `off`: never.',
   },
   "cluster.kubeconfig": {
     default: "",

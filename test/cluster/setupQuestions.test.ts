@@ -2,6 +2,13 @@
 import { rmSync, symlinkSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, onTestFinished, test, vi } from "vitest";
+import {
+  approvedClustersNotification,
+  releaseConsentNotification,
+  type TargetCluster,
+  targetClusterRequest,
+  toReleaseIdentity,
+} from "../../shared/messages.ts";
 import { editRepository } from "../support/changes.ts";
 import { folderWith } from "../support/folder.ts";
 import { acceptProposal } from "../support/proposals.ts";
@@ -26,8 +33,9 @@ function setUp(files: Record<string, string>) {
     helm: (line: string) => programs.must("helm4", line.split(" ")),
     kubectl: (line: string) => programs.must("kubectl", line.split(" ")),
     check: (line: string) => programs.run("check", line.split(" "), { environment: { PATH } }),
-    async open(name: string, kubeconfig = cluster.kubeconfig) {
-      const edited = await editRepository(repository, { settings: { cluster: { connect: "auto", kubeconfig } } });
+    async open(name: string, connect = "auto") {
+      const { kubeconfig } = cluster;
+      const edited = await editRepository(repository, { settings: { cluster: { connect, kubeconfig } } });
       await edited.open(name);
       return {
         ...edited,
@@ -97,33 +105,27 @@ test("a command that the live object contradicts is not proposed", async () => {
 });
 
 describe("a chart's only release", () => {
-  test("is never judged by defaults that it contradicts, and gets the values file that matches", async () => {
-    const { repository, helm, check, open } = setUp({
+  test("is judged by its stored values, and gets the values file that matches", async () => {
+    const { helm, open } = setUp({
       ...createReplicatedChart("asked-shop"),
       "asked-shop/values-dev.yaml": "replicas: 2\n",
       "asked-shop/values-prod.yaml": 'replicas: 3\ntag: "2.0"\n',
     });
     await helm("install portal asked-shop -f asked-shop/values-prod.yaml -n asked-shop --create-namespace");
-    const { stdout } = await check("-f asked-shop/templates --verbose");
-    expect(stdout).toContain("it was rendered without the release's own values");
-    expect(stdout).not.toMatch(/to update|no findings|replicas|0\.1/);
-    // An uncommitted config puts the release into the background plan, which the accepted entry must outdate.
-    repository.write(".field-ownership.yaml", "paths:\n- path: docs/*\n  namespace: docs\n");
     const edited = await open("asked-shop/templates/app.yaml");
-    await edited.viewWith("without the release's own values");
-    await edited.expectLens("These values do not match release portal. values-prod.yaml does");
+    await edited.expectLens("This chart runs as release portal in asked-shop, with values-prod.yaml");
+    await edited.expectLens("Upgrade of portal (only release): no change");
     expect(await edited.getSquiggles("asked-shop/templates/app.yaml")).toEqual([]);
     expect(await edited.accept()).toContain("values: asked-shop/values-prod.yaml");
     await edited.expectLens("Upgrade of portal: no change");
   });
 
-  test("is contradicted by an applied value that is also the server's default", async () => {
-    const { helm, open } = setUp({
-      ...createReplicatedChart("asked-one"),
-      "asked-one/values.yaml": 'replicas: 2\ntag: "0.1"\n',
-    });
-    await helm("install single asked-one --set replicas=1 -n asked-one --create-namespace");
-    await (await open("asked-one/values.yaml")).expectLens("These values do not match release single");
+  test("has its stored values in the plan of the changes too", async () => {
+    const { helm, open } = setUp(createReplicatedChart("asked-one"));
+    await helm("install single asked-one --set replicas=2 -n asked-one --create-namespace");
+    const edited = await open("asked-one/values.yaml");
+    await edited.type("asked-one/values.yaml", "0.1", "0.2");
+    expect(await edited.viewWith("update asked-one")).not.toMatch(/replicas|not checked/i);
   });
 
   test("takes the user's edit of the defaults for no contradiction", async () => {
@@ -155,12 +157,12 @@ describe("a chart's only release", () => {
 
 test.each([
   ["a Makefile", "asked-cache", "Makefile deploys this as release asked-cache in asked-cache, from asked-cache-1.0.0"],
-  ["its archive", "asked-queue", "Release asked-queue in asked-queue runs asked-queue-1.0.0.tgz"],
+  ["its archive", "asked-queue", "These values match release asked-queue in asked-queue, from asked-queue-1.0.0.tgz"],
 ])("the values of a packed chart are found by %s", async (source, name, lens) => {
   const install = `upgrade --install ${name} ${name}-1.0.0.tgz -f values.yaml -n ${name} --create-namespace`;
   const { repository, helm, kubectl, open } = setUp({
     ...createReplicatedChart(name),
-    "values.yaml": "replicas: 2\n",
+    "values.yaml": `replicas: 2\ntag: ${name}\n`,
     ...(source === "a Makefile" && { Makefile: `deploy:\n\thelm ${install}\n` }),
   });
   await helm(`package ${name}`);
@@ -219,7 +221,7 @@ describe("a values file that no readable command names", () => {
     "envs/unused.yaml": 'replicas: 4\ntag: "4.0"\n',
   });
 
-  test("gets the release whose fields it gives, and none if a neighbour gives them", async () => {
+  test("gets the release that has stored it", async () => {
     const { helm, open } = setUp(createFiles("asked-env"));
     await helm("install one asked-env -f envs/blue.yaml -n asked-one --create-namespace");
     await helm("install two asked-env -f envs/green.yaml -n asked-two --create-namespace");
@@ -232,17 +234,17 @@ describe("a values file that no readable command names", () => {
   });
 
   test("leaves unknown what the deploy has set besides", async () => {
-    const { helm, open } = setUp(createFiles("asked-tag"));
+    const { helm, open } = setUp({ ...createReplicatedChart("asked-tag"), "envs/blue.yaml": "replicas: 17\n" });
     await helm("install tagged asked-tag -f envs/blue.yaml --set tag=abc -n asked-tag --create-namespace");
     const edited = await open("envs/blue.yaml");
-    await edited.expectLens("These values come closest to release tagged");
-    expect(await edited.accept()).toContain('unknownValues: ["*"]');
+    await edited.expectLens("These values match release tagged in asked-tag, from asked-tag, except for tag");
+    expect(await edited.accept()).toContain("unknownValues: [tag]");
     await edited.expectLens("not checked");
     expect(await edited.getSquiggles("envs/blue.yaml")).toEqual([]);
   });
 });
 
-test("of a README's examples, the one that gives the live fields is proposed", async () => {
+test("of a README's examples, the one with the stored values is proposed", async () => {
   const install = (replicas: number) => `upgrade --install readme asked-doc -n asked-doc --set replicas=${replicas}`;
   const { helm, open } = setUp({
     ...createReplicatedChart("asked-doc"),
@@ -274,4 +276,82 @@ test.each([
   await editor.open(uri, text);
   await editor.change(uri, text.replace("  replicas: 1", "  replicas: 3"));
   await expect.poll(async () => (await editor.diagnostics(uri))[0]?.message, patience).toContain(advice);
+});
+
+describe("a values file without its chart", () => {
+  async function install(name: string) {
+    const site = setUp({ "prod.yaml": `replicas: 2\ntag: ${name}\n` });
+    const chart = path.join(folderWith(createReplicatedChart(name)).root, name);
+    const upgrade = (flags: string) => site.helm(`upgrade --install ${name} ${chart} ${flags}`);
+    await upgrade("-f prod.yaml");
+    return { ...site, upgrade };
+  }
+
+  test("is checked with the release's copy, which a pipeline gets only on request", async () => {
+    const { kubectl, check, open } = await install("asked-copy");
+    await kubectl("scale deployment/asked-copy --replicas=5");
+    const edited = await open("prod.yaml");
+    await edited.expectLens("These values match release asked-copy in default");
+    expect(await edited.accept()).toContain("chart: installed");
+    await edited.expectSquiggle("will fail");
+    await edited.viewWith("fail default/asked-copy");
+    expect((await check("-R -f . --read-release")).stdout).toContain("will fail");
+    expect((await check("-R -f .")).stdout).toContain("its chart is in release asked-copy, which was not read");
+  });
+
+  test("follows a new revision, and does not trust the defaults that it may have overwritten", async () => {
+    const { upgrade, open } = await install("asked-next");
+    const edited = await open("prod.yaml");
+    await edited.expectLens("These values match");
+    await edited.accept();
+    await edited.expectLens("no change");
+    await upgrade("--reuse-values --set added=hunter2");
+    await edited.expectSquiggle("added");
+    expect(String(await edited.getSquiggles("prod.yaml"))).not.toContain("hunter2");
+    await edited.type("prod.yaml", "tag: asked-next\n", "");
+    await edited.viewWith("a default of the installed chart");
+  });
+
+  test("is not compared with any release until a remembered connection allows that", async () => {
+    const edited = await (await install("asked-old")).open("prod.yaml", "ask");
+    const { connection } = edited.editor;
+    const question = new Promise((resolve) => connection.onNotification(releaseConsentNotification, resolve));
+    const { identity } = await connection.sendRequest<TargetCluster>(targetClusterRequest, {
+      uri: edited.uriOf("prod.yaml"),
+    });
+    await connection.sendNotification(approvedClustersNotification, { identities: [identity] });
+    expect(await edited.getLenses("prod.yaml")).toEqual([]);
+    expect(await question).toEqual({ identity });
+    await connection.sendNotification(approvedClustersNotification, {
+      identities: [identity, toReleaseIdentity(identity)],
+    });
+    await edited.expectLens("These values match release asked-old");
+  });
+});
+
+test("a script's HELM_NAMESPACE wins over the namespace that has such a release so far", async () => {
+  const install = "upgrade --install asked-live asked-live -f prod.yaml --create-namespace";
+  const { helm, open } = setUp({
+    ...createReplicatedChart("asked-live"),
+    "prod.yaml": "tag: asked-live\n",
+    "up.sh": `export HELM_NAMESPACE=live\nhelm ${install}\n`,
+  });
+  await helm(`${install} -n asked-stage`);
+  await (await open("prod.yaml")).expectLens("up.sh deploys this as release asked-live in live");
+});
+
+test("a force that the Makefile adds under a condition does not hide the conflict", async () => {
+  const install = "upgrade --install asked-force asked-force -f prod.yaml";
+  const { helm, kubectl, check, open } = setUp({
+    ...createReplicatedChart("asked-force"),
+    "prod.yaml": "replicas: 19\n",
+    Makefile: `ifdef FORCE\nEXTRA = --force-conflicts\nendif\ndeploy:\n\thelm ${install} $(EXTRA)\n`,
+  });
+  await helm(install);
+  await kubectl("scale deployment/asked-force --replicas=5");
+  const edited = await open("prod.yaml");
+  await edited.expectLens("Makefile may deploy this");
+  expect(await edited.accept()).not.toContain("helmFlags");
+  await edited.expectSquiggle("will fail");
+  expect((await check("-R -f .")).stdout).toContain("will fail");
 });

@@ -19,6 +19,13 @@ export async function prepareSetup(workspace: string, aside: string, server: Tes
     ...createReplicatedChart("cache"),
     "shop/values-prod.yaml": 'replicas: 3\ntag: "2.0"\n',
     "cache-values.yaml": "replicas: 2\n",
+    ...createReplicatedChart("web"),
+    "values-live.yaml": "replicas: 6\ntag: live\n",
+    "values-stage.yaml": "replicas: 7\ntag: stage\n",
+    "values-next.yaml": "replicas: 10\ntag: next\n",
+    "vendors/queue.yaml": "replicas: 8\n",
+    "vendors/common.yaml": "tag: common\n",
+    "vendors/mail.yaml": "replicas: 9\n",
     Makefile: `deploy:\n\thelm ${installCache}\n`,
     "polls/poll.yaml": printDeployment("poll"),
     "other/other.yaml": printDeployment("other"),
@@ -28,7 +35,17 @@ export async function prepareSetup(workspace: string, aside: string, server: Tes
   commitAll(workspace);
   for (const line of [installCache, "install portal shop -f shop/values-prod.yaml", "install docs wiki --set tag=5"])
     await must("helm4", line.split(" "));
+  for (const stage of ["live", "stage"])
+    await must("helm4", `install web-${stage} web -n ${stage} --create-namespace -f values-${stage}.yaml`.split(" "));
+  for (const [name, flags] of Object.entries({ queue: "-f vendors/common.yaml", mail: "--set tag=ci" })) {
+    writeAll(aside, createReplicatedChart(name));
+    await must("helm4", ["install", name, path.join(aside, name), ...flags.split(" "), "-f", `vendors/${name}.yaml`]);
+  }
   for (const line of [
+    "scale -n live deployment/web --replicas=21",
+    "scale -n stage deployment/web --replicas=22",
+    "scale deployment/queue --replicas=23",
+    "scale deployment/mail --replicas=24",
     "create namespace polls",
     "apply --server-side -n polls -f polls",
     "apply --server-side -f other",

@@ -91,7 +91,7 @@ export async function resolveReleaseFromFlags(
     inputs,
     problems: [],
     unit: flags.detectsTool ? { ...unit, tool: "kubectl" } : unit,
-    remoteChart: chart.remote?.source,
+    remoteChart: chart.remote?.source.kind === "installed" ? undefined : chart.remote?.source,
     isReleaseGuessed: name === undefined,
   };
 }

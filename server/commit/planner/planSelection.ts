@@ -44,7 +44,7 @@ import {
   withUnusedInputs,
 } from "../selection/unplannedInputs.ts";
 import { fetchLiveController } from "./liveController.ts";
-import { createHelmReleaseReader, type HelmReleaseReader } from "./releaseReads.ts";
+import { createHelmReleaseReader, findReleaseAccess, type HelmReleaseReader } from "./releaseReads.ts";
 import { withSharedTrials } from "./sharedTrials.ts";
 
 export interface Planner extends Workspace, LastReleaseReader, ReleasePrefetcher {
@@ -89,7 +89,7 @@ export async function planSelectedUnit(
 function startHelmReleasePrefetch(
   planner: Planner,
   { unit, isWhole }: UnitSelection,
-  { readReleases }: PlanOptions,
+  options: PlanOptions,
 ): () => void {
   const controller = new AbortController();
   // Ignore errors: the later search for the release's objects repeats a failed request, and reports it.
@@ -97,7 +97,7 @@ function startHelmReleasePrefetch(
     planner
       .prefetchRelease(
         unit,
-        { name: unit.source.release.name, searchesObjects: readReleases === undefined },
+        { name: unit.source.release.name, searchesObjects: findReleaseAccess(planner, options) === undefined },
         controller.signal,
       )
       .catch(() => undefined);

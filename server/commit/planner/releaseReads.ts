@@ -17,11 +17,19 @@ export interface HelmReleaseReader {
   loadLastReleases(session: PlanningSession, uris: readonly string[], renderedRelease?: Release): Promise<void>;
 }
 
+export function findReleaseAccess(
+  reader: LastReleaseReader,
+  { readReleases }: PlanOptions,
+): PlanOptions["readReleases"] {
+  return readReleases ?? (reader.readsReleases ? { scope: "rendered", rendersValues: true } : undefined);
+}
+
 export function createHelmReleaseReader(
   reader: LastReleaseReader,
   unit: ApplyUnit,
-  { readReleases }: PlanOptions,
+  options: PlanOptions,
 ): HelmReleaseReader {
+  const readReleases = findReleaseAccess(reader, options);
   const { storesRelease, reusesStoredValues } = getToolProfile(unit).charts;
   let pendingRead: Promise<ReleaseReadResult | undefined> | undefined;
   let isLoaded = false;

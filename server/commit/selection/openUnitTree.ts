@@ -83,6 +83,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
       ignores: environment.targets.listActiveIgnores(files.getRules(file)),
     }),
     render: (unit, context) => catalog.render(unit, { ...context, open: inputTexts }),
+    readsReleases: options.readsReleases,
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
     openSession(rendered, { states, snapshots, detailsFor, commit, runsHere, onEarlyFinding } = {}, views) {

@@ -224,6 +224,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
   }
 
   session.onKubeconfigChange(() => invalidatePlans("cluster"));
+  session.onNewRevision(() => tracker.invalidate("cluster"));
 
   /** Passes a change on to the session, and then to the plans. */
   const andInvalidate =

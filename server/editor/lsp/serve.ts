@@ -107,6 +107,7 @@ async function startSession(
     log,
     now: ports.now,
     keepsFresh: true,
+    readsReleases: true,
     followsChanges: true,
     onHostNeeded(host) {
       if (client.isOwnExtension)

@@ -9,13 +9,11 @@ export interface SetupQuestion {
   /** What was found, such as "Found in namespace vote". */
   readonly title: string;
   /** What is to be confirmed, to follow "choose" in the status bar. */
-  readonly subject: "the release" | "the values" | "the namespace" | "how it is applied";
+  readonly subject: "the release" | "the namespace" | "how it is applied";
   /** The answers, the likeliest first. */
   readonly proposals: readonly SetupProposal[];
   /** The label of the click that takes the first proposal. Absent if the evidence does not decide. */
   readonly acceptLabel?: string | undefined;
-  /** Set if a predicted failure holds whatever the answer is. */
-  readonly keepsFailures?: true;
   /** Set if the verdict is no guess, so that the question only stands beside it. */
   readonly keepsVerdict?: boolean;
   /** Set if the verdict may hold later, such as "Once Application web exists". It is then shown after these words. */

@@ -72,9 +72,8 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
     if (!build.release?.isOnlyInCluster) return undefined;
     const deployments = await listDeployments(scope, "release");
     const question = await askForValues(scope, deployments, build);
-    if (isChartsOwnFile(scope.path, build.release.chart) || !question?.keepsVerdict) return question;
     // The verdict does not follow the edits of a values file that merely lies in the chart.
-    return { ...question, keepsVerdict: false };
+    return question && { ...question, keepsVerdict: isChartsOwnFile(scope.path, build.release.chart) };
   }
 
   return {

@@ -3,8 +3,6 @@
 import path from "node:path";
 import type { ClusterHelmRelease } from "../../../shared/messages.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { contradictsFiles } from "../../../shared/ownership/prediction/ledger/doubt.ts";
-import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList, truncateStart } from "../../../shared/util/text.ts";
 import { installedChartReference, selectReleasesUsingFile } from "../../io/files/public.ts";
@@ -120,20 +118,13 @@ export async function askForValues(
   deployments: readonly SourcedRelease[],
   build: UnitBuild,
 ): Promise<SetupQuestion | undefined> {
-  const isRead = build.rendering.storedValues === "read";
-  if (!isRead && !contradictsCluster(scope, build)) return undefined;
+  const { storedValues } = build.rendering;
+  if (storedValues !== "read" && storedValues !== "unknown") return undefined;
   const question =
     toReleaseQuestion(await proposeCommandsOfRelease(scope, deployments, build)) ??
     (await askAboutMatches(scope, await rankReleases(scope, await listOwnRecords(scope, build), [])));
-  if (isRead) return question && { ...question, keepsVerdict: true };
-  const title = `These values do not match release ${build.release?.name}`;
-  return { ...(question ?? { title, subject: "the values", proposals: [] }), keepsFailures: true };
-}
-
-function contradictsCluster(scope: SetupScope, build: UnitBuild): boolean {
-  return listLiveSnapshots(scope, build).some((snapshot) =>
-    listLedgerRows(snapshot).some((row) => contradictsFiles(snapshot, row)),
-  );
+  if (question !== undefined || storedValues === "read") return question;
+  return { title: `The values of release ${build.release?.name} were not read`, subject: "the release", proposals: [] };
 }
 
 function listLiveSnapshots({ context: { analysis } }: SetupScope, build: UnitBuild): readonly Snapshot[] {

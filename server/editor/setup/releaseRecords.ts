@@ -26,6 +26,8 @@ const timeoutMs = 10_000;
 export function createReleaseRecords({ sources: { clusters, releases } }: QueryContext): ReleaseRecords {
   const factsByRelease = new LRUCache<string, Promise<StoredFacts | undefined>>({ max: 256, ttl: 60_000 });
   const factsByRevision = new LRUCache<string, StoredFacts>({ max: 256 });
+  /** Each refused request is a line in the audit log, so a namespace is not tried for every release. */
+  const closedNamespaces = new LRUCache<string, true>({ max: 256, ttl: 600_000 });
   const readSlots = createSemaphore(3);
 
   /** The labels of its Secrets tell whether a release has to be read again. */
@@ -34,8 +36,11 @@ export function createReleaseRecords({ sources: { clusters, releases } }: QueryC
     { name, namespace }: InstalledRelease,
     signal: AbortSignal,
   ): Promise<StoredFacts | undefined> {
+    const namespaceId = getReleaseId(target, { name: "", namespace });
+    if (closedNamespaces.has(namespaceId)) return undefined;
     const cluster = await clusters.loadAllowed();
     const revisions = await cluster?.listReleaseRevisions(target, { name, namespace }, signal);
+    if (revisions === undefined && !signal.aborted) closedNamespaces.set(namespaceId, true);
     if (cluster === undefined || !revisions?.length) return undefined;
     const revisionId = JSON.stringify([getReleaseId(target, { name, namespace }), revisions]);
     if (factsByRevision.has(revisionId)) return factsByRevision.get(revisionId);
@@ -72,6 +77,7 @@ export function createReleaseRecords({ sources: { clusters, releases } }: QueryC
       );
     },
     clear() {
+      closedNamespaces.clear();
       factsByRelease.clear();
       factsByRevision.clear();
     },

@@ -79,7 +79,7 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
       const status = await session.getStatus(uri);
       if (status?.icon === "checking") return status;
       const question = await getQuestion(uri);
-      const keepsFailure = question?.keepsFailures || question?.condition !== undefined;
+      const keepsFailure = question?.condition !== undefined;
       const isHarmKept = status?.icon === "dataLoss" || (status?.icon === "fails" && keepsFailure);
       return question === undefined || question.keepsVerdict || isHarmKept ? status : toStatus(question);
     },
@@ -123,12 +123,11 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
 }
 
 function keepVerdicts(
-  { condition, keepsFailures, keepsVerdict }: SetupQuestion,
+  { condition, keepsVerdict }: SetupQuestion,
   lenses: readonly LocatedLens[],
 ): readonly LocatedLens[] {
-  return condition === undefined
-    ? lenses.filter(({ isFailure }) => keepsVerdict || (isFailure && keepsFailures))
-    : lenses.map((lens) => ({ ...lens, title: `${condition}: ${lens.title}` }));
+  if (condition === undefined) return keepsVerdict ? lenses : [];
+  return lenses.map((lens) => ({ ...lens, title: `${condition}: ${lens.title}` }));
 }
 
 function addConnectStep(lens: LocatedLens): LocatedLens {

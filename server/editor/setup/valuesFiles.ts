@@ -23,6 +23,7 @@ export interface ValuesMatch extends ValueComparison {
 }
 
 const maxNeighbours = 40;
+const maxFolderEntries = 400;
 const maxLayers = 4;
 
 /**
@@ -59,11 +60,15 @@ export async function readValuesFilesNear(scope: SetupScope, folder: string): Pr
   const files: string[] = [];
   for (const parent of [folder, path.dirname(folder)].filter((candidate) => isWithin(candidate, scope.root))) {
     const entries = await listPaths(parent);
-    const isChart = entries.includes(path.join(parent, "Chart.yaml"));
-    files.push(...entries.filter((entry) => !isChart || !isChartsOwnFile(entry)).slice(0, 10 * maxNeighbours));
+    files.push(...entries);
     for (const entry of entries.filter((other) => /values|^envs?$|^environments$/.test(path.basename(other))))
-      files.push(...(await listPaths(entry)).slice(0, maxNeighbours));
+      files.push(...(await listPaths(entry)));
   }
+  // Each environment may have a folder of its own, as in prod/values.yaml.
+  const siblings =
+    folder === path.dirname(scope.path) && folder !== scope.root ? await listPaths(path.dirname(folder)) : [];
+  for (const sibling of siblings.slice(0, maxNeighbours))
+    files.push(...(await listPaths(sibling)).filter((file) => path.basename(file) === path.basename(scope.path)));
   const others = [...new Set(files)].filter((file) => /\.ya?ml$/.test(file) && file !== scope.path);
   return Promise.all(others.slice(0, maxNeighbours).map((file) => readValuesFile(scope, file)));
 }
@@ -74,9 +79,13 @@ export function isChartsOwnFile(file: string, chart: string = path.dirname(file)
   return ["Chart.yaml", "values.yaml", "templates", "charts", "crds"].includes(name);
 }
 
-/** Empty for a file. */
+/** Empty for a file. The parts of a chart are left out. */
 async function listPaths(folder: string): Promise<readonly string[]> {
   const entries = await listFolder(folder).catch(() => []);
   const names = entries.filter((entry) => !entry.isSymbolicLink()).map(({ name }) => name);
-  return names.sort().map((name) => path.join(folder, name));
+  const paths = names
+    .sort()
+    .slice(0, maxFolderEntries)
+    .map((name) => path.join(folder, name));
+  return names.includes("Chart.yaml") ? paths.filter((entry) => !isChartsOwnFile(entry)) : paths;
 }

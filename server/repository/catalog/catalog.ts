@@ -7,7 +7,7 @@ import type { ApplyUnit } from "../deployers/applyUnit.ts";
 import { unitDiscoveries } from "../deployers/registry.ts";
 import { createOpenFileUnitQueries } from "./fileRenderings.ts";
 import { createIndirectUnitDiscovery } from "./indirectUnits.ts";
-import type { UnitCatalog } from "./model.ts";
+import type { UnitCatalog, UnitReleaseReader } from "./model.ts";
 import { createOnlyReleaseFinder } from "./onlyReleases.ts";
 import type { RenderCaches } from "./renderCaches.ts";
 import type { ChartClusterLookup, OpenFileUnitQueries } from "./renderings.ts";
@@ -27,6 +27,7 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
   files.configure({ deployers: unitDiscoveries });
   const unitFinder = createUnitFinder(files, options);
   let chartTargets: ChartClusterLookup | undefined;
+  let readOpenRelease: UnitReleaseReader | undefined;
   const render = createUnitRenderer(files, unitFinder, options, () => chartTargets);
   const { expandGeneratorUnits, withUnfetchedSourceReason, ...discovery } = createIndirectUnitDiscovery(
     files,
@@ -47,7 +48,8 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
   const catalog: UnitCatalog = {
     ...discovery,
     render,
-    setChartClusterLookup(targets) {
+    setChartClusterLookup(targets, releaseReader) {
+      readOpenRelease = releaseReader;
       chartTargets = targets;
       onlyReleases.forget();
     },
@@ -84,7 +86,9 @@ export function createCatalog(files: WorkspaceFiles, options: CatalogOptions = {
         : [createUnindexedUnit(unindexedPath, files.getWorkspaceScope().repositoryRoots)];
     },
   };
-  const openFileQueries = createOpenFileUnitQueries(files, unitFinder, catalog);
+  const openFileQueries = createOpenFileUnitQueries(files, unitFinder, catalog, async (unit, release) =>
+    readOpenRelease?.(unit, release),
+  );
   return {
     ...catalog,
     ...openFileQueries,

@@ -12,11 +12,12 @@ import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUni
 import { createConfiguredUnit } from "../deployers/helm/discovery.ts";
 import { isIgnoredByPosition } from "../deployers/ignoreEntries.ts";
 import { findDeployer } from "../deployers/registry.ts";
+import { getToolProfile } from "../deployers/tools.ts";
 import type { RenderedObject } from "../render/model.ts";
 import { listRenderedDeployerObjects } from "./builtObjects.ts";
 import { findInnerUnits, judgeInnerUnit } from "./innerUnits.ts";
 import { createKeptParents } from "./keptParents.ts";
-import type { UnitCatalog } from "./model.ts";
+import type { UnitCatalog, UnitReleaseReader } from "./model.ts";
 import type { OpenFileUnitQueries, RenderedInnerUnit, RenderedUnit, UnitLookup } from "./renderings.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
 import { createKustomizationUnit, uniqueById } from "./units.ts";
@@ -36,11 +37,20 @@ export function createOpenFileUnitQueries(
   files: WorkspaceFiles,
   finder: UnitFinder,
   catalog: UnitCatalog,
+  readRelease: UnitReleaseReader,
 ): OpenFileUnitQueries {
   const parents = createKeptParents(files.index);
   const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, openTexts: TextsByPath): Promise<RenderedUnit> =>
-    getOrCompute(getRenderCache(openTexts), unit.id, () => catalog.render(unit, { open: openTexts, parents }));
+    getOrCompute(getRenderCache(openTexts), unit.id, () =>
+      catalog.render(unit, {
+        open: openTexts,
+        parents,
+        ...(getToolProfile(unit).charts.reusesStoredValues && {
+          readLastRelease: (release) => readRelease(unit, release),
+        }),
+      }),
+    );
   const getRelativeName = (target: string): string =>
     getRepositoryRelativeName(target, files.getWorkspaceScope().repositoryRoots);
   const isUnitInput: OpenFileUnitQueries["isUnitInput"] = (file, role) =>

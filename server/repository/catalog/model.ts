@@ -8,7 +8,7 @@ import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
 import type { ListableCustomResource } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
-import type { RenderContext } from "../render/renderer.ts";
+import type { LastReleaseRead, RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";
 import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
 
@@ -34,7 +34,7 @@ export interface UnitCatalog {
    * Sets the lookup that charts use to query their cluster. It is set later because the catalog is created before the
    * session or service that knows the clusters.
    */
-  setChartClusterLookup(targets: ChartClusterLookup): void;
+  setChartClusterLookup(targets: ChartClusterLookup, readOpenRelease?: UnitReleaseReader): void;
   /**
    * Adds to the index the units that are visible only in a build or in the cluster, and resolves to true if the index
    * changed. Call it after refreshing the index.
@@ -78,3 +78,6 @@ export interface Workspace {
   readonly files: WorkspaceFiles;
   readonly catalog: UnitCatalog;
 }
+
+/** `RenderContext.readLastRelease` for the units of open files. */
+export type UnitReleaseReader = (unit: ApplyUnit, release: HelmRelease) => Promise<LastReleaseRead | undefined>;

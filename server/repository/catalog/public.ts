@@ -12,7 +12,7 @@ export { type CatalogOptions, createCatalog } from "./catalog.ts";
 export { findReleasesConfiguredByFile } from "./fileRenderings.ts";
 export { findInnerUnits, type InnerUnit, judgeInnerUnit, type ObjectInCluster } from "./innerUnits.ts";
 export { createKeptParents, haveOtherSettings } from "./keptParents.ts";
-export type { ListLiveObjects, UnitCatalog, Workspace } from "./model.ts";
+export type { ListLiveObjects, UnitCatalog, UnitReleaseReader, Workspace } from "./model.ts";
 export { listProvidingFiles } from "./providingFiles.ts";
 export { createRenderCaches, type RenderCaches } from "./renderCaches.ts";
 export {

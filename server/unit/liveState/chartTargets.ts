@@ -7,6 +7,7 @@ import { isList, stringAt, stringsAt, type Value, valueAt } from "../../../share
 import {
   type HelmRelease,
   isSecretOfRelease,
+  type ReleaseRevision,
   readReleaseAnnotations,
   releaseNameAnnotation,
   releaseSecretPrefix,
@@ -41,6 +42,8 @@ export interface ReleaseReadResult {
 }
 
 export interface LastReleaseReader {
+  /** See `SessionOptions.readsReleases`. */
+  readonly readsReleases?: boolean | undefined;
   /**
    * Reads a release's Secret, including its values, from the saved objects or else from the cluster. Undefined if the
    * Secret is not saved and the unit is not compared with a cluster.
@@ -50,6 +53,11 @@ export interface LastReleaseReader {
     release: HelmRelease,
     mayAskCluster: boolean,
   ): Promise<ReleaseReadResult | undefined>;
+}
+
+interface RevisionLister {
+  /** Undefined if the cluster does not list them, or if the unit is compared with saved objects. */
+  listRevisions(unit: ApplyUnit, release: HelmRelease): Promise<readonly ReleaseRevision[] | undefined>;
 }
 
 export interface ReleasePrefetcher {
@@ -72,7 +80,7 @@ const capabilitiesTimeoutMs = 10_000;
 
 export function createChartTargets(
   environment: SessionEnvironment,
-): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher {
+): ChartClusterLookup & LastReleaseReader & ReleasePrefetcher & RevisionLister {
   const { files, targets, clusters, options } = environment;
   const findHelm = createDeployersHelmFinder(files);
 
@@ -161,6 +169,11 @@ export function createChartTargets(
         client.kind(target, "apps/v1", "Deployment", signal),
         searchesObjects && client.findReleaseObjects(target, { name, namespace }, { purpose: "prefetch" }, signal),
       ]);
+    },
+    async listRevisions(unit, { name, namespace }) {
+      const { target, saved, access } = resolveTarget(unit);
+      const cluster = hasSavedObjects(saved, { name, namespace }) ? undefined : await access?.loadAllowed();
+      return cluster?.listReleaseRevisions(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
     },
     async readLastRelease(unit, { name, namespace }, mayAskCluster) {
       const { target, saved, access } = resolveTarget(unit);

@@ -10,7 +10,7 @@ import type { CommittedVersion } from "../../../shared/ownership/model/history.t
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { decodeText, findRepositoryRoot, findStats, isWithin, readRegularFile } from "../../io/files/public.ts";
-import { isVersionRange, normalizeVersion, type RemoteSource } from "../../io/remoteSources/public.ts";
+import { isVersionRange, normalizeVersion } from "../../io/remoteSources/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
 import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
@@ -143,7 +143,7 @@ async function usesOnlyCommittedInputs(
   texts: ReadonlyMap<string, string>,
 ): Promise<boolean> {
   const { unit, release, rendering } = rendered;
-  if (rendering.storedValues === "read" || followsNewVersions(release?.remote?.source)) return false;
+  if (rendering.storedValues === "read" || followsNewVersions(rendered)) return false;
   // If only a helm command line describes the release, Git records neither its flags nor its remote chart.
   if (unit.declaration === undefined && release !== undefined) {
     if (release.flags.length > 0 || release.remote !== undefined) return false;
@@ -160,7 +160,8 @@ async function usesOnlyCommittedInputs(
 }
 
 /** Whether a chart's version is left open, so that an earlier commit may have deployed another one. */
-function followsNewVersions(source: RemoteSource | undefined): boolean {
+function followsNewVersions({ release }: RenderedUnit): boolean {
+  const source = release?.remote?.source;
   if (source?.kind !== "chart") return false;
   const { version } = source;
   return !version || (isVersionRange(version) && normalizeVersion(version) === undefined);

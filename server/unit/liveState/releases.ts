@@ -248,6 +248,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       (await (await clusters.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
     evictAllExcept(ids) {
       historiesByRelease.clear();
+      if (ids.size === 0) unreadReleases.set([]);
       const keptReleases = loadedReleases
         .get()
         .filter(({ releaseObjectKeys }) =>

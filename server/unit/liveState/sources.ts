@@ -12,6 +12,7 @@ import { createKindSchemaResolver, type KindSchemaResolver } from "./kinds.ts";
 import { createLiveObjectStore, type LiveObjectStore } from "./liveStore.ts";
 import { createNamespaceChecker, type NamespaceChecker } from "./namespaces.ts";
 import { createLiveObjectListCache, type LiveObjectListCache } from "./objectLists.ts";
+import { createOpenReleases, type OpenReleases } from "./openReleases.ts";
 import { createHelmReleaseStore, type HelmReleaseStore } from "./releases.ts";
 import { createResourcePolicyStore, type ResourcePolicyStore } from "./resourcePolicies.ts";
 
@@ -21,6 +22,8 @@ export interface SessionSources extends SessionEnvironment {
   readonly live: LiveObjectStore;
   readonly namespaces: NamespaceChecker;
   readonly releases: HelmReleaseStore;
+  /** Only the editor follows releases. */
+  readonly openReleases: OpenReleases | undefined;
   readonly inventories: InventoryLookup;
   readonly resourcePolicies: ResourcePolicyStore;
   readonly objectLists: LiveObjectListCache;
@@ -34,6 +37,7 @@ export interface SourceListeners {
   /** A cluster's schema for a kind has arrived or changed. */
   onSchemaChange(): void;
   onObjectListChange(): void;
+  onNewRevision(): void;
 }
 
 export function createSessionSources(options: SessionOptions, listeners: SourceListeners): SessionSources {
@@ -49,6 +53,10 @@ export function createSessionSources(options: SessionOptions, listeners: SourceL
     live,
     namespaces: createNamespaceChecker(environment, live, crds.scanWorkspace),
     releases,
+    openReleases:
+      options.readsReleases && !options.isBatch
+        ? createOpenReleases(environment, releases, listeners.onNewRevision)
+        : undefined,
     inventories: createInventoryLookup(environment, live, releases),
     resourcePolicies: createResourcePolicyStore(environment),
     objectLists: createLiveObjectListCache(environment, listeners.onObjectListChange),

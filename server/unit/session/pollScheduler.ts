@@ -21,6 +21,7 @@ import { listDeployerKeys } from "../openFiles/openFiles.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
 import type { OpenUnitPlacer } from "./placeOpenUnits.ts";
 import { fetchPodPolicies } from "./podPolicyReads.ts";
+import { followRelease } from "./releaseReads.ts";
 
 export interface PollScheduler {
   /** Schedules a debounced read of the file's live objects whose cached copy is older than `ageMs`. */
@@ -132,6 +133,7 @@ export function createPollScheduler(
       await fetchDueObjects(listOwnReadKeys(file));
       await sources.placements.matchContext(file);
       await namespaces.fetch(listEagerReadKeys(file), ageMs);
+      await followRelease({ sources, analysis, builds }, file);
       await Promise.all([pruning.render(file), fetchReleaseRevisions(sources, builds, file)]);
       await readUntilNoNewObjects(
         () => pruning.listPruneCandidates(file).map(({ key }) => key),

@@ -36,7 +36,10 @@ export function createRefresher(
       return disk.getWorkspaceScope().repositoryRoots.map((root) => join(root, projectConfigName));
     });
   const refreshFilesFromDisk = async (): Promise<void> => {
-    if (await disk.refresh(listAnchorFiles())) live.onSavedObjectsChanged();
+    if (await disk.refresh(listAnchorFiles())) {
+      live.onSavedObjectsChanged();
+      sources.openReleases?.clear();
+    }
     openFiles.onFilesChanged();
   };
   const discoverUnits = (): Promise<boolean> | undefined =>
@@ -64,6 +67,7 @@ export function createRefresher(
     if (await discoverUnits()) await refreshFilesFromDisk();
     // A newly found kustomization may be outside the folders scanned so far.
     if (await builds.refresh()) await refreshFilesFromDisk();
+    sources.openReleases?.evictClosed();
     handleClusterTargetChange();
     if (pruning.invalidate()) scheduleAllLiveReads(maxLiveAgeMs.edit);
   });
@@ -90,6 +94,7 @@ export function createRefresher(
 
   /** Also schedules a render if any chart is open, because its release and its capabilities come from the cluster. */
   function readClusterAgain(maxAgeMs: number): void {
+    sources.openReleases?.clear();
     renderings?.forgetRenderings();
     const needsCluster = ({ unit, role }: OpenFile): boolean => unit?.source.kind === "chart" || isChartRole(role);
     if (openFiles.listAll().some(needsCluster)) scheduleRender();

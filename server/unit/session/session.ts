@@ -47,17 +47,22 @@ export interface UnitSession extends SessionHost, UnitPlanner, ObjectQueries {
 }
 
 export function createUnitSession(options: SessionOptions): UnitSession {
+  const revisionListeners: (() => void)[] = [];
   const sessionSources = createSessionSources(options, {
     onGitOpsChange: () => refresher.scan([]),
     // A new schema may mean that a missing CRD was installed, so its objects can now be read.
     onSchemaChange: () => scheduler.scheduleAllLiveReads(maxLiveAgeMs.view),
     onObjectListChange: () => refresher.scan(),
+    onNewRevision() {
+      refresher.scheduleRender();
+      for (const listener of revisionListeners) listener();
+    },
   });
   const dependencies = createSnapshotDependencies(sessionSources, (file, deployer) => builds.appliedBy(file, deployer));
   const dryRunFacts = shareDryRunFacts(dependencies.dryRunFacts, sessionSources, options.sharedDryRuns);
   const sources = { ...dependencies, dryRunFacts };
   const { files: disk, targets, openFiles, clusters, live, kinds, crds, inventories, objectLists } = sources;
-  options.renderings?.setChartClusterLookup(createChartTargets(sources));
+  options.renderings?.setChartClusterLookup(createChartTargets(sources), sources.openReleases?.readForRendering);
   const builds = createBuilds(sources, (file) => scheduler.scheduleLiveReads(file, maxLiveAgeMs.view));
   const analyzedFiles: AnalyzedFiles = { sources, builds, analysis: createFileAnalyzer(sources, builds) };
   const analysis = extendAnalysisWithBuilds(analyzedFiles);
@@ -134,6 +139,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
     pauseReleaseSearches: inventories.pauseSearches,
     onRefresh: changeEvents.listen,
     onKubeconfigChange: (listener) => void kubeconfigListeners.push(listener),
+    onNewRevision: (listener) => void revisionListeners.push(listener),
     dispose() {
       inventories.clear();
       refresher.cancelRender();
@@ -249,10 +255,12 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
       config.set({ ...config.get(), trusted: true });
       refresher.handleClusterTargetChange();
       inventories.expireSearches();
+      sources.openReleases?.clear();
       filesChanged();
       scheduler.scheduleAllLiveReads(maxLiveAgeMs.save);
     },
     refresh() {
+      sources.openReleases?.clear();
       void resetClusterBackoff().then(scheduler.revalidateVisibleSchemas);
       filesChanged();
       scheduler.scheduleAllLiveReads(maxLiveAgeMs.save);

@@ -97,6 +97,8 @@ export interface SessionOptions {
   readonly trusted: boolean;
   /** Identities of the clusters that the user is connected to; absent where the editor has no way to connect. */
   readonly connected?: readonly string[];
+  /** Reads each rendered release with its values, also in the plans of services, wherever the user has consented. */
+  readonly readsReleases?: boolean;
   /** Called with the identity of a connection whose Helm releases are needed, and may not be read. */
   readonly onReleaseConsentNeeded?: (identity: string) => void;
   /** The initial kubeconfig context overrides. See `SessionHost.setContextOverrides`. */
@@ -228,6 +230,8 @@ export interface SessionHost {
   onRefresh(listener: (uris: readonly string[]) => void): () => void;
   /** Calls the listener when the kubeconfig leads to another context or cluster than the one that was asked. */
   onKubeconfigChange(listener: () => void): void;
+  /** Calls the listener when the release of a visible file has a new revision. */
+  onNewRevision(listener: () => void): void;
   dispose(): void;
 }
 

@@ -6,7 +6,7 @@ import { contestedFieldSteps } from "./contestedFields.ts";
 import { agreeToConnect, chooseInMenu, open, squiggles, statusItem, workspaceFile } from "./editor.ts";
 import { firstFixSteps } from "./firstFixes.ts";
 import { leaveToOwnerSteps } from "./leaveToOwner.ts";
-import { picture, press, shows, textsOf, type } from "./page.ts";
+import { picture, shows, textsOf } from "./page.ts";
 import { lens, openPreview, showsInPreview } from "./preview.ts";
 import { eventually, suite } from "./suite.ts";
 
@@ -64,14 +64,11 @@ export const run: () => Promise<void> = suite({
     await picture("first-install");
   },
 
-  "a lone values file takes its release and chart version from the cluster": async () => {
+  "a lone values file takes its chart from the release that is chosen": async () => {
     await open("news-values.yaml");
     await chooseInMenu(unconfigured, "Release", "news");
-    await shows(".quick-input-widget", "Where does its chart come from?");
-    await type("test-repository");
-    await press("Enter");
-    await expectEntry("  release: news\n  namespace: default\n  chart: test-repository/blog\n  version: 1.0.0\n");
-    await shows(statusItem, "not checked");
+    await expectEntry("  release: news\n  namespace: default\n  values: news-values.yaml\n");
+    await shows(lens, "1 to update");
   },
 
   ...leaveToOwnerSteps,

@@ -23,6 +23,22 @@ function expectEntry(text: string): Promise<void> {
   });
 }
 
+/** The file's Deployment was scaled to `liveReplicas`. */
+function findRelease(file: string, release: string, liveReplicas: number): () => Promise<void> {
+  return async () => {
+    const values = await open(file);
+    await shows(lens, `These values match release ${release}`);
+    await picture(`match-${liveReplicas}`);
+    await clickLens("Use this");
+    await hover(values, "replicas", String(liveReplicas));
+    await eventually("the conflict", () => assert.deepEqual(squiggles(values), ["1: replicas"]));
+    await vscode.commands.executeCommand("editor.action.showHover");
+    await shows(".monaco-hover", String(liveReplicas));
+    await picture(`hover-${liveReplicas}`);
+    await vscode.commands.executeCommand("workbench.action.closeAllEditors");
+  };
+}
+
 export const run: () => Promise<void> = suite({
   "a file without a namespace is found in the one that has it": async () => {
     const poll = await open("polls/poll.yaml");
@@ -61,18 +77,36 @@ export const run: () => Promise<void> = suite({
     await eventually("the conflict", () => assert.deepEqual(squiggles(values), ["1: replicas"]));
   },
 
-  "a chart whose defaults do not match its release gets the values file that does": async () => {
-    const template = await open("shop/templates/app.yaml");
-    await shows(lens, "These values do not match release portal. values-prod.yaml does");
-    await hover(template, "replicas", "values-prod");
-    await picture("values-do-not-match");
-    await clickLens("Use it");
+  "a chart's only release gets the values file that it has stored": async () => {
+    await open("shop/templates/app.yaml");
+    await shows(lens, "This chart runs as release portal in default, with values-prod.yaml");
+    await picture("values-of-only-release");
+    await clickLens("Use this");
     await expectEntry("  values: shop/values-prod.yaml\n");
+  },
+
+  "a values file beside its chart finds its release": findRelease("values-live.yaml", "web-live in live, from web", 21),
+  "so does that of a second release": findRelease("values-stage.yaml", "web-stage in stage, from web", 22),
+  "layered values files use the release's chart": findRelease(
+    "vendors/queue.yaml",
+    "queue in default, with common",
+    23,
+  ),
+  "a value that only the deploy sets is named": findRelease("vendors/mail.yaml", "mail in default, except for tag", 24),
+
+  "a values file that no release has stored leads to the list of releases": async () => {
+    await open("values-next.yaml");
+    await clickLens("Not checked: choose the release");
+    await shows(row, "web-stage");
+    await picture("list-of-releases");
+    await press("Escape");
   },
 
   "a pasted command is kept without its password": async () => {
     await open("wiki/values.yaml");
-    await click(statusItem, "not checked: choose the values");
+    await shows(lens, "Upgrade of docs (only release): no change");
+    await click(statusItem, "docs");
+    await typeInMenu("More");
     await typeInMenu("Paste the deploy command");
     await shows(".quick-input-widget", "How is this file deployed?");
     await type("helm upgrade docs wiki --set tag=5 --set admin.password=hunter2");

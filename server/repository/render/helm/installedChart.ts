@@ -20,7 +20,11 @@ export async function readInstalledChart(
   declaredAt: DeclarationLocation,
   readLastRelease: RenderContext["readLastRelease"],
 ): Promise<InstalledChart> {
-  const chart = (await readLastRelease?.(release))?.chart;
+  const { answer, mayRenderValues } = (await readLastRelease?.(release)) ?? {};
+  if (answer !== undefined && "problem" in answer)
+    throw new RenderError("remote", answer.problem, declaredAt, { nextStep: "Name the chart's repository" });
+  // A private chart's defaults are as secret as the stored values.
+  const chart = mayRenderValues ? answer?.chart : undefined;
   if (chart === undefined)
     throw new RenderError("remote", `its chart is in release ${release.name}, which was not read`, declaredAt, {
       nextStep: { text: "Pass --read-release, or name the chart's repository", flag: "read-release" },

@@ -58,12 +58,12 @@ export function contradictsGuessedValues(snapshot: Snapshot, row: LedgerRow): bo
 }
 
 /** Whether the deployer alone set the live value, and no version of the user's files gives it. */
-export function contradictsFiles(snapshot: Snapshot, row: LedgerRow): boolean {
+function contradictsFiles(snapshot: Snapshot, row: LedgerRow): boolean {
   return changesDeployersValue(snapshot, row) && !wasInFiles(snapshot, row.path, row.theirs ?? null);
 }
 
 /** Whether the apply certainly changes a live value that only the deployer holds, and that it took from its inputs. */
-export function changesDeployersValue(snapshot: Snapshot, row: LedgerRow): boolean {
+function changesDeployersValue(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, isChanged, theirs, holders } = row;
   if (!isChanged || theirs === undefined || holders.length !== 1) return false;
   return (

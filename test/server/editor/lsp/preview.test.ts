@@ -102,6 +102,7 @@ test("without a live object there is a reason instead of an empty diff", async (
   const { open, request } = await startWorkspace({ "web.yaml": manifest });
   expect(await request(previewApplyRequest, { uri: await open("web.yaml") })).toEqual({
     problem: expect.stringMatching(/^Not checked: /),
+    next: "menu",
   });
 });
 

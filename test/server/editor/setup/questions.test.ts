@@ -127,9 +127,11 @@ test.each([
 
 test("a changed values file beside one that has a release still leads to the list of releases", async () => {
   const config = "paths:\n- {path: values-a.yaml, release: a, chart: acme/web}\n";
-  const edited = await edit({ ".field-ownership.yaml": config, "values-a.yaml": "a: 1\n" }, "prod.yaml");
-  edited.write("values-b.yaml", "a: 2\n");
-  await edited.open("values-b.yaml");
+  const edited = await edit(
+    { ".field-ownership.yaml": config, "values-a.yaml": "a: 1\n", "values-b.yaml": "a: 2\n" },
+    "values-b.yaml",
+  );
+  await edited.type("values-b.yaml", "2", "3");
   await edited.viewWith("values-b.yaml");
   expect(await edited.lensesWith("checked")).toEqual(["1: Not checked: choose the release"]);
 });

@@ -13,7 +13,10 @@ async function listReleases(entries: string, file: string): Promise<readonly str
   await configs.refresh([root], undefined);
   const relative = (one: string): string => path.relative(root, one).replaceAll("\\", "/");
   return configs.listConfiguredReleases(path.join(root, file)).map(({ name, rules, chart, remote, values }) => {
-    const source = remote === undefined || "isInstalled" in remote ? relative(chart) : `${remote.repository}|${remote.chart}|${remote.version}`;
+    const source =
+      remote === undefined || "isInstalled" in remote
+        ? relative(chart)
+        : `${remote.repository}|${remote.chart}|${remote.version}`;
     return [name, rules.namespace ?? "-", source, ...values.map(relative)].join(" ");
   });
 }
