@@ -34,7 +34,7 @@ export async function addExportFix(
   // Require a server-set field directly under `metadata`. A timestamp in a pod template comes from a generator instead.
   if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2))
     return fixes;
-  const removal = await planRemovalInOpenFile(context, file, { keepsManualEdits: true });
+  const removal = await planRemovalInOpenFile(context, file, {});
   const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;
   const removedFields = removal.fields.filter(({ state }) => state === "ticked");
   const resolvedFindings = findings.filter((finding) =>

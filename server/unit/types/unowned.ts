@@ -21,8 +21,6 @@ export interface RemoveUnownedFieldsOptions {
   readonly skipsRendering?: boolean;
   /** Leaves a field unticked if removing it requires running a command. For editors that cannot copy a command. */
   readonly skipsCommands?: boolean;
-  /** Leaves a field unticked if a person added it in the cluster. For edits that are made without a review. */
-  readonly keepsManualEdits?: boolean;
 }
 
 export interface ReviewRequest {

@@ -59,7 +59,7 @@ export type ForceConflictsOption =
   | { readonly tool: "helm" | "pulumi" | "terraform"; readonly text: string; readonly flags?: readonly string[] };
 
 /**
- * A special behaviour of a field manager. `only-adds-keys`: the manager changes no existing key without `--overwrite`.
+ * A special behaviour of a field manager.
  * `copies-secrets`: what the manager writes into a Secret exists elsewhere too. `used-to-apply`: older versions of the
  * tool applied client-side under this name. `reconciles-own-kinds`: the manager also writes to the custom resources
  * that configure it. `used-by-jobs`: scripts in the cluster write with this hand tool too. `used-by-pipelines`: so do
@@ -69,7 +69,6 @@ export type ForceConflictsOption =
  * Each of the other traits identifies a platform component whose writes the user can opt out of.
  */
 export type ManagerTrait =
-  | "only-adds-keys"
   | "used-to-apply"
   | "deploys-from-code"
   | "used-by-jobs"
@@ -172,8 +171,7 @@ const handTools: readonly ManagerProfile[] = [
     describeKubectlCommand("patch", { traits: ["used-by-jobs", "used-by-pipelines"] }),
     describeKubectlCommand("set", { traits: ["used-by-pipelines"] }),
     describeKubectlCommand("replace", { traits: ["used-by-jobs"], writesWholeObjects: true }),
-    ...["edit", "scale", "taint", "rollout"].map((command) => describeKubectlCommand(command)),
-    ...["label", "annotate"].map((command) => describeKubectlCommand(command, { traits: ["only-adds-keys"] })),
+    ...["edit", "scale", "taint", "rollout", "label", "annotate"].map((command) => describeKubectlCommand(command)),
     ...["create", "run", "expose", "autoscale"].map((command) =>
       describeKubectlCommand(command, { writesWholeObjects: true }),
     ),

@@ -180,18 +180,18 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
     },
 
     "the review of an export asks whose fields to keep, and follows the answer": async () => {
-      await kubectl("create", "configmap", "dns", "--from-literal=Corefile=cache", "--field-manager=deploy@node-a");
+      await kubectl("create", "configmap", "dns", "--from-literal=Corefile=cache", "--field-manager=installer");
       await kubectl("patch", "configmap/dns", '--patch={"data":{"NodeHosts":"node-a"}}', "--field-manager=supervisor");
       await writeFile("dns/export.yaml", await kubectl("get", "configmap/dns", "-o", "yaml"));
       await open("dns/export.yaml");
       await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
       await showsInReview("It is not known who applies ConfigMap default/dns");
       await clickReviewLink("Choose whose fields to keep");
-      await shows(row, "deploy@node-a");
-      await typeInMenu("deploy@node-a");
+      await shows(row, "installer");
+      await typeInMenu("installer");
       await shows(row, "Only export.yaml");
       await typeInMenu("Only");
-      await eventually("the saved answer", () => assert.match(readFromDisk(".field-ownership.yaml"), /deploy@node-a/));
+      await eventually("the saved answer", () => assert.match(readFromDisk(".field-ownership.yaml"), /installer/));
       await showsInReview("A new cluster would lack data.NodeHosts");
       await vscode.commands.executeCommand("workbench.action.closeAllEditors");
       await vscode.workspace.fs.delete(workspaceFile(".field-ownership.yaml"));

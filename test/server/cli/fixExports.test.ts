@@ -22,13 +22,13 @@ test("no content is lost while the applier is unknown, and one note names the ma
   const { exported, manifest, stderr } = await fixExport("twoWriters");
   expect(manifest).toEqual({ ...exported, metadata: { name: "dns", namespace: "default" } });
   expect(stderr.split("\n").filter((line) => line.includes("kept"))).toEqual([
-    `export.yaml: kept every manager's fields of ConfigMap default/dns: say whose to keep with --field-manager=NAME (written by "deploy@node-a" and "k3s-supervisor@node-a")`,
+    `export.yaml: kept every manager's fields of ConfigMap default/dns: say whose to keep with --field-manager=NAME (written by "installer" and "k3s-supervisor@node-a")`,
   ]);
   expect(stderr).toContain(sameObject);
 });
 
 test("naming the applier removes the other manager's key", async () => {
-  const { manifest, stderr } = await fixExport("twoWriters", " --field-manager=deploy@node-a");
+  const { manifest, stderr } = await fixExport("twoWriters", " --field-manager=installer");
   expect(manifest.data).toEqual({ Corefile: ". { cache 60 }" });
   expect(stderr).toContain("A new cluster would lack data.NodeHosts");
   expect(stderr).not.toContain("kept");

@@ -23,6 +23,7 @@ import { resolveSchemaType } from "../../../../shared/schema/resolve.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { describeOverwrittenSecretKeys } from "../../rules/removals/lostSecretKeys.ts";
+import { hasReportedStatus, isClusterRecord } from "./clusterRecords.ts";
 import {
   findLastAppliedValue,
   isApplierKnown,
@@ -84,7 +85,11 @@ export function findUnownedFieldCandidates(snapshot: Snapshot): readonly Unowned
 }
 
 export function listServerSetPaths(snapshot: Snapshot): readonly FieldPath[] {
-  return [...findServerSetFields(snapshot), ...deletionFields];
+  return [
+    ...findServerSetFields(snapshot),
+    ...deletionFields,
+    ...(hasReportedStatus(snapshot) ? [fieldPath("status")] : []),
+  ];
 }
 
 const deletionFields = ["deletionTimestamp", "deletionGracePeriodSeconds"].map((name) => fieldPath("metadata", name));
@@ -115,6 +120,7 @@ function visitField(context: UnownedFieldSearch, path: FieldPath, node: TypedNod
   const overwrittenOwners = context.overwrittenSecretKeys.get(printPath(path));
   if (overwrittenOwners !== undefined) return [{ path, value, cause: "otherManager", owners: overwrittenOwners }];
   const owners = context.entries.filter(({ fields }) => hasAtOrBelow(fields, path));
+  if (isClusterRecord(context.snapshot, path, owners)) return [{ path, value, cause: "otherManager", owners }];
   const isOwnedByUser = owners.some((entry) => mayHaveWrittenForUser(context, entry, path));
   const lastAppliedValue = findLastAppliedValue(context.snapshot, path);
   const holdsUsersContent = isOwnedByUser || lastAppliedValue !== undefined;

@@ -19,7 +19,6 @@ import { withDefaults } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isDeployerDeclared } from "../../../../shared/ownership/model/standing.ts";
-import { hasManagerTrait } from "../../../../shared/ownership/owners/managers.ts";
 import { classifyManager, getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
 import { listContestedFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
@@ -46,6 +45,7 @@ import { explainNotLeaving } from "../../resolutions/unasked.ts";
 import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import { findUnownedFieldCandidates, isAtomic, isBookkeeping, type UnownedFieldCandidate } from "./candidates.ts";
+import { isClusterRecord } from "./clusterRecords.ts";
 import { simulateCreation } from "./creation.ts";
 import {
   findLastAppliedRecord,
@@ -123,6 +123,8 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
 function explainUsersContent(snapshot: Snapshot, candidate: UnownedFieldCandidate): string | undefined {
   const { path, cause, owners } = candidate;
   if (cause !== "otherManager" || !mayExpressUserIntent(snapshot, candidate)) return undefined;
+  if (isExportedFromCluster(snapshot) && owners.some((owner) => getManagerRole(snapshot, owner) === "hand"))
+    return "a person set it, and a new cluster would lack it";
   if (!isApplierKnown(snapshot)) return "it is not known who applies this file";
   const isLastApplied = isExportedFromCluster(snapshot) && findLastAppliedValue(snapshot, path) !== undefined;
   return isLastApplied && !includesAutoscaler(snapshot, owners) ? "it is in the last applied file" : undefined;
@@ -146,19 +148,17 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
     );
     if (isExportedFromCluster(snapshot) || !areAutomatic) return "this file owns nothing in the cluster yet";
   }
-  const isEditedByHand = owners.some((owner) => getManagerRole(snapshot, owner) === "hand");
   if (isExportedFromCluster(snapshot)) {
     // A program keeps an item that it added up to date, such as a sidecar's image, so an older export differs from it.
     // The disputes in the item then say whether the user has edited it.
-    const isUpdatedItem =
-      path.at(-1)?.kind === "key" && !isEditedByHand && listDisputesIn(snapshot, candidate).length > 0;
+    const isUpdatedItem = path.at(-1)?.kind === "key" && listDisputesIn(snapshot, candidate).length > 0;
     if (!isUpdatedItem && !equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null))
       return "the file has a different value";
     if (wasAddedByOwner(snapshot, candidate)) return undefined;
     // A user who names the applier has said whose fields to keep. Otherwise only a known controller's field goes.
     if (applier.decided && !isDeployerDeclared(applier) && !areControllers(snapshot, owners)) return changedFieldReason;
   }
-  if (isEditedByHand) return changedFieldReason;
+  if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand")) return changedFieldReason;
   return isOwnedAtomically && path.at(-1)?.kind === "field"
     ? "owned as a whole, so your own entries would go too"
     : undefined;
@@ -187,7 +187,11 @@ function listDisputesIn(snapshot: Snapshot, { path, cause }: UnownedFieldCandida
  */
 function mayExpressUserIntent(snapshot: Snapshot, { path, cause, owners }: UnownedFieldCandidate): boolean {
   if (cause === "serverSet" || cause === "default") return false;
-  return !isFilledByClusterIfOmitted(snapshot, path, owners) && !isBookkeeping(path);
+  return (
+    !isFilledByClusterIfOmitted(snapshot, path, owners) &&
+    !isBookkeeping(path) &&
+    !isClusterRecord(snapshot, path, owners)
+  );
 }
 
 function containsAtomic(node: Pick<MapFieldOrListItem, "value" | "type">): boolean {
@@ -198,8 +202,6 @@ function containsAtomic(node: Pick<MapFieldOrListItem, "value" | "type">): boole
 function wasAddedByOwner(snapshot: Snapshot, { path, owners }: UnownedFieldCandidate): boolean {
   if (findLastAppliedRecord(snapshot) !== undefined)
     return findLastAppliedValue(snapshot, path) === undefined && !hasLostSibling(snapshot, path);
-  // `kubectl label` and `kubectl annotate` refuse to change an existing key without `--overwrite`.
-  if (owners.every(({ manager }) => hasManagerTrait(manager, "only-adds-keys"))) return true;
   // A managedFields entry lists a map or list item itself only if that manager created it.
   return path.at(-1)?.kind !== "field" || owners.every(({ fields }) => has(fields, path.slice(0, -1)));
 }

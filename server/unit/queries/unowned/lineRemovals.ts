@@ -8,7 +8,6 @@ import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
@@ -177,7 +176,7 @@ interface RemovalTarget extends Pick<PendingField, "snapshot" | "file" | "build"
 function planObjectFieldRemoval(
   target: RemovalTarget,
   fieldEditor: ObjectFieldEditor,
-  { skipsCommands, skipsRendering, keepsManualEdits, review, disputedIds }: LineRemovalOptions,
+  { skipsCommands, skipsRendering, review, disputedIds }: LineRemovalOptions,
 ): LineRemoval {
   const { object, snapshot } = target;
   const pending: PendingField[] = [];
@@ -228,9 +227,7 @@ function planObjectFieldRemoval(
         ? `the file also serves ${formatList(fieldEditor.overlaysSharingFile)}`
         : undefined;
     const reason = [field.reason, refusalReasonByPath.get(path) ?? sharedFileReason].filter(Boolean).join("; ");
-    const isKept =
-      (field.command && skipsCommands) ||
-      (keepsManualEdits && field.lack !== undefined && isManualEdit(snapshot, field.owners));
+    const isKept = field.command && skipsCommands;
     if (refusalReasonByPath.has(path)) return [{ ...row, reason, state: "locked" }];
     const isSafeToRemove = field.state === "ticked" && sharedFileReason === undefined && !isKept;
     const isTicked = !disputedIds?.has(id) && isRemovalChosen(review, id, isSafeToRemove);

@@ -23,6 +23,8 @@ spec:
         env:
         - name: MODE
           value: normal
+        - name: DEBUG
+          value: "1"
         image: example.test/api:1.0
         name: app
         resources:

@@ -12,7 +12,7 @@ metadata:
       f:data:
         .: {}
         f:Corefile: {}
-    manager: deploy@node-a
+    manager: installer
     operation: Update
     time: "2026-12-31T15:15:38Z"
   - apiVersion: v1

@@ -1,9 +1,11 @@
 /** "Remove Fields I Don't Own": which fields it lists, and which of them it ticks. */
+
 import { describe, expect, test } from "vitest";
 import { listFieldsNotRecreated } from "../../../../server/checks/fixes/unowned/creation.ts";
 import { listPossibleAppliers } from "../../../../server/checks/fixes/unowned/possibleAppliers.ts";
 import { findUnownedFields } from "../../../../server/checks/fixes/unowned/unownedFields.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { emptySet } from "../../../../shared/fieldpath/set.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { readFixture } from "../../../support/fixture.ts";
@@ -242,12 +244,12 @@ spec: {clusterIP: 10.0.0.7, sessionAffinity: None, ports: [{port: 80}]}
         `${writeRecord({ data: { "app.ini": "a", own: "a" } })}
 kind: ConfigMap
 data:
-  app.toml: a   # @kubectl-edit=Update
+  app.toml: a   # @tuner=Update
   own: a        # @kubectl-client-side-apply=Update
 `,
-        clientSide,
+        "manager=auto",
       ),
-    ).toEqual(["unticked data.app.toml: set by kubectl edit; may be your own field, changed in the cluster"]));
+    ).toEqual(['unticked data.app.toml: set by "tuner"; may be your own field, changed in the cluster']));
 });
 
 describe("an export whose applier is not named", () => {
@@ -265,7 +267,11 @@ spec:                  # .@app-operator=Update
     expect(listInExport(generated, "manager=auto")).toEqual([
       "unticked replicas: set by the autoscaler; it is not known who applies this file",
     ]);
-    expect(listManagers(generated).toSorted()).toEqual(["app-operator", "janitor"]);
+    expect(listManagers(generated)).toEqual([]);
+    expect(listManagers(generated.replaceAll("app-operator", "installer")).toSorted()).toEqual([
+      "installer",
+      "janitor",
+    ]);
   });
 
   test("loses them once it is named", () => {
@@ -274,6 +280,53 @@ spec:                  # .@app-operator=Update
       "ticked replicas: set by the autoscaler",
     ]);
     expect(listManagers(generated, "manager=janitor")).toEqual([]);
+  });
+
+  const withoutStatusSubresource = (snapshot: Snapshot): Snapshot => ({
+    ...snapshot,
+    kind: { ...snapshot.kind, resetFields: emptySet },
+  });
+  const listRemoved = (live: string): readonly string[] =>
+    findUnownedFields(withoutStatusSubresource(readExport(live, "manager=auto")))
+      .filter(({ state }) => state === "ticked")
+      .map(({ path }) => formatShortFieldPath(path))
+      .slice(1);
+  const feed = "apiVersion: example.com/v1\nkind: Feed\nspec:   # .@flux=Update\n  path: web   # @flux=Update\n";
+  const printClaim = (annotation: string): string => `
+  annotations:
+    pv.kubernetes.io/${annotation}: "yes"   # @kube-controller-manager=Update
+kind: PersistentVolumeClaim
+spec:
+  accessModes: [ReadWriteOnce]   # @OpenAPI-Generator=Update
+  volumeName: pvc-1              # @kube-controller-manager=Update
+`;
+
+  test.each([
+    ["a controller's finalizer", `  finalizers: [cleanup]   # @source-controller=Update\n${feed}`, ["finalizers"]],
+    ["no finalizer of its author", `  finalizers: [cleanup]   # @flux=Update\n${feed}`, []],
+    ["a controller's annotation", `  annotations:\n    seen: x   # @source-controller=Update\n${feed}`, ["seen"]],
+    ["no field that a controller may have changed", `${feed}  size: 2   # @source-controller=Update\n`, []],
+    [
+      "a status without a subresource",
+      `${feed}status:   # .@flux=Update\n  ready: true   # @agent=Update\n`,
+      ["status"],
+    ],
+    ["no status that a person wrote", `${feed}status:\n  ready: true   # @kubectl-edit=Update\n`, []],
+    ["a generated volume name", printClaim("bound-by-controller"), ["bound-by-controller", "volumeName"]],
+    ["no volume name that was chosen", printClaim("bind-completed"), ["bind-completed"]],
+    [
+      "a generated token",
+      "kind: ServiceAccount\nsecrets:\n- name: own   # .@helm=Update\n- name: web-token-x7k2p   # .@kube-controller-manager=Update\n",
+      ["web-token-x7k2p"],
+    ],
+    [
+      "nothing that was set by hand",
+      "  labels:\n    team: a   # @kubectl-label=Update\nkind: ConfigMap\ndata:\n  a: x   # @kubectl-create=Update\n",
+      [],
+    ],
+  ])("loses %s, without a question", (_, live, names) => {
+    expect(listRemoved(live)).toEqual(names.map((name) => expect.stringContaining(name)));
+    expect(listManagers(live)).toEqual([]);
   });
 
   test("raises no question if one manager wrote all that stays", () =>

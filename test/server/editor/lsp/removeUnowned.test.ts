@@ -132,7 +132,7 @@ test("the review asks whose fields to keep, until the applier is named", async (
   const { text: question, choices } = asked.applierQuestion ?? expect.unreachable();
   expect(question).toBe("It is not known who applies ConfigMap default/dns, so every manager's fields are kept");
   expect(choices.map(({ manager }) => manager)).toEqual([
-    "deploy@node-a",
+    "installer",
     "k3s-supervisor@node-a",
     "kubectl",
     "kubectl-client-side-apply",
@@ -145,7 +145,7 @@ test("the review asks whose fields to keep, until the applier is named", async (
 
 test("no resolution is preselected while the review asks who applies the object", async () => {
   const live = parse(read("changedFiles/export/live.yaml"));
-  const fieldsV1 = { "f:spec": { "f:revisionHistoryLimit": {} } };
+  const fieldsV1 = { "f:spec": { "f:selector": {} } };
   live.metadata.managedFields.push({
     ...live.metadata.managedFields[0],
     manager: "helm",
