@@ -61,6 +61,8 @@ export interface Offer {
   readonly isRecommended: boolean;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
+  /** Set if it takes the field out of the files. */
+  readonly isRemoval?: true | undefined;
   /** Whether it has no step at all, as Keep mine where the apply overwrites the field anyway. */
   readonly isNoOp: boolean;
   /** False if it only edits files, and can be carried out with one click. */

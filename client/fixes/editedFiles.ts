@@ -8,6 +8,7 @@ import { computeSpanningEdit } from "../../shared/manifest/applyEdits.ts";
 import type { EditedFile } from "../../shared/protocol/review.ts";
 import { toRange } from "../documents.ts";
 import { notify } from "../plainText.ts";
+import { findSideColumn } from "../sideColumn.ts";
 
 /** Edits all files in one undo step. Returns false, and tells the user why, if nothing was edited. */
 export async function editFiles(files: readonly EditedFile[]): Promise<boolean> {
@@ -67,7 +68,7 @@ async function editWorkspace(files: readonly EditedFile[], newFiles: readonly Ed
  * disk. All the files are saved together, because half of a fix may be worse than none.
  */
 export async function revealAndSaveEdits(uris: readonly string[]): Promise<void> {
-  if (await revealEdits(uris, vscode.ViewColumn.Beside)) await saveFiles(uris);
+  if (await revealEdits(uris, findSideColumn())) await saveFiles(uris);
 }
 
 /**

@@ -28,14 +28,15 @@ export function registerOwnerDecorations(host: FeatureHost, getColor: ManagerCol
     isWholeLine: true,
     backgroundColor: new vscode.ThemeColor("editor.wordHighlightBackground"),
   });
-  // The tint is that of the user's side in a Git conflict, as in the review. High contrast has only the border.
+  // The tint is that of their side in a Git conflict, since green would look like success.
+  // High contrast has only the border.
   const conflictDecoration = createTextEditorDecorationType({
     isWholeLine: true,
-    backgroundColor: new vscode.ThemeColor("merge.currentContentBackground"),
+    backgroundColor: new vscode.ThemeColor("merge.incomingContentBackground"),
     borderColor: new vscode.ThemeColor("merge.border"),
     borderStyle: "solid",
     borderWidth: "1px 0",
-    overviewRulerColor: new vscode.ThemeColor("editorOverviewRuler.currentContentForeground"),
+    overviewRulerColor: new vscode.ThemeColor("editorOverviewRuler.incomingContentForeground"),
     overviewRulerLane: vscode.OverviewRulerLane.Full,
   });
   let isColumnVisible = false;

@@ -48,9 +48,19 @@ export function renderReview(state: ReviewState): string {
   if (phase === "outdated") return renderFooter(state);
   // No empty space above the footer, which has all that is left to say.
   if (progress !== "pending") return header + renderFooter(state);
-  const body = phase === "done" ? renderRemainingSteps(review) + renderUndo(review) : renderRows(review.rows);
+  const body =
+    phase === "done"
+      ? renderRemainingSteps(review) + renderUndo(review)
+      : renderRows(review.rows) + renderOtherChoices(review);
   const content = `<div class="content" data-key="content" tabindex="-1">${body}</div>`;
   return header + renderFolderWarning(state) + renderApplierQuestion(state) + content + renderFooter(state);
+}
+
+function renderOtherChoices({ removal }: Review): string {
+  if (removal === undefined) return "";
+  const { rest } = removal;
+  const link = renderButton("link", "all", { kind: "showAllChoices" }, rest ? "Resolve" : "Show the other choices");
+  return `<p class="remark">${rest ? `${escapeHtml(rest)} · ` : ""}${link}</p>`;
 }
 
 function renderFolderWarning({ review: { folderWarning }, phase }: ReviewState): string {

@@ -2,7 +2,7 @@
 
 import type { Review, ReviewProgress, ReviewStep } from "../../shared/protocol/review.ts";
 import { getShellSyntax } from "../../shared/util/shellQuoting.ts";
-import { capitalize } from "../../shared/util/text.ts";
+import { capitalize, formatCount } from "../../shared/util/text.ts";
 
 export interface ReviewState {
   readonly review: Review;
@@ -31,6 +31,7 @@ export type ReviewAction =
   | { readonly kind: "accept" }
   | { readonly kind: "diff" }
   | { readonly kind: "includeSiblings" }
+  | { readonly kind: "showAllChoices" }
   | { readonly kind: "chooseApplier" }
   | { readonly kind: "choose"; readonly row: string; readonly choice: string }
   | { readonly kind: "compare"; readonly row: string }
@@ -52,14 +53,19 @@ export function describeButton(state: ReviewState): ReviewButton {
   if (phase !== "open") return { label: "Checking…", action: "none", isPrimary: false };
   const { outcome } = review.verdict;
   const parts: string[] = [];
-  if (fileNames.length > 0) parts.push(`save ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`);
+  const { tickedCount = 0 } = review.removal ?? {};
+  if (tickedCount > 0) parts.push(`remove ${formatCount(tickedCount, "field")}`);
+  else if (fileNames.length > 0)
+    parts.push(`save ${fileNames.length === 1 ? fileNames[0] : `${fileNames.length} files`}`);
   if (review.steps.length > 0) parts.push(`copy the ${hasCommand(review.steps) ? "command" : "option"}`);
   if (parts.length === 0)
     return review.rows.some(({ needsChoice }) => needsChoice)
       ? { ...close, label: "Choose above", action: "none" }
       : close;
   const isHarmful = outcome === "fails" || outcome === "losesData";
-  const text = `${parts.join(" and ")}${isHarmful ? " anyway" : ""}`;
+  // A removal does what it says, even if another conflict is left.
+  const needsWarning = tickedCount > 0 ? outcome === "losesData" : isHarmful;
+  const text = `${parts.join(" and ")}${needsWarning ? " anyway" : ""}`;
   return { label: capitalize(text), action: "accept", isPrimary: !isHarmful };
 }
 

@@ -5,6 +5,7 @@
 
 import { randomUUID } from "node:crypto";
 import * as vscode from "vscode";
+import { findSideColumn } from "../sideColumn.ts";
 import { renderReview } from "./markup.ts";
 import type { ReviewAction, ReviewState } from "./model.ts";
 import { reviewScript } from "./script.ts";
@@ -26,7 +27,7 @@ const viewType = "fieldOwnership.review";
 
 export function openReviewPanel(title: string, { onAction, onViewChange, onClose }: PanelListeners): ReviewPanel {
   const options = { enableScripts: true, enableForms: false, localResourceRoots: [] };
-  const panel = vscode.window.createWebviewPanel(viewType, title, vscode.ViewColumn.Beside, options);
+  const panel = vscode.window.createWebviewPanel(viewType, title, findSideColumn(), options);
   const nonce = randomUUID();
   let markup = "";
   let isClosed = false;
@@ -61,6 +62,7 @@ export function openReviewPanel(title: string, { onAction, onViewChange, onClose
       // Do not resend unchanged markup: a click is lost if its button is replaced between the press and the release.
       if (isClosed || newMarkup === markup) return;
       markup = newMarkup;
+      panel.title = state.review.title;
       void panel.webview.postMessage(markup);
     },
     close: () => panel.dispose(),

@@ -150,8 +150,9 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     await refresh(open);
   }
 
-  async function includeSiblings(open: OpenReview): Promise<void> {
-    open.scope = { ...open.scope, includesSiblings: true };
+  async function widen(open: OpenReview, change: Partial<ReviewScope>): Promise<void> {
+    if (!takesChoices(open)) return;
+    open.scope = { ...open.scope, ...change };
     show(open, { ...open.state, phase: "checking" });
     await refresh(open);
   }
@@ -202,7 +203,8 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     const { scope, state, column } = open;
     if (action.kind === "accept") return accept(open);
     if (action.kind === "choose") return takesChoices(open) ? choose(open, action.row, action.choice) : undefined;
-    if (action.kind === "includeSiblings") return takesChoices(open) ? includeSiblings(open) : undefined;
+    if (action.kind === "includeSiblings") return widen(open, { includesSiblings: true });
+    if (action.kind === "showAllChoices") return widen(open, { removal: undefined, choices: listTicks(open) });
     if (action.kind === "chooseApplier") return askForApplier(scope, state.review.applierQuestion);
     if (action.kind === "copy") return copyStep(open, action.step);
     await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
@@ -230,9 +232,9 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     // An editor's context menu passes the URI of its file.
     registerCommand(reviewCommand, (origin?: ReviewScope | vscode.Uri) => {
       const target = origin ?? vscode.window.activeTextEditor?.document.uri;
-      return start(target instanceof vscode.Uri ? { uri: target.toString() } : target);
+      return start(target instanceof vscode.Uri ? toRemovalScope({ uri: target.toString() }) : target);
     }),
-    registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(getParamsAtCursor())),
+    registerCommand("fieldOwnership.removeUnownedFieldsOfObject", () => start(toRemovalScope(getParamsAtCursor()))),
     registerCommand("fieldOwnership.writeChosenFields", () => act({ kind: "accept" })),
     registerCommand("fieldOwnership.writeChosenFieldsByKey", () => act({ kind: "accept" })),
     registerCommand("fieldOwnership.discardChosenFields", () => current?.panel.close()),
@@ -241,6 +243,16 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     vscode.workspace.onDidCloseTextDocument(debouncedRefresh.scheduleFor),
     { dispose: () => current?.panel.close() },
   );
+}
+
+function toRemovalScope(scope: ReviewScope | undefined): ReviewScope | undefined {
+  return scope && { ...scope, removal: { clickedIds: [] } };
+}
+
+/** The whole review preselects less than the list of removals, so the ticks become choices. */
+function listTicks({ scope, state }: OpenReview): Readonly<Record<string, string>> {
+  const ticks = state.review.rows.flatMap(({ id, chosen }) => (chosen === undefined ? [] : [[id, chosen] as const]));
+  return { ...scope.choices, ...Object.fromEntries(ticks) };
 }
 
 /** Whether the review still takes choices, and is planned anew after edits. */

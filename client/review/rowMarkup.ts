@@ -28,6 +28,7 @@ export function renderRows(rows: readonly ReviewRow[]): string {
 }
 
 function renderRow(row: ReviewRow, name: string): string {
+  if (row.tickChoice !== undefined) return renderCheckboxRow(row, name, row.tickChoice);
   const { id, chosen, needsChoice, settlement, writtenAt } = row;
   const writer = [row.writer, writtenAt && formatAge(writtenAt, Date.now())].filter(Boolean).join(" · ");
   const isUndecided = row.isContested && chosen === undefined && row.choices.length > 0;
@@ -49,6 +50,20 @@ function renderRow(row: ReviewRow, name: string): string {
       : renderFold({ style: "settled", key: `settled ${id}`, summary: settlement }, question);
   const focus = `tabindex="-1" data-key="${escapeHtml(`row ${id}`)}"`;
   return `<section class="${style}" role="group" aria-label="${escapeHtml(name)}" ${focus}>${title}${body}</section>`;
+}
+
+function renderCheckboxRow(row: ReviewRow, name: string, tickChoice: string): string {
+  const { id, chosen, writer = "" } = row;
+  const isTicked = chosen === tickChoice;
+  const action: ReviewAction = { kind: "choose", row: id, choice: isTicked ? noChoice : tickChoice };
+  const label = `<span class="box" aria-hidden="true">${isTicked ? "✓" : ""}</span>${escapeHtml(name)}`;
+  const checkbox = renderButton("choice tick", `tick ${id}`, action, label, {
+    role: "checkbox",
+    "aria-checked": String(isTicked),
+  });
+  const title = `<div class="title"><h3>${checkbox}</h3><span class="writer">${escapeHtml(writer)}</span></div>`;
+  const answer = renderAnswer({ ...row, choices: [], obstacles: [] }, false);
+  return `<section class="row" role="group" aria-label="${escapeHtml(name)}">${title}${answer}</section>`;
 }
 
 function renderLines({ diff: { lines, omittedCount }, chosen }: ReviewRow): string {

@@ -76,6 +76,9 @@ footer summary:focus-visible { outline-offset: -2px; }
 button.choice { margin-left: -1px; white-space: nowrap; }
 button.choice:first-child { border-radius: 3px 0 0 3px; }
 button.choice:last-child { border-start-end-radius: 3px; border-end-end-radius: 3px; }
+button.choice.tick { padding: 0; border: none; text-align: left; white-space: normal; background: none; }
+.box { display: inline-block; width: 1.1em; height: 1.1em; margin-right: 6px; border: 1px solid var(--muted); border-radius: 3px;
+  line-height: 1.1; text-align: center; vertical-align: text-bottom; background: var(--vscode-checkbox-background); }
 button.main { padding: 4px 10px; border-radius: 3px; }
 button[aria-pressed="true"], button.primary { border-color: var(--vscode-button-border, transparent);
   color: var(--vscode-button-foreground); background: var(--vscode-button-background); }

@@ -20,6 +20,8 @@ export interface ReviewScope {
   /** The id of the unit to fix, if the file belongs to several. */
   readonly unit?: string;
   readonly focus?: ReviewFocus;
+  /** Set if the review lists only what can be removed. The rows of `clickedIds` come first. */
+  readonly removal?: { readonly clickedIds: readonly string[] } | undefined;
   /** For a plain manifest: whether the review also covers the other files in its folder whose apply fails. */
   readonly includesSiblings?: boolean;
   /** What the user has chosen, by the id of a row. The other rows start with their recommendation. */
@@ -85,6 +87,8 @@ export interface Review {
   readonly folderWarning?: string | undefined;
   readonly applierQuestion?: ApplierQuestion | undefined;
   readonly rows: readonly ReviewRow[];
+  /** Set if the rows are only removals. `rest` is a sentence about the contested fields that are left out. */
+  readonly removal?: { readonly tickedCount: number; readonly rest: string | undefined };
   /** What the apply will change in the cluster once the user has carried out `steps`, most serious first. */
   readonly consequences: readonly ConsequenceGroup[];
   /** The same in one line: "1 traffic change · pods restart · 2 other changes". Empty if there is nothing to say. */
@@ -133,6 +137,8 @@ export interface ReviewRow {
   readonly isComparable: boolean;
   readonly choices: readonly ReviewChoice[];
   readonly chosen?: string | undefined;
+  /** Set if the row is a checkbox: the choice that ticks it. */
+  readonly tickChoice?: string;
   /** The harm that the chosen resolution does. */
   readonly warnings: readonly string[];
   /** What else the lines do not show, such as an edit of another file. */

@@ -182,7 +182,7 @@ export async function leavingFix(editor: LspClient, shown: Shown): Promise<CodeA
   const [first] = shown.diagnostics.filter(({ code }) => code === "apply-conflict");
   if (first === undefined) throw new Error("no conflict is shown");
   const fixes = await editor.fixes(shown.uri, first.range, [first]);
-  const ways = [/^Leave it to them: /, /^Take theirs: /];
+  const ways = [/^(?:Leave it to them|Remove \S+): /, /^Take theirs: /];
   const fix = ways.flatMap((way) => fixes.find(({ title }) => way.test(title)) ?? [])[0];
   if (fix === undefined) throw new Error(`no such fix among: ${fixes.map(({ title }) => title).join(" | ")}`);
   return fix;

@@ -23,6 +23,7 @@ import { isCertificateInjection } from "../../../shared/ownership/prediction/fie
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
+import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
@@ -155,9 +156,18 @@ export function dropsOwnEdit(
   isRecommended: boolean,
 ): boolean {
   if (isRecommended || kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
+  if (intent === "take-theirs" && keepsOwnItems(snapshot, field)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.
   if (habit === "rewrites" && isOutdatedExport(snapshot)) return false;
   return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));
+}
+
+/** Whether the live value has all of the user's items, and the user has removed none that it would bring back. */
+function keepsOwnItems(snapshot: Snapshot, { path, sent, live }: Dispute["field"]): boolean {
+  if (!onlyAddsTo(sent, live)) return false;
+  const base = findFieldBase(snapshot, path);
+  const values = base.kind === "proven" ? [base.value] : base.candidates;
+  return values.length > 0 && values.every((value) => value === null || onlyAddsTo(value, sent));
 }
 
 function isOutdatedExport({ object, live }: Snapshot): boolean {

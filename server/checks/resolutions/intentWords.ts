@@ -13,7 +13,7 @@ import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { countLiveCopies } from "../rules/lists/lostItem.ts";
-import { isRuntimePlaceholder, mergesOnlyNotation } from "./dispute.ts";
+import { isRuntimePlaceholder, mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
@@ -25,6 +25,8 @@ export interface IntentWords {
   readonly short: {
     /** The action on the named field: "set replicas to 5". */
     readonly action: (name: string, isEditedInPlace: boolean) => string;
+    /** Set if the field leaves the files. The action is then the whole title, without the intent's label. */
+    readonly isRemoval?: true;
     /** Replaces `action` if that discards the user's edit. */
     readonly actionDroppingEdit?: (name: string) => string;
   };
@@ -124,7 +126,11 @@ const wordsByAction = {
     const place = isFromChart(snapshot) ? "write it into your values or the template" : "copy it into the file";
     return {
       short: {
-        action: (name) => (values ? `set ${name} to ${values.live}${forNow}` : `copy the live ${name}`),
+        action(name) {
+          if (values) return `set ${name} to ${values.live}${forNow}`;
+          const onlyAdds = lostItems !== undefined && onlyAddsTo(dispute.field.sent, dispute.field.live);
+          return onlyAdds ? `add ${lostItems.short} to ${name}` : `copy the live ${name}`;
+        },
         actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
       },
       long: {
@@ -186,8 +192,9 @@ const wordsByAction = {
 
   "leave: omit": (words, dispute, proposal) => ({
     short: {
-      action: describeOmission,
-      actionDroppingEdit: (name) => `drop your edit, omit ${name}`,
+      isRemoval: true,
+      action: (name) => describeRemovalForOwner(name, words.managers ?? "them"),
+      actionDroppingEdit: (name) => `Remove ${name}: drop your edit`,
     },
     long: {
       effect: `Your files stop setting it, and leave it ${nameKeeper(words, dispute)}${proposal.resetsOnce ? ", after one reset" : ""}`,
@@ -367,6 +374,12 @@ export function getPronoun({ leftovers }: Dispute): string {
 
 function mentionKeptItems(items: DisputeWords["lostItems"]): string {
   return items === undefined ? "" : `, with ${items.long}`;
+}
+
+const maxOwnerLength = 24;
+
+export function describeRemovalForOwner(name: string, owners: string): string {
+  return `Remove ${name}: leave it to ${owners.length > maxOwnerLength ? "its owner" : owners}`;
 }
 
 function describeOmission(name: string, isEditedInPlace: boolean): string {

@@ -47,13 +47,17 @@ export function describeContestedField(
     const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
     const { short, long } = getIntentWords(dispute, proposal);
     const describeAction = (dropsEdit && short.actionDroppingEdit) || short.action;
+    const describe = (name: string): string => describeAction(name, isEditedInPlace);
     const loss = dropsEdit ? `. ${droppedEditWords.describeEffect(getDisputeWords(dispute))}` : "";
     offers.push({
       intent,
-      title: composeTitle(dispute, intent, (name) => describeAction(name, isEditedInPlace)),
+      title: short.isRemoval
+        ? fitFieldIntoTitle(dispute.field.path, describe)
+        : composeTitle(dispute, intent, describe),
       effect: toSanitizedLine(long.effect + loss),
       isRecommended,
       dropsEdit,
+      isRemoval: short.isRemoval,
       isNoOp: hasNoSteps(proposal),
       needsReview: !onlyEditsFiles(proposal),
     });

@@ -48,7 +48,7 @@ export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal, findTextRefusal } from "./editGate.ts";
-export { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWords.ts";
+export { describeOptionStep, describeRemovalForOwner, droppedEditWords, getIntentWords } from "./intentWords.ts";
 export {
   type FieldToLeave,
   findResetPrevention,

@@ -23,6 +23,7 @@ import {
   toCodeActionEdit,
   toFixAllAction,
 } from "./protocol.ts";
+import { listRemoveAllActions, listSingleRemovalActions } from "./removalActions.ts";
 
 export function handleCodeActions(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer } = context;
@@ -79,12 +80,18 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const fieldsInRange =
       removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return [...fixes, ...roleActions];
-    if (!removal?.isExportedLiveObject) {
-      // In the VS Code extension, open the review for the whole overlay or release, since a single unresolved conflict
-      // still fails its apply.
-      const coversUnit = clientAbilities.isOwnExtension && removal?.unitName !== undefined;
-      const scope = coversUnit ? { uri, unit: removal.unit } : { uri, position: params.range.start };
-      return [...fixes, ...toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, scope), ...roleActions];
+    if (removal?.isExportedLiveObject === false) {
+      const findings = await context.contestedFields.list(session, uri);
+      const clicked = { document, offset: range.start, removal, fields: fieldsInRange, findings };
+      const allFieldsActions = clientAbilities.isOwnExtension
+        ? listRemoveAllActions(context, clicked)
+        : toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, { uri });
+      return [
+        ...fixes,
+        ...(await listSingleRemovalActions(context, session, clicked)),
+        ...allFieldsActions,
+        ...roleActions,
+      ];
     }
     // For a file that was exported from a cluster, the action cleans up the whole file and not only the selected range.
     // The VS Code extension computes that edit only when the user opens the review.
@@ -105,7 +112,7 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const { uri } = document;
     const removal = await session.getUnownedFields(uri, { skipsCommands });
     if (removal?.choices === undefined || clientAbilities.isOwnExtension)
-      return toRemoveUnownedActions(document, removal, removeUnownedActionKind, { uri });
+      return toRemoveUnownedActions(document, removal, removeUnownedActionKind, { uri, removal: { clickedIds: [] } });
     const actions: CodeAction[] = [];
     for (const { unit } of removal.choices) {
       const unitRemoval = await session.getUnownedFields(uri, { unit, skipsCommands });

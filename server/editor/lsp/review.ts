@@ -21,6 +21,7 @@ import { takeFingerprint } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
+import { narrowToRemovals } from "../views/removalReview.ts";
 import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
 import { listReviewSteps } from "../views/reviewSteps.ts";
 import { toFilePath } from "./editorSettings.ts";
@@ -61,7 +62,13 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const removal = await session.getUnownedFields(uri, {
       offset,
       unit,
-      review: { choices: new Map(Object.entries(choices)), focus, includesSiblings, commandFolder },
+      review: {
+        choices: new Map(Object.entries(choices)),
+        focus,
+        includesSiblings,
+        commandFolder,
+        onlyRemoves: scope.removal !== undefined,
+      },
     });
     if (removal === undefined || text !== document.getText())
       return { problem: "The file has changed. Open the review again" };
@@ -81,7 +88,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     return {
       removal,
       review: {
-        ...content,
+        ...(scope.removal === undefined ? content : narrowToRemovals(content, removal, scope.removal.clickedIds)),
         files: files.map(toEditedFile),
         sourceUris,
         steps: listReviewSteps(removal),

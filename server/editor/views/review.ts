@@ -11,10 +11,10 @@ import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { buildApplierQuestion } from "./applierQuestion.ts";
 import { countDisputes, listReviewRows } from "./reviewRows.ts";
 
-type ReviewContent = Omit<Review, "files" | "sourceUris" | "steps" | "fingerprint">;
+export type ReviewContent = Omit<Review, "files" | "sourceUris" | "steps" | "fingerprint">;
 
 export function getRemoveUnownedTitle({ isExportedLiveObject }: UnownedFieldRemoval): string {
-  return isExportedLiveObject ? "Turn into a manifest" : "Remove fields I don't own";
+  return isExportedLiveObject ? "Turn into a manifest" : "Remove all fields I don't own";
 }
 
 export function hasRows({ fields, disputes }: UnownedFieldRemoval): boolean {

@@ -31,6 +31,8 @@ export interface ReviewRequest {
   readonly choices: ReadonlyMap<string, string>;
   /** The field from which the review was opened. Fields that nobody contests are then left alone. */
   readonly focus?: ReviewFocus | undefined;
+  /** Set if only safe removals start chosen, and no other resolution. */
+  readonly onlyRemoves?: boolean | undefined;
   /** Adds the files of a plain manifest's folder whose apply fails. */
   readonly includesSiblings?: boolean | undefined;
   /** The folder in which the user runs the review's commands. Without it, their paths are absolute. */
@@ -87,6 +89,8 @@ export interface ReviewedDispute {
   readonly writtenAt: string | undefined;
   /** Names the items or keys that only the live value has: "/webhooks", or "3 rules". */
   readonly theirItems: string | undefined;
+  /** The live value, if it is a short one that may be shown. */
+  readonly theirValue: string | undefined;
   readonly hasAllTheirChanges: boolean;
   /** Undefined unless the chosen resolution edits files. */
   readonly edit: ReviewedEdit | undefined;
@@ -135,12 +139,15 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly version: number;
 }
 
-export interface LocatedUnownedField extends Pick<UnownedField, "cause" | "state" | "reason" | "isUsersContent"> {
+export interface LocatedUnownedField
+  extends Pick<UnownedField, "cause" | "state" | "reason" | "isUsersContent" | "changesLiveValue"> {
   readonly id: string;
   readonly objectId: string;
   /** The object's display name, such as "Deployment shop/web". */
   readonly object: string;
   readonly name: string;
+  /** The names of the managers that own it. */
+  readonly writer: string;
   /** Whether it is removed unless the user chooses otherwise. */
   readonly isSafeToRemove: boolean;
   readonly path: FieldPath;

@@ -128,6 +128,17 @@ export function namesDeployerUnit(path: FieldPath): boolean {
   return unitNamingKeys.includes(getLabelOrAnnotationKey(path) ?? "");
 }
 
+/** Whether Helm, Flux, Argo CD or Rancher's apply library adds this label or annotation at each run. */
+export function isMarkOfEachRun(path: FieldPath): boolean {
+  const key = getLabelOrAnnotationKey(path) ?? "";
+  return (
+    namesDeployerUnit(path) ||
+    /^(?:meta\.helm\.sh\/|objectset\.rio\.cattle\.io\/(?:applied|hash|id|owner-))|\.toolkit\.fluxcd\.io\/namespace$/.test(
+      key,
+    )
+  );
+}
+
 const unitNamingKeys: readonly string[] = [
   "kustomize.toolkit.fluxcd.io/name",
   "helm.toolkit.fluxcd.io/name",

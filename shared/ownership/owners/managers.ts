@@ -64,6 +64,10 @@ export function isHelmManager(manager: string): boolean {
   return listProfiles(manager).some(({ tool }) => tool === "helm");
 }
 
+export function isKubectlManager(manager: string): boolean {
+  return getManagerTool(manager) === "kubectl";
+}
+
 export function hasManagerTrait(manager: string, trait: ManagerTrait): boolean {
   return listProfiles(manager).some(({ traits }) => traits?.includes(trait));
 }

@@ -93,7 +93,7 @@ export const run: () => Promise<void> = suite({
     // The cursor is restored on the squiggle, so VS Code looks for code actions itself, which can cancel our request.
     await shows(lens, "Conflict with");
     await settle(document);
-    await applyFix(document, "replicas:", "Leave it to them");
+    await applyFix(document, "replicas:", "Remove replicas");
     await document.save();
     const applied = await cluster.kubectl(apply);
     assert.equal(applied.code, 0, applied.stderr);

@@ -2,6 +2,7 @@
  * The review's layout, keyboard and post-renderer, as steps of a suite that is connected and has kubectl and Helm 4 on
  * its PATH.
  */
+
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import {
@@ -23,6 +24,7 @@ import {
   acceptReviewAndCopy,
   chooseInReview,
   listReviewedFields,
+  openWholeReview,
   showsChosen,
   showsInReview,
   showsVerdict,
@@ -115,7 +117,7 @@ async function openOrdersReview(): Promise<void> {
   await executeCommand("workbench.action.editorLayoutSingle");
   await open("orders/orders.yaml");
   await shows(statusItem, "6 ");
-  await executeCommand("fieldOwnership.removeUnownedFields");
+  await openWholeReview();
   await showsChosen("app.properties", "Merge");
 }
 
@@ -220,7 +222,7 @@ export const conflictReviewSteps: Tests = {
     await patch("configmap/queue-settings", "kubectl-edit", { op: "add", path: "/data/mode", value: "edited" });
     await open("queue/prod.yaml");
     await shows(statusItem, "2 ");
-    await executeCommand("fieldOwnership.removeUnownedFields");
+    await openWholeReview();
     await showsVerdict("will fail until you choose");
     await showsChosen("server.crt", "Leave");
     await showsInReview("in queue-prod-post-renderer/, for you to commit");
@@ -255,7 +257,7 @@ export const conflictReviewSteps: Tests = {
     await patch("configmap/cache", "kubectl-edit", { op: "add", path: "/data/conf", value: "mode edited\nsize 1\n" });
     await open("cache/prod.yaml");
     await shows(statusItem, "1 ");
-    await executeCommand("fieldOwnership.removeUnownedFields");
+    await openWholeReview();
     await chooseInReview("conf", "Take theirs");
     await showsInReview("override the chart and your values from now on");
     await picture("post-renderer-pins");

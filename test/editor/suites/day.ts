@@ -2,6 +2,7 @@
  * A working day in one repository: losses of data without a cluster, old conflicts with one, and fixes that end in a
  * real apply.
  */
+
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
 import {
@@ -29,6 +30,7 @@ import {
   clickReviewLink,
   closeReview,
   listReviewedFields,
+  openWholeReview,
   readProposedText,
   showsChosen,
   showsVerdict,
@@ -79,7 +81,7 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
   if (fixedFrom !== file) {
     await closeReview();
     await open(fixedFrom);
-    await executeCommand("fieldOwnership.removeUnownedFields");
+    await openWholeReview();
     await showsAllConflicts();
   }
   await picture(`day-${name}-review`);

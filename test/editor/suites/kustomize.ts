@@ -49,7 +49,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the replicas", () => assert.deepEqual(squiggles(document), ["6: replicas"]));
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("kustomize-patch");
-    await applyFix(document, "replicas:", "Leave it to them");
+    await applyFix(document, "replicas:", "Remove replicas");
     await eventually("no finding", () => assert.deepEqual(squiggles(document), []));
     assert.match(document.getText(), /^ {2}replicas: null$/m);
   },

@@ -58,7 +58,7 @@ async function leaveReplicas({
   const document = await open(`${name}/${file}`);
   await eventually("the finding", () => assert.equal(squiggles(document).length, 1));
   const { version } = document;
-  await openQuickFixes(document, text, "Leave it to them");
+  await openQuickFixes(document, text, "Remove replicas");
   await picture(`leave-${name}-menu`);
   await press("Enter");
   if (copiesCommand) {

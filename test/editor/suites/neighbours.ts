@@ -33,7 +33,7 @@ export const run: () => Promise<void> = suite({
     );
     await vscode.commands.executeCommand("undo");
     await eventually("ours alone", () => assert.deepEqual(new Set(sources(document)), new Set(["field-ownership"])));
-    await applyFix(document, "replicas:", "Leave it to them");
+    await applyFix(document, "replicas:", "Remove replicas");
     await eventually("one conflict less", () => assert.equal(findings(document).length, conflicts.length - 1));
     await vscode.commands.executeCommand("workbench.action.files.revert");
     await yaml.stop();

@@ -1,9 +1,10 @@
 /** Takes the pictures of the README and the walkthrough, which scripts/pictures.ts then cuts out. */
+
 import * as vscode from "vscode";
 import { applyFix, findings, hover, open, putCaret, settle, showHover } from "./editor.ts";
 import { hides, picture, press, shows } from "./page.ts";
 import { lens, showsDecoration, showsInPreview } from "./preview.ts";
-import { chooseInReview, closeReview, showsVerdict } from "./review.ts";
+import { chooseInReview, closeReview, openWholeReview, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const themes = { light: "Default Light Modern", dark: "Default Dark Modern", contrast: "Default High Contrast" };
@@ -56,10 +57,10 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await hides(".monaco-hover .hover-contents", "kube-controller-manager");
 
   await vscode.commands.executeCommand("editor.action.quickFix");
-  await shows(".action-widget .monaco-list-row", "Leave it to them");
+  await shows(".action-widget .monaco-list-row", "Remove replicas");
   await picture(`solve-${name}`);
   await press("Escape");
-  await hides(".action-widget .monaco-list-row", "Leave it to them");
+  await hides(".action-widget .monaco-list-row", "Remove replicas");
 
   await vscode.commands.executeCommand("workbench.action.editorLayoutSingle");
   // Beside the column, a live value would run out of the picture.
@@ -80,7 +81,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
 
   await vscode.commands.executeCommand("workbench.action.editorLayoutSingle");
   await open("shop/storefront.yaml");
-  await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+  await openWholeReview();
   await showsVerdict("will fail until you choose");
   await picture(`review-open-${name}`);
   await chooseInReview("tolerations", "Take theirs");
@@ -90,7 +91,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await picture(`review-${name}`);
   await closeReview();
 
-  await applyFix(document, "replicas:", "Leave it to them");
+  await applyFix(document, "replicas:", "Remove replicas");
   await eventually("one conflict less", () => findings(document).length === conflicts - 1);
 };
 

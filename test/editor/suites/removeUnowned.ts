@@ -1,10 +1,12 @@
 /** "Remove Fields I Don't Own" from start to end, as steps of a suite that is connected to a real server. */
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
 import {
+  chooseQuickFix,
   findings,
   hover,
   open,
@@ -23,11 +25,13 @@ import {
   chooseInReview,
   clickReviewLink,
   closeReview,
+  openWholeReview,
   readProposedText,
   showsChosen,
   showsInReview,
   showsVerdict,
   takeChoiceBack,
+  toggleRemoval,
   waitForReviewToClose,
 } from "./review.ts";
 import { eventually } from "./suite.ts";
@@ -100,7 +104,16 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       execFileSync(cluster.kubectlPath, ["edit", "deployment/api"], { env: editor, cwd: cluster.folder });
       const document = await open("api.yaml");
       await eventually("three conflicts", () => assert.deepEqual(listErrors(document), ["replicas", "args", "memory"]));
-      await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+      await chooseQuickFix(document, "replicas:", "Remove replicas", "remove-menu");
+      await eventually("the removal", () => assert.doesNotMatch(document.getText(), /replicas/));
+      await vscode.commands.executeCommand("undo");
+      await eventually("the undo", () => assert.equal(document.getText(), manifest));
+      await chooseQuickFix(document, "memory:", "Remove all fields I don't own (2)", "remove-all-menu");
+      await showsInReview("Remove 2 fields");
+      await toggleRemoval("limits.memory", "Remove 1 field");
+      await showsInReview("1 more conflict cannot be solved by a removal");
+      await pictures("remove-all");
+      await clickReviewLink("Resolve");
       await showsChosen("replicas", "Leave it to them");
       await showsVerdict("will fail until you choose");
       await showsInReview("A new cluster would lack replicas (defaults to 1)");
@@ -136,7 +149,7 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
         );
         await open("pay/base/deployment.yaml");
         await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
-        await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+        await openWholeReview();
         await showsChosen("replicas", "Leave it to them");
         await picture("remove-unowned-overlay-open");
         await chooseInReview("tolerations", "Take theirs");

@@ -83,3 +83,15 @@ export function readProposedText(): string | undefined {
     .find(({ document }) => document.uri.scheme === "field-ownership-fixed")
     ?.document.getText();
 }
+
+/** Opens the review with all choices for the active file, as its lens does. */
+export async function openWholeReview(): Promise<void> {
+  const uri = vscode.window.activeTextEditor?.document.uri.toString();
+  await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields", { uri });
+}
+
+/** Clicks on a field's checkbox in the list of removals, and waits until the button reads `label`. */
+export async function toggleRemoval(field: string, label: string): Promise<void> {
+  await clickInWebView(`${toRowSelector(field)} [role="checkbox"]`, "");
+  await showsInWebView(mainButton, label);
+}

@@ -119,7 +119,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
     const before = document.getText();
-    await applyFix(document, "replicas:", "Leave it to them");
+    await applyFix(document, "replicas:", "Remove replicas");
     assert.equal(document.getText(), before.replace("  replicas: 2 # before the autoscaler came\n", ""));
     await eventually("three conflicts", () =>
       assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]),
@@ -160,7 +160,7 @@ export const run: () => Promise<void> = suite({
     );
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("overlay");
-    await applyFix(document, "replicas:", "Leave it to them");
+    await applyFix(document, "replicas:", "Remove replicas");
     await eventually("the edit", () =>
       assert.equal(document.getText(), base.replace("  replicas: 2 # before the autoscaler came\n", "")),
     );
@@ -299,7 +299,7 @@ export const run: () => Promise<void> = suite({
     await writeFile("shop/storefront.json", JSON.stringify(manifest, null, 2));
     const document = await open("shop/storefront.json");
     await eventually("one conflict", () => assert.deepEqual(squiggles(document), ['13: "FEATURED"']));
-    await applyFix(document, '"FEATURED"', "Leave it to them");
+    await applyFix(document, '"FEATURED"', "Remove data.FEATURED");
     const { FEATURED: _, ...data } = manifest.data;
     assert.equal(document.getText(), JSON.stringify({ ...manifest, data }, null, 2));
   },

@@ -1,8 +1,10 @@
 /** Ten screenshots of conflicts, with the side bar and the minimap open. See ../situations/main.ts. */
+
 import * as vscode from "vscode";
 import { inTheme, open, openHover, placeOf, settle, statusItem } from "./editor.ts";
 import { hides, picture, shows, showsInWebView, standsStill } from "./page.ts";
 import { clickLens, lens, showsDecoration } from "./preview.ts";
+import { openWholeReview } from "./review.ts";
 import { suite } from "./suite.ts";
 
 /** Opens a file with this text in the middle of the window, and waits for a lens. The cursor stays on the first line. */
@@ -65,7 +67,7 @@ export const run: () => Promise<void> = suite({
   },
   "09 the review of five conflicts": async () => {
     await showLine("deploy/orders.yaml", "app.properties:", "Merge");
-    await vscode.commands.executeCommand("fieldOwnership.removeUnownedFields");
+    await openWholeReview();
     await showsInWebView("main", "webhooks");
     await hides(lens, "Take theirs");
     await shoot("09");

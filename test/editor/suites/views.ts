@@ -99,7 +99,7 @@ export const run: () => Promise<void> = suite({
     );
     await vscode.commands.getCommands();
     await press("F8");
-    await shows(`${row}.focused`, "Leave it to them");
+    await shows(`${row}.focused`, "Remove replicas");
     await picture("preview-keyboard");
     await press("Enter");
     await showsChosen("replicas", "Leave it to them");

@@ -11,7 +11,8 @@ import { has, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { isList, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { areControllers } from "../../../../shared/ownership/consequences/controllers.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
+import { isMarkOfEachRun } from "../../../../shared/ownership/owners/deployers.ts";
+import { isKubectlManager } from "../../../../shared/ownership/owners/managers.ts";
 import {
   findDeploymentRecord,
   hasCreatedObject,
@@ -35,7 +36,7 @@ export function isClusterRecord(snapshot: Snapshot, path: FieldPath, owners: rea
 
 function isRecordField(snapshot: Snapshot, path: FieldPath, owners: readonly ManagedFieldsEntry[]): boolean {
   const printedPath = printPath(path);
-  if (toolRecordPattern.test(printedPath)) return true;
+  if (printedPath.startsWith(".metadata.ownerReferences") || isMarkOfEachRun(path)) return true;
   if (!areControllers(snapshot, owners)) return false;
   if (printedPath.startsWith(".metadata.finalizers") || isGeneratedValue(snapshot, path)) return true;
   const isMark = /^\.metadata\.(?:labels|annotations)\./.test(printedPath);
@@ -43,20 +44,8 @@ function isRecordField(snapshot: Snapshot, path: FieldPath, owners: readonly Man
 }
 
 function isWrittenByPerson({ names }: Snapshot, entry: ManagedFieldsEntry): boolean {
-  return getManagerTool(entry.manager) === "kubectl" || getManagerRole({ names }, entry) === "hand";
+  return isKubectlManager(entry.manager) || getManagerRole({ names }, entry) === "hand";
 }
-
-/** An owner's UID, and the marks that Helm, Flux, Argo CD and Rancher's apply library add at each run. */
-const toolRecordPattern = new RegExp(
-  [
-    /^\.metadata\.ownerReferences\b/,
-    /^\.metadata\.annotations\.(?:meta\.helm\.sh\/|argocd\.argoproj\.io\/tracking-id$)/,
-    /^\.metadata\.labels\.(?:kustomize|helm)\.toolkit\.fluxcd\.io\/(?:name|namespace)$/,
-    /^\.metadata\.(?:labels|annotations)\.objectset\.rio\.cattle\.io\/(?:applied|hash|id|owner-)/,
-  ]
-    .map(({ source }) => source)
-    .join("|"),
-);
 
 /** Whether the field binds the object to a volume, a claim or a token that the cluster has generated. */
 function isGeneratedValue({ object, kind }: Snapshot, path: FieldPath): boolean {

@@ -46,7 +46,14 @@ export async function tryField(
       : resolveDispute(objects, target, { tries: "all", choose: () => undefined });
   trialsByDispute.set(target.dispute, { inputs, result });
   const { contested, dispute } = (await result).finding;
-  return contested === undefined || file.version !== version
-    ? undefined
-    : { ...contested, resolutions: dispute.resolutions };
+  if (contested === undefined || file.version !== version) return undefined;
+  const { resolutions } = dispute;
+  // Undo in this file would not bring back a line that is removed from another one.
+  const leavesElsewhere = resolutions.some(
+    ({ intent, files }) => intent === "leave" && files.some(({ uri }) => uri !== file.uri),
+  );
+  const offers = contested.offers.map((offer) =>
+    offer.isRemoval && leavesElsewhere ? { ...offer, needsReview: true } : offer,
+  );
+  return { ...contested, offers, resolutions };
 }

@@ -203,6 +203,7 @@ function planObjectFieldRemoval(
       ...place,
       object: name,
       name: formatShortFieldPath(path),
+      writer: formatOwnerNames(snapshot, field.owners),
       isSafeToRemove: false,
       isRecreated: false,
     };

@@ -1,7 +1,8 @@
 /**
  * Chooses the resolutions of a review's disputes. Fields whose live values are valid only together, such as a request
- * and its limit, are one change with one choice. Invariant: only a recommended resolution is chosen for the user, or a
- * force that takes nothing from anybody. `unitRemoval.ts` withholds that force while another conflict is open.
+ * and its limit, are one change with one choice. Invariant: only a recommended resolution or a safe removal is chosen
+ * for the user, or a force that takes nothing from anybody. `unitRemoval.ts` withholds that force while another conflict
+ * is open.
  */
 
 import { type Intent, intents } from "../../../../shared/intents.ts";
@@ -25,6 +26,7 @@ export async function chooseInReview(
   targets: readonly UnitDispute[],
   earlier: Steps,
   options: LineRemovalOptions & { readonly review: ReviewRequest },
+  preselect: (target: UnitDispute) => Intent | "recommended" | undefined,
 ): Promise<readonly ChosenDispute[]> {
   const resolve = (target: UnitDispute, wanted: Intent | "recommended" | undefined): Promise<ResolvedDispute> =>
     resolveDispute(unitObjects, target, { tries: "all", choose: () => wanted, mayForceUnasked: true }, earlier);
@@ -37,7 +39,7 @@ export async function chooseInReview(
     const choice = [lead, ...partners].map(getChoice).find((candidate) => candidate !== undefined);
     // While the review asks who applies the object, the other manager may be the user.
     const initial =
-      isInScope(lead, options) && getPossibleAppliers(lead.dispute.snapshot).length === 0 ? "recommended" : undefined;
+      isInScope(lead, options) && getPossibleAppliers(lead.dispute.snapshot).length === 0 ? preselect(lead) : undefined;
     const leadResult = await resolve(lead, choice === undefined ? initial : toIntent(choice));
     resultsByTarget.set(lead, leadResult);
     const leadProposal = leadResult.choice?.proposal;

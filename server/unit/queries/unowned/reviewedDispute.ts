@@ -14,7 +14,7 @@ export function toReviewedDispute(
   scope: FixScope,
 ): ReviewedDispute {
   const times = dispute.field.managers.flatMap(({ time }) => time ?? []);
-  const { owners, lostItems } = getDisputeWords(dispute);
+  const { owners, lostItems, values } = getDisputeWords(dispute);
   return {
     id: identifyDispute(dispute),
     fieldId,
@@ -23,6 +23,7 @@ export function toReviewedDispute(
     writer: owners,
     writtenAt: times.sort().at(-1),
     theirItems: lostItems?.short,
+    theirValue: values?.live,
     hasAllTheirChanges: findHarmlessForce(dispute) === "includesTheirs",
     edit: choice && toReviewedEdit(choice, scope),
     finding,

@@ -4,6 +4,7 @@
  */
 
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Intent } from "../../../../shared/intents.ts";
 import { getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
@@ -71,12 +72,17 @@ export async function planUnitRemoval(
   const removed = toSteps(removal);
   const targets = disputes.filter((dispute) => !isRemoved(dispute, removal.fields));
   const resolved: ChosenDispute[] = [];
-  if (review !== undefined) resolved.push(...(await chooseInReview(objects, targets, removed, { ...options, review })));
+  const findRow = (target: UnitDispute): LocatedUnownedField | undefined =>
+    removal.fields.find(({ id }) => id === getDisputedFieldId(target));
+  function preselect(target: UnitDispute): Intent | "recommended" | undefined {
+    if (!review?.onlyRemoves || isExportedLiveObject) return "recommended";
+    return findRow(target)?.isSafeToRemove && explainNotLeaving(target.dispute) === undefined ? "leave" : undefined;
+  }
+  if (review !== undefined)
+    resolved.push(...(await chooseInReview(objects, targets, removed, { ...options, review }, preselect)));
   else
-    for (const target of targets) {
-      const row = removal.fields.find(({ id }) => id === getDisputedFieldId(target));
-      resolved.push(await chooseUnasked(objects, target, row, removed, options));
-    }
+    for (const target of targets)
+      resolved.push(await chooseUnasked(objects, target, findRow(target), removed, options));
   const reviewedObjects = review === undefined ? [] : objects.filter((object) => isInScope({ object }, options));
   const notices = reviewedObjects.flatMap((object) => listNotices(object, resolved, removal.fields));
   if (removal.fields.length + resolved.length === 0 && notices.every(({ isHarmless }) => isHarmless)) return removal;

@@ -146,7 +146,7 @@ test("a count that the autoscaler moves is left to it first, and no value lasts"
   const fixture =
     "\n//- manifest\nkind: Deployment\nspec:\n  replicas: 3\n  paused: true\n//- live\nspec:\n  replicas: 5   # @kube-controller-manager=Update/scale\n";
   expect((await readFixtureMenu(fixture)).map(({ title }) => title)).toEqual([
-    "Leave it to them: remove replicas from the file",
+    "Remove replicas: leave it to the autoscaler",
     "Take theirs: set replicas to 5, for now",
     "Keep mine: overwrite replicas with 3, for now",
   ]);

@@ -311,7 +311,7 @@ spec:
       `${feed}status:   # .@flux=Update\n  ready: true   # @agent=Update\n`,
       ["status"],
     ],
-    ["no status that a person wrote", `${feed}status:\n  ready: true   # @kubectl-edit=Update\n`, []],
+    ["no status that a person wrote", `${feed}status:\n  ready: true   # @kubectl-create=Update\n`, []],
     ["a generated volume name", printClaim("bound-by-controller"), ["bound-by-controller", "volumeName"]],
     ["no volume name that was chosen", printClaim("bind-completed"), ["bind-completed"]],
     [

@@ -165,7 +165,7 @@ spec:
 `).snapshots;
   const finding = snapshot && checkSnapshot(snapshot).find(({ code }) => code === "takes-over");
   if (snapshot === undefined || finding === undefined) throw new Error("the fixture overwrites nothing");
-  expect(finding.contested?.offers.some(({ title }) => title.startsWith("Leave it to them: remove"))).toBe(isOffered);
+  expect(finding.contested?.offers.some(({ title }) => title.startsWith("Remove "))).toBe(isOffered);
   expect(finding.advice?.includes("remove the line")).toBe(isOffered);
 });
 
@@ -224,4 +224,20 @@ test.each([
     owners: "@kubectl=Update/scale",
   });
   expect(contested?.offers.map(({ intent }) => intent)).toEqual(expected);
+});
+
+test.each([
+  ["[a]", /^Take theirs: add "?c/],
+  ["[a, c]", /^Take theirs: drop your edit/],
+])("Take theirs drops an edit only if it undoes one: from %s", (base, title) => {
+  const place = (value: string): string => `spec:\n  externalIPs: ${value}`;
+  const { contested } = judge({
+    kind: "Service",
+    place,
+    base,
+    mine: "[a, b]",
+    theirs: "[a, b, c]",
+    owners: "@kubectl-patch=Update",
+  });
+  expect(contested?.offers.find(({ intent }) => intent === "take-theirs")?.title).toMatch(title);
 });

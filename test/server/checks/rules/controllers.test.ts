@@ -79,7 +79,7 @@ test.each(["db-operator", "keda"])(
     const committed = fromPlainJson({ spec: { replicas: 1 } });
     const snapshot = { ...createReplicaConflict("manager=ci", manager), committed: shallowHistoryOf([committed]) };
     const [finding = expect.unreachable()] = checkSnapshot(snapshot);
-    const title = "Leave it to them: drop your edit, omit replicas";
+    const title = "Remove replicas: drop your edit";
     expect(finding.contested?.offers).toContainEqual(expect.objectContaining({ title, isRecommended: false }));
   },
 );

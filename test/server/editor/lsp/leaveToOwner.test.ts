@@ -103,7 +103,7 @@ const plainFiles = { "web.yaml": manifest, "live/web.yaml": printLive("kubectl-c
 test("plain kubectl apply: the line is removed together with the command that prevents the reset", async () => {
   const { root, editor, uri, fixes, click, review } = await open(plainFiles, "web.yaml");
   expect(fixes[0]).toMatchObject({
-    title: "Leave it to them: remove replicas from the file… (recommended)",
+    title: "Remove replicas: leave it to the autoscaler… (recommended)",
     isPreferred: false,
   });
   expect(await click(fixes[0])).toEqual({});
@@ -137,7 +137,8 @@ test("an overlay's entry and the line of its own base are removed in one edit", 
   };
   const { root, fixes, hover, click, review } = await open(files, "prod/kustomization.yaml");
   const editedTexts = { "prod/kustomization.yaml": "resources: [../base]\n", "base/web.yaml": withoutReplicas };
-  expect(await click(fixes[0])).toEqual(editedTexts);
+  // The base is another file, so the click opens the review.
+  expect(await click(fixes[0])).toEqual({});
   expect(await hover()).toContain("[★ Leave it to them");
   expect(readEditedFiles(root, (await review()).files)).toEqual(editedTexts);
   const otherEditor = await open(files, "prod/kustomization.yaml", false);
@@ -237,7 +238,7 @@ test("resolve does not search the chart again before it writes", async () => {
 test("Helm 3 resets the count once, so leaving it goes through the review, which says so", async () => {
   vi.stubEnv("PATH", pathWithHelm());
   const { root, fixes, click, review } = await open(chartFiles(template, "helm3"), "shop/templates/web.yaml");
-  expect(fixes[0]).toMatchObject({ title: expect.stringMatching(/^Leave it to them.*…/), isPreferred: false });
+  expect(fixes[0]).toMatchObject({ title: expect.stringMatching(/^Remove replicas.*…/), isPreferred: false });
   expect(await click(fixes[0])).toEqual({});
   const shown = await review({ [fixes[0]?.command?.arguments?.[0].field]: "leave" });
   expect(readEditedFiles(root, shown.files)).toEqual({
@@ -252,7 +253,7 @@ test("if removing the line would take another field with it, that is not offered
   vi.stubEnv("PATH", pathWithHelm());
   const oneLine = template.replace(/spec:.*/s, "spec: {replicas: {{ .Values.count }}, paused: true}\n");
   const { fixes, review } = await open(chartFiles(oneLine, "server-side"), "shop/values.yaml");
-  expect(fixes.map(({ title }) => title).join()).not.toContain("Leave it to them");
+  expect(fixes.map(({ title }) => title).join()).not.toMatch(/leave it to/i);
   const shown = await review();
   expect(listRows(shown)).toEqual(["replicas: take-theirs keep-mine"]);
   expect(shown.rows[0]?.obstacles.join()).toContain("no value of the chart is known to remove it");

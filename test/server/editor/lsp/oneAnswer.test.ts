@@ -188,7 +188,7 @@ test("an edit that was discarded on disk does not change the advice", async () =
   const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(
     ({ title }) => title,
   );
-  expect(titles).toContainEqual(expect.stringContaining("copy the live"));
+  expect(titles).toContainEqual(expect.stringContaining("add spot to tolerations"));
   expect(titles.join()).not.toContain("your edit");
 });
 

@@ -61,9 +61,10 @@ async function actionsAt(
   line: number,
   kind: string,
   triggerKind: CodeActionTriggerKind = CodeActionTriggerKind.Invoked,
+  character = 3,
 ): Promise<readonly CodeAction[]> {
   await preview(editor);
-  const at = { line, character: 3 };
+  const at = { line, character };
   const params = {
     textDocument: { uri },
     range: { start: at, end: at },
@@ -201,18 +202,28 @@ test("a position limits it to one object", async () => {
   expect(textAfter(await preview(editor))).toBe(`${withoutReplicas}${other}`);
 });
 
-test("our client gets a quick fix and a source action that open the review", async () => {
+test("the fix for all fields lists only removals, with the clicked field and the safe ones ticked", async () => {
   const editor = await open(manifest, { connected: [] });
-  const action = (scope: object, kind: string) => ({
-    title: "Remove fields I don't own…",
-    kind,
-    command: expect.objectContaining({ command: reviewCommand, arguments: [scope] }),
-  });
-  expect(await actionsAt(editor, 8, "quickfix")).toContainEqual(
-    action({ uri, position: { line: 8, character: 3 } }, "quickfix"),
-  );
-  expect(await actionsAt(editor, 0, "source")).toContainEqual(action({ uri }, "source.removeUnowned.fieldOwnership"));
+  const line = manifest.split("\n").findIndex((text) => text.includes("256Mi"));
+  const actions = await actionsAt(editor, line, "quickfix", undefined, manifest.split("\n")[line]?.indexOf("memory"));
+  const removeAll = actions.find(({ title }) => title === "Remove all fields I don't own (2)…");
+  const shown = await preview(editor, removeAll?.command?.arguments?.[0]);
+  expect(shown.removal).toEqual({ tickedCount: 2, rest: "2 more conflicts cannot be solved by a removal" });
+  expect(shown.rows.map(({ name }) => name)).toEqual(["containers[app].resources.limits.memory", "replicas"]);
+  expect(shown.rows[1]?.remarks[0]).toMatch(/^Stays \d+; a new cluster would lack replicas \(defaults to 1\)$/);
+  expect(textAfter(shown)).not.toMatch(/replicas|256Mi|spot/);
+
+  const [sourceAction] = await actionsAt(editor, 0, "source.removeUnowned");
+  expect(textAfter(await preview(editor, sourceAction?.command?.arguments?.[0]))).toBe(withoutReplicas);
   expect(await actionsAt(editor, 4, "quickfix")).toEqual([]);
+});
+
+test("another manager's field with the live value is removed by one edit", async () => {
+  const { replicas } = parse(read("changedFiles/export/live.yaml")).spec;
+  const editor = await open(manifest.replace("replicas: 2", `replicas: ${replicas}`));
+  const actions = await actionsAt(editor, 8, "quickfix");
+  const removals = actions.filter(({ title }) => title.startsWith("Remove replicas"));
+  expect(removals.map((action) => editor.edited(uri, action))).toEqual([withoutReplicas]);
 });
 
 test("other editors get the edit, but never on save", async () => {

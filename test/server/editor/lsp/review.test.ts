@@ -55,10 +55,10 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
   ]);
   const fixes = await editor.fixes(uri, { start: replicas, end: replicas }, diagnostics);
   expect(fixes.map(({ title }) => title)).toEqual([
-    "Leave it to them: remove replicas from the file (recommended)",
+    "Remove replicas: leave it to the autoscaler (recommended)",
     "Take theirs: set replicas to 5, for now",
     "Keep mine: overwrite replicas with 3, for now…",
-    "Remove fields I don't own…",
+    "Remove all fields I don't own (1)…",
   ]);
   expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(
     lenses.toReversed().map((lens) => lens.arguments),

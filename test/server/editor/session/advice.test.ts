@@ -75,6 +75,6 @@ test.each([
   expect(conflict.message).toMatch(/To keep your change, .* remove the line \(drops your edit\)/);
   const removals = (await listMenu(session, name, conflict.range)).filter(({ id }) => id === "leave");
   expect(removals.map(({ title, preferred }) => ({ title, preferred }))).toEqual([
-    { title: "Leave it to them: drop your edit, omit replicas", preferred: false },
+    { title: "Remove replicas: drop your edit", preferred: false },
   ]);
 });
