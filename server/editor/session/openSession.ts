@@ -58,6 +58,7 @@ export function openSession(options: EditorOptions): Session {
     files,
     readKubectlDefaults: createKubercReader(() => ({ env, roots: files.getWorkspaceScope().repositoryRoots })),
     renderings: catalog,
+    readsReleasesOfObjects: true,
     openService: (serviceOptions) => openOwnershipService(toWorkspaceOptions(serviceOptions, blockingResolver)),
   });
   const getOptions = (): WorkspaceOptions => toWorkspaceOptions(fileSession.getServiceOptions(), backgroundResolver);
