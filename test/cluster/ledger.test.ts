@@ -1,7 +1,8 @@
 /**
  * Whatever anybody wrote, under whatever name: if the real apply undoes it, or an edit of the user's does not arrive, a
  * finding names that field. If nobody wrote and nothing is lost, no finding says so. Both must also hold without the
- * specific rules, so that a case which no rule foresees is still reported.
+ * specific rules, so that a case which no rule foresees is still reported. No field has two findings, in `check` or in
+ * the language server.
  *
  * `PROPERTY_SEED` selects other histories, and `LEDGER_CASES` sets their number.
  */
@@ -13,10 +14,11 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { memoize } from "../../shared/util/collections.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { randomFrom } from "../world/disturbances.ts";
-import { type Deployer, deployers } from "./ledger/deployers.ts";
+import { createUndeclaredDeployer, type Deployer, deployers } from "./ledger/deployers.ts";
 import type { FindingSummary } from "./ledger/findings.ts";
 import { type History, type HistoryCase, playHistory } from "./ledger/history.ts";
-import { listSurprises, listViolations } from "./ledger/oracle.ts";
+import { listRepeatedFields, listSurprises, listViolations } from "./ledger/oracle.ts";
+import { drawManagerName } from "./ledger/writes.ts";
 import { define } from "./play.ts";
 import { startServer, type TestServer } from "./server.ts";
 
@@ -29,11 +31,18 @@ const readManifest = (name: string): HistoryCase["manifest"] => parse(readData(n
 const builtInFiles = readdirSync(path.join(dataFolder, "builtIn")).sort();
 
 const random = randomFrom(seed);
+
+function chooseDeployer(index: number): Deployer {
+  const position = index % (deployers.length + 2);
+  const method = position === deployers.length ? "server-side" : "client-side";
+  return deployers[position] ?? createUndeclaredDeployer(drawManagerName(random), method);
+}
+
 // The strides of deployers, custom resources and the sample are coprime, so each sample has every combination.
 const allCases = Array.from({ length: count }, (_, index) => ({
   index,
   seed: random.below(2 ** 31),
-  deployer: deployers[index % deployers.length] as Deployer,
+  deployer: chooseDeployer(index),
   manifest: readManifest(index % 3 === 0 ? "customResource.yaml" : `builtIn/${random.pick(builtInFiles)}`),
 }));
 const cases = sampleInShortRun("random histories", allCases, 4);
@@ -65,6 +74,9 @@ for (const historyCase of cases) {
     const violations = [
       ...listViolations(history, withRules).map((violation) => `with rules: ${violation}`),
       ...listViolations(history, withoutRules).map((violation) => `without rules: ${violation}`),
+      ...listRepeatedFields(withRules).map((field) => `with rules: two findings for ${field}`),
+      ...listRepeatedFields(withoutRules).map((field) => `without rules: two findings for ${field}`),
+      ...listRepeatedFields(history.diagnostics).map((field) => `in the editor: two findings for ${field}`),
     ];
     // A refused apply loses nothing, so without this its history would pass unjudged.
     if (history.refusal !== undefined && !withRules.some(({ severity }) => severity === "error"))
@@ -77,6 +89,12 @@ test("the sample has surprises", async () => {
   let surpriseCount = 0;
   for (const historyCase of cases) surpriseCount += listSurprises(await play(historyCase)).length;
   expect(surpriseCount).toBeGreaterThan(0);
+});
+
+test("the language server reports fields of the sample", async () => {
+  const paths: string[] = [];
+  for (const historyCase of cases) paths.push(...(await play(historyCase)).diagnostics.flatMap((found) => found.paths));
+  expect(paths.filter((field) => field !== ".kind")).not.toEqual([]);
 });
 
 function describeHistory({ writes, edit = "none", refusal = "succeeded", findings }: History): string {

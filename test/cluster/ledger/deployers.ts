@@ -61,6 +61,19 @@ export const deployers: readonly Deployer[] = [
   },
 ];
 
+/** A pipeline that applies with kubectl under a name of its own, of which `check` is told nothing. */
+export function createUndeclaredDeployer(manager: string, method: "server-side" | "client-side"): Deployer {
+  const flags = method === "server-side" ? "--server-side --force-conflicts " : "";
+  return {
+    name: `the undeclared ${manager}, ${method}`,
+    manager,
+    manifestFile: "app.yaml",
+    program: "kubectl",
+    applyArguments: `apply -f app.yaml ${flags}--field-manager ${manager} -n`,
+    checkArguments: "-f app.yaml",
+  };
+}
+
 export function createKustomization(namespace: string): object {
   return {
     apiVersion: "kustomize.toolkit.fluxcd.io/v1",

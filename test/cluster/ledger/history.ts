@@ -10,8 +10,9 @@ import { type Random, randomFrom } from "../../world/disturbances.ts";
 import type { ClusterClient, ClusterObject } from "../connect.ts";
 import { type Programs, programsIn } from "../repositories/programs.ts";
 import { createKustomization, type Deployer } from "./deployers.ts";
+import { collectDiagnostics } from "./diagnostics.ts";
 import { diffScalars, type Field } from "./fields.ts";
-import { collectFindings, type Findings } from "./findings.ts";
+import { collectFindings, type FindingSummary, type Findings } from "./findings.ts";
 import { type Change, drawChange } from "./randomChange.ts";
 import { maxDraws, readObject, sendIfValid, writeAtRandom } from "./writes.ts";
 
@@ -36,6 +37,7 @@ export interface History {
   /** The deployer's error, if the second apply failed. */
   readonly refusal: string | undefined;
   readonly findings: Findings;
+  readonly diagnostics: readonly Pick<FindingSummary, "paths">[];
 }
 
 const hour = 3_600_000;
@@ -93,6 +95,12 @@ export async function playHistory(
       cluster: async () => ({ ...connection, dispose: () => undefined }),
     },
   );
+  if (deployer.manager === "helm")
+    write(".field-ownership.yaml", stringify({ paths: [{ path: "chart/", release: "app", namespace }] }));
+  const diagnostics = await collectDiagnostics(root, deployer.manifestFile, {
+    cluster: { connect: "auto", kubeconfig: cluster.kubeconfig },
+    tools: { helm: helmPath, kubectl: cluster.kubectlPath },
+  });
   const { code, stderr } = await apply(edit?.object ?? manifest);
   return {
     writes: writes.map(({ description }) => description),
@@ -107,6 +115,7 @@ export async function playHistory(
     result: await readObject(cluster, path),
     refusal: code === 0 ? undefined : stderr,
     findings,
+    diagnostics,
   };
 }
 

@@ -59,3 +59,9 @@ function namesField(path: string, field: Field, { deployed, mine, theirs, result
     (version) => !listFields(version).some(({ ancestors }) => ancestors.includes(path)),
   );
 }
+
+/** The fields that several findings name. `.kind` stands for the whole object. */
+export function listRepeatedFields(findings: readonly Pick<FindingSummary, "paths">[]): readonly string[] {
+  const fields = findings.flatMap(({ paths }) => [...new Set(paths.map(toStoredPath))]);
+  return fields.filter((field, index) => field !== ".kind" && fields.indexOf(field) !== index);
+}

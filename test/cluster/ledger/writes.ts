@@ -1,4 +1,4 @@
-/** Random writes to a live object, under well-known names, an unknown one and the deployer's own. */
+/** Random writes to a live object, under well-known names, arbitrary ones and the deployer's own. */
 import type { Random } from "../../world/disturbances.ts";
 import type { ClusterClient, ClusterObject, ClusterRequest } from "../connect.ts";
 import { diffScalars, listFields } from "./fields.ts";
@@ -8,8 +8,12 @@ type Write = Omit<Change, "object">;
 
 const otherManagers = [
   ...["argocd-controller", "Go-http-client", "keda", "kube-controller-manager", "kubectl-edit", "kubectl-patch"],
-  ...["manager", "Reloader", "Terraform", "night-shift"],
+  ...["manager", "Reloader", "Terraform"],
 ];
+
+export function drawManagerName(random: Random): string {
+  return `${random.pick(["night", "acme", "deploy", "team", "x"])}-${random.below(36 ** 4).toString(36)}`;
+}
 
 /** Many random changes are invalid or have no effect, so several are drawn for each that is needed. */
 export const maxDraws = 12;
@@ -47,7 +51,8 @@ export async function writeAtRandom(
   const count = random.pick([0, 1, 2, 2, 3]);
   for (let draw = 0; draw < count * maxDraws && writes.length < count; draw++) {
     const before = await readObject(cluster, path);
-    const manager = random.below(5) === 0 ? ownManager : random.pick(otherManagers);
+    const otherManager = random.below(3) === 0 ? drawManagerName(random) : random.pick(otherManagers);
+    const manager = random.below(5) === 0 ? ownManager : otherManager;
     const { operation, request, change } = drawWrite(before, path, random);
     const preview = await sendIfValid(cluster, { ...request, manager, query: { ...request.query, dryRun: "All" } });
     if (preview === undefined || (operation !== "scale" && diffScalars(before, preview).size === 0)) continue;
