@@ -11,8 +11,9 @@ import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../fie
 import { replicasPath } from "../../model/defaults.ts";
 import type { ValueOrigin } from "../../model/origin.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { isMetadataAddedByManager, namesDeployerUnit } from "../deployers.ts";
+import { isMarkOfEachRun, isMetadataAddedByManager, namesDeployerUnit } from "../deployers.ts";
 import { isKnownProduct } from "../managers.ts";
+import { helmManager } from "../managerTable.ts";
 import { classifyManager, type ManagerClassification, type RoleContext } from "../roles.ts";
 import { type DeploymentContext, limitToPatchedKinds, predictFieldDeployment } from "./fieldDeployment.ts";
 import { readOwnerOrigin } from "./owningResource.ts";
@@ -49,8 +50,10 @@ export function includesEntry(entries: readonly ManagedFieldsEntry[], entry: Man
 }
 
 /** Argo CD's instance label may come from the manifest, depending on a setting that the object does not show. */
-function isTrackingMark({ kind, entry }: ValueOrigin, path: FieldPath): boolean {
-  return kind === "argoApplication" ? namesDeployerUnit(path) : isMetadataAddedByManager(entry.manager, path);
+function isTrackingMark({ kind, entry, source }: ValueOrigin, path: FieldPath): boolean {
+  if (source !== undefined && isMarkOfEachRun(path)) return true;
+  if (kind === "argoApplication") return namesDeployerUnit(path);
+  return isMetadataAddedByManager(kind === "helmRelease" ? helmManager : entry.manager, path);
 }
 
 function readOrigin(context: OriginContext, entry: ManagedFieldsEntry, path: FieldPath = []): ValueOrigin {
@@ -60,7 +63,8 @@ function readOrigin(context: OriginContext, entry: ManagedFieldsEntry, path: Fie
   if (manager.role === "hand") return { kind: "hand", entry };
   if (path.length === 0 && entry.subresource === "status") return { kind: "status", entry };
   const originOfRole = { ...readOriginOfRole(entry, manager, path), clues: readProgramClues(live, entry, path) };
-  if (entry.subresource !== "") return originOfRole;
+  // One program may both apply an object and reconcile it, so its finalizer need not come from the source.
+  if (entry.subresource !== "" || isAtOrBelow(path, fieldPath("metadata", "finalizers"))) return originOfRole;
   // An owner comes first, because a controller copies the labels and annotations of the object that it works from.
   return readOwnerOrigin(live, entry, manager) ?? readPlatformOrigin(live, entry, path) ?? originOfRole;
 }

@@ -234,6 +234,14 @@ describe("a label or annotation", () => {
     expect([origin?.kind, origin?.isTrackingMark]).toEqual(["helmRelease", isTrackingMark]);
   });
 
+  test.each(["app.kubernetes.io/managed-by", "objectset.rio.cattle.io/hash"])(
+    "of a program that embeds Helm is in no source: %s",
+    (key) =>
+      expect(
+        readOrigin("fleetagent=Update", { ...helmMarks, labels: { [key]: "x" } }, "labels", key)?.isTrackingMark,
+      ).toBe(true),
+  );
+
   test("that was written through the status subresource is no status", () => {
     const key = "net.example.com/mode";
     const origin = readOrigin("netd=Update/status", { annotations: { [key]: "x" } }, "annotations", key);
