@@ -15,7 +15,7 @@ export interface SetupQuestion {
   /** The label of the click that takes the first proposal. Absent if the evidence does not decide. */
   readonly acceptLabel?: string | undefined;
   /** Set if the verdict is no guess, so that the question only stands beside it. */
-  readonly keepsVerdict?: boolean;
+  readonly keepsVerdict?: true;
   /** Set if the verdict may hold later, such as "Once Application web exists". It is then shown after these words. */
   readonly condition?: string;
 }

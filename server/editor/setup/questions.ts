@@ -24,7 +24,6 @@ import {
 import { createReleaseRecords } from "./releaseRecords.ts";
 import { findScriptKind } from "./scripts/fileNames.ts";
 import { findDeployCommands, readPastedCommands } from "./scripts/findCommands.ts";
-import { isChartsOwnFile } from "./valuesFiles.ts";
 
 export interface SetupQuestions {
   ask(file: OpenFile): Promise<SetupQuestion | undefined>;
@@ -70,10 +69,8 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
     if (isDeployedByHelmInstead(scope, build))
       return askForDeployer(scope, await listDeployments(scope, "release"), build);
     if (!build.release?.isOnlyInCluster) return undefined;
-    const deployments = await listDeployments(scope, "release");
-    const question = await askForValues(scope, deployments, build);
-    // The verdict does not follow the edits of a values file that merely lies in the chart.
-    return question && { ...question, keepsVerdict: isChartsOwnFile(scope.path, build.release.chart) };
+    const question = await askForValues(scope, await listDeployments(scope, "release"), build);
+    return question && { ...question, keepsVerdict: true };
   }
 
   return {

@@ -83,10 +83,13 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
     omittedObjectCount,
     unopenedProjectConfigPath,
     folders,
+    release,
     rendering,
   }: UnitBuild): unknown => [
     // Compare these too, since they can change when more units that use the file are discovered later.
     [name, folders, chosen, omittedObjectCount],
+    // A new revision or a new entry can change where the values come from, and leave the output as it is.
+    [release?.rules, rendering.storedValues, rendering.droppedValues],
     [
       unopenedProjectConfigPath,
       rendering.hasPendingEdits,

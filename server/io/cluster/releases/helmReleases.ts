@@ -1,5 +1,5 @@
 /**
- * Reads a release's manifest, apply method and (on request) values from its release Secret.
+ * Reads a release's manifest, apply method and (on request) values and chart from its release Secret.
  * Invariant: this module returns nothing else from that Secret, and no server message that might quote it.
  * Counterpart in Go: Helm's storage/driver.
  */

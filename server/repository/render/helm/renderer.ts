@@ -171,6 +171,8 @@ export function createChartRenderer(): ChartRenderer {
         if (flagValues !== undefined) files = new Map(files).set(flagValuesName, flagValues);
         for (const template of templates.values()) refuseLockedFile(template.file, getChartFileText(template));
         hasGuessedInputs = (mayBeInstall && hasRelease === undefined) || chart.leftOut.length > 0;
+        // The copy in a release may lack an undeclared library chart.
+        hasGuessedInputs ||= release.remote?.source.kind === "installed";
         // Only the plain helm command reuses stored values: helmfile passes --reset-values.
         mayReuseValues = storedValuesFacts.storedValues === "unread" && options.isHelmCommand !== false;
         if (!options.trusted)
