@@ -150,7 +150,7 @@ describe("a chart's only release", () => {
     for (const inputs of ["-R -f .", "--helm asked-wiki"]) {
       const { stdout } = await check(inputs);
       expect(stdout).toContain("values that are set at deploy time");
-      expect(stdout).not.toMatch(/to update|no findings|replicas/);
+      expect(stdout).not.toMatch(/to update|no findings|replicas|drop the stored/);
     }
   });
 });
@@ -306,10 +306,16 @@ describe("a values file without its chart", () => {
     await edited.accept();
     await edited.expectLens("no change");
     await upgrade("--reuse-values --set added=hunter2");
-    await edited.expectSquiggle("added");
-    expect(String(await edited.getSquiggles("prod.yaml"))).not.toContain("hunter2");
+    expect(await edited.viewWith("drop the stored value added")).not.toContain("hunter2");
     await edited.type("prod.yaml", "tag: asked-next\n", "");
     await edited.viewWith("a default of the installed chart");
+  });
+
+  test("names a damaged release", async () => {
+    const { repository, kubectl, open } = await install("asked-torn");
+    await kubectl('patch secret sh.helm.release.v1.asked-torn.v1 -p {"data":{"release":"AAAA"}}');
+    repository.write(".field-ownership.yaml", "paths:\n- {path: prod.yaml, release: asked-torn, chart: installed}\n");
+    await (await open("prod.yaml")).expectLens("Not checked: the Secret of release asked-torn");
   });
 
   test("is not compared with any release until a remembered connection allows that", async () => {

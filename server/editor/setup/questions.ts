@@ -117,6 +117,8 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
 /** A values file can have any name, so every file without Kubernetes objects may be one. */
 function mayBelongToRelease({ context: { builds, sources }, file, path: filePath }: SetupScope): boolean {
   if (builds.isBuildSource(file) || findScriptKind(filePath) !== undefined) return false;
+  // The first rendering of a release that was just chosen may take seconds.
+  if (sources.files.listConfiguredReleases(filePath).length > 0) return false;
   const hasNoObjects = (): boolean => file.parts.every((part) => sources.documentCache.summary(part).kind === "other");
   return isChartRole(file.role) || (file.role.kind === "manifest" && hasNoObjects());
 }

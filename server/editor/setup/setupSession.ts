@@ -12,6 +12,7 @@
 import type { PastedCommandResponse, StatusBarState } from "../../../shared/messages.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { projectConfigName } from "../../io/files/public.ts";
 import type { QueryContext } from "../../unit/queries/public.ts";
 import type { LensStep, LocatedLens, ProposalLink } from "../../unit/types/public.ts";
 import { needsHelmReleaseChoice } from "../queries/unitStatus.ts";
@@ -102,6 +103,9 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
       ),
     filesChanged(changedPaths) {
       session.filesChanged(changedPaths);
+      // A hover must not repeat a question that was just answered.
+      if (changedPaths?.some((file) => file.endsWith(projectConfigName)))
+        for (const uri of lastQuestionsByUri.keys()) lastQuestionsByUri.set(uri, undefined);
       if (changedPaths?.some((file) => findScriptKind(file) !== undefined) === false) return askingByUri.clear();
       questions.forgetCommands();
       announce([...lastQuestionsByUri.keys()]);

@@ -105,7 +105,7 @@ export const run: () => Promise<void> = suite({
   "a pasted command is kept without its password": async () => {
     await open("wiki/values.yaml");
     await shows(lens, "Upgrade of docs (only release): no change");
-    await click(statusItem, "docs");
+    await click(statusItem, "no change");
     await typeInMenu("More");
     await typeInMenu("Paste the deploy command");
     await shows(".quick-input-widget", "How is this file deployed?");

@@ -18,7 +18,13 @@ import type { HelmInputs } from "./model.ts";
 import type { ObjectWithUnknownInputs } from "./probe.ts";
 import type { Release } from "./release.ts";
 import { listFlagAssignments } from "./valueFlags.ts";
-import { findEffectiveChartValue, startsWithKeys, unknownValuePlaceholder, type ValuesLayer } from "./values.ts";
+import {
+  findEffectiveChartValue,
+  startsWithKeys,
+  unknownDefaultsLayerName,
+  unknownValuePlaceholder,
+  type ValuesLayer,
+} from "./values.ts";
 import { parseChartYamlFile, parseHelmOutput } from "./yaml.ts";
 
 /** The name of the values layer that is passed on stdin, as in `--values=-`. */
@@ -130,7 +136,10 @@ export function maskSecretStoredValues(
  */
 function listDroppedValues(storedValues: Value, { flags }: Release, layers: readonly ValuesLayer[]): readonly string[] {
   const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
-  const flagPaths = listFlagAssignments(flags).map(({ keys }) => keys);
+  const unknownPaths = userLayers.flatMap(({ name, unknown }) =>
+    unknown === undefined || name === unknownDefaultsLayerName ? [] : (unknown.paths ?? [[]]),
+  );
+  const flagPaths = [...listFlagAssignments(flags).map(({ keys }) => keys), ...unknownPaths];
 
   function visit(storedValue: Value, keys: readonly string[]): readonly (readonly string[])[] {
     const givenValue = findEffectiveChartValue(userLayers, keys)?.locatedValue.value;

@@ -43,6 +43,9 @@ export interface ChartValueNode {
   readonly layer: ValuesLayer;
 }
 
+/** The layer for `Chart.unknownDefaults`. Unlike other unknown values, the upgrade does not pass these. */
+export const unknownDefaultsLayerName = "defaults.yaml";
+
 /** The placeholder for a value that is unknown offline. Rules treat any value in angle brackets as a placeholder. */
 export const unknownValuePlaceholder = "<made by Helm>";
 
@@ -101,7 +104,7 @@ export async function readValuesLayers(
   const userLayers = layers.filter(({ scope }) => scope === undefined);
   const paths = chart.unknownDefaults?.filter((keys) => findEffectiveChartValue(userLayers, keys) === undefined) ?? [];
   const defaults = { unknown: "a default of the installed chart", nextStep: "Name the chart's repository", paths };
-  return paths.length === 0 ? layers : [...layers, createUnknownLayer("defaults.yaml", defaults, layers)];
+  return paths.length === 0 ? layers : [...layers, createUnknownLayer(unknownDefaultsLayerName, defaults, layers)];
 }
 
 function createUnknownLayer(name: string, source: UnknownValues, layers: readonly ValuesLayer[]): ValuesLayer {
