@@ -29,14 +29,18 @@ interface OpenRelease {
   readonly hasSource: boolean;
   /** Undefined without a source or without consent. */
   readonly answer: StoredReleaseResult | undefined;
+  triedAt: number;
   isLoaded?: true;
 }
+
+const retryDelayMs = 30_000;
 
 export function createOpenReleases(
   environment: SessionEnvironment,
   store: HelmReleaseStore,
   onNewRevision: () => void,
 ): OpenReleases {
+  const { now } = environment.options;
   const chartTargets = createChartTargets(environment);
   const readsByUnit = new Map<string, Map<string, Promise<OpenRelease>>>();
 
@@ -48,7 +52,12 @@ export function createOpenReleases(
   async function read(unit: ApplyUnit, release: HelmRelease): Promise<OpenRelease> {
     const revisions = await describeRevisions(unit, release);
     const result = await chartTargets.readLastRelease(unit, release, true);
-    return { revisions, hasSource: result !== undefined, answer: result?.answer && keepNeeded(unit, result.answer) };
+    return {
+      revisions,
+      triedAt: now(),
+      hasSource: result !== undefined,
+      answer: result?.answer && keepNeeded(unit, result.answer),
+    };
   }
 
   function getRead(unit: ApplyUnit, release: HelmRelease): Promise<OpenRelease> {
@@ -57,13 +66,13 @@ export function createOpenReleases(
   }
 
   /** During an outage, the last record stays. A refused read waits for the user to refresh. */
-  async function isOutdated(
-    unit: ApplyUnit,
-    release: HelmRelease,
-    { answer, revisions }: OpenRelease,
-  ): Promise<boolean> {
+  async function isOutdated(unit: ApplyUnit, release: HelmRelease, last: OpenRelease): Promise<boolean> {
+    const { answer, revisions } = last;
     if (answer === undefined || ("problem" in answer && answer.cause === "denied")) return false;
-    return ((await describeRevisions(unit, release)) ?? revisions) !== revisions;
+    if (((await describeRevisions(unit, release)) ?? revisions) !== revisions) return true;
+    if (!isUnreadable(answer) || now() - last.triedAt < retryDelayMs) return false;
+    last.triedAt = now();
+    return !isUnreadable((await read(unit, release)).answer);
   }
 
   return {
@@ -91,6 +100,10 @@ export function createOpenReleases(
     },
     clear: () => readsByUnit.clear(),
   };
+}
+
+function isUnreadable(answer: OpenRelease["answer"]): boolean {
+  return answer !== undefined && "problem" in answer && answer.cause === "unreadable";
 }
 
 function getKey({ namespace, name }: HelmRelease): string {

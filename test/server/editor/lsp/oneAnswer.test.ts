@@ -143,7 +143,7 @@ test("Check Workspace is not shown as current once the live objects have changed
 
 test("a new .field-ownership.yaml makes no conflict mine", async () => {
   const { write, notify, viewWith, getTree } = await start();
-  write(".field-ownership.yaml", "paths:\n- path: src/\n  deploymentInput: false\n");
+  write(".field-ownership.yaml", "paths:\n- path: '**'\n  outOfScope: [Secret]\n");
   await notify(".field-ownership.yaml");
   expect(await viewWith("2 problems were already there")).not.toMatch(/will fail|Blocked/);
   expect((await getTree())?.harmCount).toBe(0);
