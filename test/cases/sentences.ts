@@ -265,11 +265,7 @@ export const sentences: readonly Sentence[] = [
     "managedFields are invalid",
     "!has no managedFields",
   ],
-  [
-    "C26e",
-    "an entry without a time is still shown",
-    "`widget-operator` (Update) · a controller (by its name) · test/shop\n",
-  ],
+  ["C26e", "an entry without a time is still shown", "`widget-operator` (Update) · test/shop\n"],
   [
     "C30a",
     "a warning on the overridden duplicate key",

@@ -122,6 +122,8 @@ export interface ApplyChoice {
   readonly isForced?: boolean;
   /** Why the tool does not send the object at all. */
   readonly skipReason?: string | undefined;
+  /** The option of the object that causes it, such as "ssa: Ignore". */
+  readonly skipOption?: string | undefined;
 }
 
 export interface HookHandling {

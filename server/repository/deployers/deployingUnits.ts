@@ -130,7 +130,7 @@ function readToolUnit(
   const isGuess = source?.isGuess === true && !listsObject;
   const request = { ...(!isGuess && config), manifest: live.object, live };
   const updateMethod = fullRun === "upgrade" ? "helm3" : "client-side";
-  const { method, skipReason } = deployer.chooseApply(
+  const { method, skipOption } = deployer.chooseApply(
     request,
     entry.operation === "Apply" ? "server-side" : updateMethod,
   );
@@ -140,7 +140,7 @@ function readToolUnit(
     source && !isGuess && listsObject === false
       ? `${formatOriginSource(source)} no longer lists the object`
       : undefined;
-  const pauseReason = dropReason ?? skipReason;
+  const pauseReason = dropReason ?? skipOption;
   const nextRun =
     pauseReason === undefined ? predictNextRun(tool, request, { applier, policy }, records.now) : { pauseReason };
   const confirmedSource = source && { kind: source.kind, name: source.name, namespace: source.namespace };

@@ -15,7 +15,7 @@ export interface ValueOrigin {
   readonly source?: OriginSource | undefined;
   /** Absent if nothing is known to undo a change in the cluster. That is no promise that the change stays. */
   readonly undo?: Undo | undefined;
-  /** Why a deployer that normally undoes a change does not do so now: "suspended", or a clause. */
+  /** Why a deployer that normally undoes a change does not do so now, such as "suspended" or "ssa: Ignore". */
   readonly pauseReason?: string | undefined;
   /** Set for a program whose source the object does not name. Only JSON has it, since it proves nothing. */
   readonly clues?: ProgramClues | undefined;

@@ -41,6 +41,12 @@ export function isKnownProduct(owner: ManagerIdentity): boolean {
   return row?.displayName !== undefined && !row.displayName.includes("*") && row.kind !== "library";
 }
 
+/** Whether the name only matches a pattern that many programs follow, such as `*autoscaler*`. */
+export function isKnownByWordOnly(owner: ManagerIdentity): boolean {
+  const row = findManagerProfile(owner);
+  return row?.source === "convention" && row.name.includes("*");
+}
+
 /** Whether the table lists one of these managers as an injector. One that merely wrote a `caBundle` does not count. */
 export function includesKnownInjector(managers: readonly ManagerIdentity[]): boolean {
   return managers.some((owner) => findKnownManager(owner)?.kind === "injector");

@@ -37,6 +37,7 @@ import {
   isBackupTool,
   isConfigurableName,
   isHelmManager,
+  isKnownByWordOnly,
   isPipelineName,
   isRestore,
   type KnownManager,
@@ -166,6 +167,8 @@ interface Judgement extends Partial<Omit<RoleEvidence, "role">> {
   readonly role: ConfigurableRole;
 }
 
+const nameEvidence = "by its name";
+
 function isIdentified(entry: ManagerEntry): boolean {
   return rolesByKind[findKnownManager(entry)?.kind ?? "program"] !== "unknown";
 }
@@ -182,7 +185,7 @@ function judgeEntry(context: RoleContext, entry: ManagerEntry): Judgement {
   const hasKnownHabits = typicalKind !== "library" && findKnownManager(entry) !== undefined;
   if (controllerEvidence !== undefined)
     return hasKnownHabits ? { role: "controller", text: controllerEvidence.text } : controllerEvidence;
-  if (rolesByKind[typicalKind] !== "unknown") return { role: rolesByKind[typicalKind], text: "by its name" };
+  if (rolesByKind[typicalKind] !== "unknown") return { role: rolesByKind[typicalKind], text: nameEvidence };
   const record = entry.subresource === "" ? findDeploymentRecord(fullEntry) : undefined;
   if (record !== undefined) return record;
   if (context.evidentControllers?.includes(entry.manager))
@@ -393,11 +396,13 @@ export function listUnknownManagers(context: RoleContext, entries: readonly Mana
 }
 
 /**
- * The role and its evidence in the words of hovers and `blame`. Undefined where it would add nothing to the manager's
- * name.
+ * The role and its evidence in the words of `blame`. Undefined if the role is unknown, or rests only on a word in the
+ * manager's name.
  */
 export function describeRole(context: RoleContext, entry: ManagerEntry): string | undefined {
   const { role, evidence, isGuess } = classifyManager(context, entry);
+  const restsOnName = evidence === nameEvidence || (evidence === undefined && isKnownByWordOnly(entry));
+  if (restsOnName && entry.subresource === "") return undefined;
   const deployer = context.applier?.decided ? "another deployer" : "a deployer";
   const name = { own: undefined, deployer, hand: "an edit by hand", controller: "a controller", unknown: undefined }[
     role

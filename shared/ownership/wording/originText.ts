@@ -51,7 +51,7 @@ export function describeFateOfChange(
   const { kind, undo, pauseReason } = origin;
   const actor = getOriginActor(origin, names);
   if (pauseReason === "suspended") return `${actor} does not undo ${change} while it is suspended`;
-  if (pauseReason !== undefined) return `${change} is not undone: ${pauseReason}`;
+  if (pauseReason !== undefined) return `${change} is not undone (${pauseReason})`;
   if (undo === undefined || ["controller", "owningResource", "autoscaler"].includes(kind)) return undefined;
   if (kind === "addonManager") return `if the cluster runs the add-on manager, that undoes ${change}`;
   if (undo.conflicts) return `the next ${undo.at} ${undo.isCertain ? "conflicts" : "may conflict"} with ${change}`;

@@ -37,7 +37,7 @@ test("--unowned turns an export into a manifest, and says what stays and what a 
   const { stderr } = await fix("-f api.yaml --unowned --write");
   expect(read()).toBe(data("fixes/editedArgs/fromExport.yaml").replace(/ {2}# Wait.*\n.*\n/, ""));
   expect(stderr).toContain("api.yaml: kept containers[app].args of Deployment shop/api: set by kubectl edit");
-  expect(stderr).toContain("api.yaml: A new cluster would lack replicas (defaults to 1) and env[DEBUG]");
+  expect(stderr).toContain("api.yaml: A new cluster would lack replicas (defaults to 1)\n");
 });
 
 test("stdin gets a diff, but cannot be written", async () => {

@@ -78,7 +78,8 @@ export const fluxKustomization: Deployer = {
     const skipReason =
       findReconcileSkipReason(manifest, live?.object) ??
       (isCreateOnly ? "Flux only creates it (ssa: IfNotPresent)" : undefined);
-    return { method: "server-side", skipReason };
+    const skipOption = findIgnoringOption(manifest, live?.object) ?? (isCreateOnly ? "ssa: IfNotPresent" : undefined);
+    return { method: "server-side", skipReason, skipOption };
   },
   policy: createApplyPolicy,
   getPrunePolicy: (config, live) => ({
@@ -226,9 +227,13 @@ const knownSpecOptions: readonly string[] = [
 ];
 
 function findReconcileSkipReason(...objects: readonly (Value | undefined)[]): string | undefined {
-  if (hasLabelOrAnnotation(`${apiGroup}/reconcile`, "disabled", ...objects))
-    return "Flux ignores it (reconcile: disabled)";
-  return hasLabelOrAnnotation(`${apiGroup}/ssa`, "ignore", ...objects) ? "Flux ignores it (ssa: Ignore)" : undefined;
+  const option = findIgnoringOption(...objects);
+  return option && `Flux ignores it (${option})`;
+}
+
+function findIgnoringOption(...objects: readonly (Value | undefined)[]): string | undefined {
+  if (hasLabelOrAnnotation(`${apiGroup}/reconcile`, "disabled", ...objects)) return "reconcile: disabled";
+  return hasLabelOrAnnotation(`${apiGroup}/ssa`, "ignore", ...objects) ? "ssa: Ignore" : undefined;
 }
 
 function findRecreationPolicy({ controller, manifest, live }: ApplyRequest): ObjectRecreationPolicy | undefined {

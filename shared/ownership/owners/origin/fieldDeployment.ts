@@ -51,7 +51,7 @@ function predictUndo(
   const undoByFullRun = undo.at === fullRun ? undo : { isCertain: undo.isCertain, at: fullRun };
   const ignoreRule = policy?.ignore?.rules.find((rule) => isIgnoredBy(context, rule, path, writer));
   if (ignoreRule !== undefined && policy?.ignore?.liveValuePatchType !== "none")
-    return { undo: undefined, pauseReason: ignoreRule.because };
+    return { undo: undefined, pauseReason: "an ignore rule selects the field" };
   if (isSent !== true && (applier.with === "replace" || isEntryAdoptedByApplier(unit, writer)))
     return { undo: undoByFullRun };
   if (isSent === false) return { undo: undefined };

@@ -206,7 +206,9 @@ describe("a write", () => {
 
   test("stays if Flux ignores the object", () => {
     const marks = { ...kustomizationMarks, annotations: { "kustomize.toolkit.fluxcd.io/reconcile": "disabled" } };
-    expect(patch(printConfigMap("kustomize-controller", marks), change).effects).toMatchObject([{ outcome: "none" }]);
+    expect(patch(printConfigMap("kustomize-controller", marks), change).effects).toMatchObject([
+      { outcome: "none", origin: { pauseReason: "reconcile: disabled" } },
+    ]);
   });
 
   test.each([
