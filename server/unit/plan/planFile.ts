@@ -84,8 +84,10 @@ export function planFile(
   const analyzedDocuments = analysis.getFileAnalysis(file);
   const objects: PlannedObject[] = [];
   const isOutline = options.objectFindings === false;
+  // A cached outline has none of the details that a later caller may ask for.
+  const usesCache = isOutline && !(options.snapshots || options.states || options.heldFields);
   const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
-    const cachedObjects = isOutline ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
+    const cachedObjects = usesCache ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
     if (cachedObjects !== undefined) {
       for (const object of cachedObjects) objects.push(object);
       return [];
@@ -116,7 +118,7 @@ export function planFile(
         ),
       );
     }
-    if (isOutline && skipReasons.length === 0)
+    if (usesCache && skipReasons.length === 0)
       rememberOutline(yamlDocument, {
         analysis: analyzedDocuments[document],
         locatedObjects,
