@@ -42,7 +42,9 @@ function listRecordGaps(
     const entries = readableRelease !== undefined && answer.state === "live" ? answer.live.managedFields : [];
     return entries.some(({ manager }) => isHelmManager(manager));
   };
-  if (failure?.cause !== "unreadable" && !(failure?.cause === "absent" && objects.some(wasDeployed))) return [];
+  // A controller always uses Secrets, so without one it has no release yet.
+  const mayBeElsewhere = release.deployer === undefined && objects.some(wasDeployed);
+  if (failure?.cause !== "unreadable" && !(failure?.cause === "absent" && mayBeElsewhere)) return [];
   return [
     { cause: "unknown-input", reason: failure.problem, nextStep: adviseOnLastManifest(true), ...unit.declaredAt },
   ];
