@@ -424,7 +424,7 @@ test("no value from a Helm release Secret is shown or logged", async () => {
   for (const more of ["", "-o json"]) {
     const line = `check -f - --kubeconfig ${server.kubeconfig()} --read-release ${more}`;
     const printed = await printedBy(line, folderWith({}).root, manifests.plain ?? "");
-    expect(printed).toContain("Apply will delete data.gone");
+    expect(printed).toMatch(/delete data.other.*left over from a failed upgrade/);
     expectNoValue(printed);
   }
   const logged: string[] = [];

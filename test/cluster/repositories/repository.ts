@@ -35,7 +35,7 @@ export interface Expected {
   readonly afterwards: readonly { readonly kubectl: readonly string[]; readonly says: string }[];
   readonly inFiles: readonly { readonly file: string; readonly from: string; readonly to: string }[];
   readonly afterInFiles: readonly Said[];
-  /** The same where the earlier text is unknown, so that a changed list key is part of the note on removals. */
+  /** The same for `check`, if that also has findings about whole units. */
   readonly afterInFilesOnDisk?: readonly Said[];
 }
 

@@ -21,7 +21,7 @@ describe("a CRD", () => {
         "infra: update CustomResourceDefinition widgets.acme.example.test",
       ]),
     );
-    expect([code, findings.filter((finding) => !finding.startsWith("information"))]).toEqual([0, []]);
+    expect([code, findings.filter((finding) => !finding.startsWith("hint"))]).toEqual([0, []]);
   });
 
   test("that is changed afterwards does not", async () => {
