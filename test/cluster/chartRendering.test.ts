@@ -69,9 +69,6 @@ test("a generated value does not make the removal of a field uncertain", { timeo
 });
 
 describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) => {
-  /** Helm 3 resets scaled replicas, unless a stored value happens to have that count. */
-  const scaleGaps = helm === "helm3" ? [expect.stringContaining("reuses the stored ones")] : [];
-
   /** Helm 4 fails on the conflict, and Helm 3 overwrites the field. */
   async function expectScaleFinding(project: HelmProject, location: string, chart = "chart"): Promise<CheckResult> {
     await project.kubectl("scale deployment/web --replicas=4");
@@ -100,7 +97,7 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
       "ConfigMap version": "unchanged",
       "Deployment web": helm === "helm4" ? "fail" : "update",
     });
-    expect(gaps).toEqual(scaleGaps);
+    expect(gaps).toEqual([]);
   });
 
   test("a finding in a packed chart with a packed subchart is located at the archive", async () => {
@@ -128,12 +125,12 @@ describe.each(["helm3", "helm4"] as const)("%s", { timeout: 120_000 }, (helm) =>
     expect(readdirSync(path.join(project.root, "umbrella"))).toEqual(["Chart.yaml", "values.yaml"]);
   });
 
-  test("a required password leaves only the Secret unchecked", async () => {
+  test("a required password that the chart looks up is unchanged", async () => {
     const project = createHelmProject(cluster, helm, "lookup-required");
     await project.helm(install);
     const { actions, gaps } = await expectScaleFinding(project, "chart/values.yaml:1");
     expect(actions["Secret login"]).toBe("unchanged");
-    expect(gaps).toEqual(scaleGaps);
+    expect(gaps).toEqual([]);
   });
 
   test("an upgrade without values reuses the stored ones", async () => {
@@ -268,7 +265,7 @@ data:
   test("stored values are named, and the advice checks with them", async () => {
     const project = createHelmProject(cluster, helm, "values-reused");
     await project.helm(`${install} --set replicas=3`);
-    const { stderr } = await project.check(release);
+    const { stderr } = await project.check(`${release} --read-release=false`);
     const [, advice = ""] = /"helm (get values [^"]*)"/.exec(stderr) ?? [];
     expect(await project.check(`${release} --values -`, await project.helm(advice))).toMatchObject({
       actions: { "Deployment web": "unchanged" },
@@ -329,7 +326,7 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
       { findings: [], actions: { "ConfigMap settings": "notChecked", "Deployment web": "unchanged" } },
     ],
     ["kube-version", " --kube-version 1.34.3", { actions: { "ConfigMap settings": "unchanged" } }],
-    ["lookup-false-change", "", { findings: [], actions: { "Deployment web": "notChecked" } }],
+    ["lookup-false-change", "", { findings: [], actions: { "Deployment web": "unchanged" } }],
     ["lookup-required", "", { code: 0, findings: [], actions: { "Deployment web": "unchanged" } }],
     ["lookup-volume-helm3", " --released released.yaml", { code: 0, findings: [] }],
     ["schema", " --values prod.yaml", { code: 1, findings: ["prod.yaml:1 error invalid-values"] }],

@@ -11,24 +11,31 @@ const readClaim = "kubectl get pvc/data -o jsonpath={.metadata.deletionTimestamp
 
 describe("a release without a values file", () => {
   test.each([
-    ["", "--set tag=1.1 --reset-then-reuse-values"],
     ["--read-release", "--set tag=1.1 --reset-then-reuse-values"],
-    ["--values prod.yaml", "--reset-then-reuse-values"],
     ["--values prod.yaml --read-release", "--reset-then-reuse-values"],
   ])("keeps its stored values at its first own value, with '%s'", { timeout }, async (options, expected) => {
     const release = await install({ ...chart, values: "", installedWith: "--set persist=true" });
     await release.shell(hotfix);
-    const { stdout } = await release.run(`resolve ${inputs} --choose image=take-theirs --write ${options}`.trim());
+    const { stdout } = await release.run(`resolve ${inputs} --choose image=take-theirs --write ${options}`);
     expect(await release.followSteps(stdout)).toBe(expected);
     await release.upgrade(expected);
     expect(await release.shell(readImage)).toBe("example.test/queue:1.1");
     expect(await release.shell(readClaim)).toBe("");
   });
 
+  test("gets no edit while its stored values are withheld", { timeout }, async () => {
+    const { shell, runOnChart } = await install({ ...chart, values: "", installedWith: "--set persist=true" });
+    await shell(hotfix);
+    const { code, stderr } = await runOnChart("resolve --choose image=take-theirs --write");
+    expect(code).not.toBe(0);
+    expect(stderr).toContain("Add --read-release");
+    expect(await shell("git status --porcelain")).toBe("");
+  });
+
   test("gets no first value from fix, which cannot add the flag", { timeout }, async () => {
     const { shell, runOnChart, read } = await install({ ...chart, values: "", installedWith: "--set persist=true" });
     await shell(hotfix);
-    const { code, stdout, stderr } = await runOnChart("fix --keep-live --write");
+    const { code, stdout, stderr } = await runOnChart("fix --keep-live --write --read-release");
     expect(code).toBe(1);
     expect(stdout + stderr).toContain("the upgrade needs --reset-then-reuse-values");
     expect(read("prod.yaml")).toBe("");

@@ -61,8 +61,6 @@ interface Setup {
   /** The inputs of the command line. */
   readonly inputs: string;
   readonly deploy: readonly ["kubectl" | "helm4", string];
-  /** The end of the heading, if it is not "will succeed". */
-  readonly verdict?: string;
   /** The whole text of some files after the fix. */
   readonly expected?: Files;
 }
@@ -105,7 +103,6 @@ const setups: readonly Setup[] = [
     opened: "web/templates/web.yaml",
     inputs: "--helm web --release web",
     deploy: ["helm4", "upgrade -i web web"],
-    verdict: "were not read, and an upgrade without values reuses the stored ones",
     expected: {
       "web/values.yaml": `${read("web/values.yaml").replace(/ *(replicaCount|cpu):.*\n/g, "")}  - key: spot\n    operator: Exists\n    effect: NoSchedule\n`,
     },
@@ -130,7 +127,7 @@ test.each(setups)(
   async ({ title, name, moreFiles, opened, inputs, expected = {}, ...setup }) => {
     const namespace = `unowned-${title}`;
     const emptyNamespace = `unowned-${title}-new`;
-    const heading = new RegExp(`After these edits, the apply.* ${setup.verdict ?? "will succeed"}`);
+    const heading = /After these edits, the apply.* will succeed/;
     const [program, deployLine] = setup.deploy;
     const files = moveFiles({ ...sharedFieldFiles, ...moreFiles }, "shop", namespace);
     const { root } = folderWith(files);

@@ -100,10 +100,11 @@ function mayReadValues({ chart, templates }: ChartInputs): boolean {
 
 /** Says how to make the stored values known. `--read-release` helps only with a cluster that lets them be read. */
 export function adviseOnStoredValues({ name, namespace, valuesPolicy }: Release, read?: LastReleaseRead): NextStep {
-  if (read !== undefined && !(read.answer !== undefined && "problem" in read.answer))
-    return { text: "Add --read-release, if you trust the chart and its values files", flag: "read-release" };
   const replacedFlag = valuesPolicy === undefined ? "" : `, in place of --${valuesPolicy}-values`;
-  return `Give the output of "helm get values ${name} -n ${namespace} -o yaml" as values${replacedFlag}`;
+  const output = `the output of "helm get values ${name} -n ${namespace} -o yaml" as values${replacedFlag}`;
+  if (read === undefined || (read.answer !== undefined && "problem" in read.answer)) return `Give ${output}`;
+  const ending = read.answer === undefined ? `or give ${output}` : "if you trust the chart and its values files";
+  return { text: `Add --read-release, ${ending}`, flag: "read-release" };
 }
 
 function createLayer(name: string, values: Value): ValuesLayer {
