@@ -80,7 +80,7 @@ export async function playHistory(
   const contested = writes.map(({ field }) => field);
   const edit = random.below(4) === 0 ? undefined : await drawEdit(cluster, manifest, base, random, contested);
   const isCommitted = random.below(2) === 0;
-  // A commit soon after an apply may be what was applied, which leaves the base unproven. Both cases must hold.
+  // The result must not depend on how soon after the writes the edit is made.
   const editedAt = deployedAt + writes.length * 60_000 + random.pick([5_000, 48 * hour]);
   if (edit !== undefined) save(edit.object, editedAt);
   if (edit !== undefined && isCommitted) await commit(programs, editedAt);
