@@ -156,7 +156,7 @@ describe("selecting units", () => {
   ])("--changed-since: %s is %s", async (file, change, names) => {
     const { root, write } = repositoryWith(tree);
     if (change === "deleted") rmSync(path.join(root, file));
-    else write(file, `${tree[file] ?? "paths: []\n"}# edited\n`);
+    else write(file, `${tree[file] ?? "paths: [{path: '**', manager: ci}]\n"}# edited\n`);
     const units = await unitsOf(root, "-f . --changed-since main");
     expect(units.map(({ name }) => name).filter((name) => !name.endsWith(".field-ownership.yaml"))).toEqual(names);
   });
