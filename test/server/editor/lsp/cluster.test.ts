@@ -61,7 +61,7 @@ test("findings appear when the live object arrives, and the fix leaves only a hi
   expect(fixes).toMatchObject([
     { isPreferred: true, diagnostics: [finding] },
     { isPreferred: false, diagnostics: [finding] },
-    { title: "Remove fields I don't own (1 field)" },
+    { title: "Remove all fields I don't own (1 field)" },
   ]);
   const fixed = editor.edited(uri, fixes[0] ?? expect.fail("no fix"));
   expect(fixed).toBe(manifest.replace("  replicas: 3\n", ""));
