@@ -51,9 +51,9 @@ export function describeContestedField(
     const loss = dropsEdit ? `. ${droppedEditWords.describeEffect(getDisputeWords(dispute))}` : "";
     offers.push({
       intent,
-      title: short.isRemoval
-        ? fitFieldIntoTitle(dispute.field.path, describe)
-        : composeTitle(dispute, intent, describe),
+      title: toSanitizedLine(
+        short.isRemoval ? fitFieldIntoTitle(dispute.field.path, describe) : composeTitle(dispute, intent, describe),
+      ),
       effect: toSanitizedLine(long.effect + loss),
       isRecommended,
       dropsEdit,

@@ -4,7 +4,6 @@ import * as vscode from "vscode";
 import {
   findings,
   fixes,
-  hover,
   open,
   openQuickFixes,
   runInShell,
@@ -124,7 +123,11 @@ export const firstFixSteps: Tests = {
       await picture("first-role-choice");
       await press("Enter");
       await choosing;
-      await hover(document, "mode", "a controller (by your roles)");
+      await eventually("the role to count", async () => {
+        const titles = (await fixes(document, "mode")).map(({ title }) => title);
+        assert.ok(titles.some((title) => title.startsWith("Take theirs") && title.includes("for now")));
+        assert.ok(!titles.includes('Say what "tuner" is…'));
+      });
     } finally {
       await vscode.commands.executeCommand("workbench.action.closeAllEditors");
       await (configBefore === undefined
