@@ -161,7 +161,9 @@ test("the kubeconfig for the pipeline has none of the administrator's credential
 
 test("the workflow keeps one comment while a pull request changes", async () => {
   const github = await startGithub();
-  commitOnBase(changeOfAll);
+  // The role cannot read the release, whose stored values might otherwise keep the claim.
+  const entry = "{path: deploy/chart/**, release: shop, namespace: recipes, helmFlags: [--reset-values]}";
+  commitOnBase({ ...changeOfAll, ".field-ownership.yaml": `paths:\n- ${entry}\n` });
   const changed = await runWorkflow(github);
   expect(changed.code, changed.stdout + changed.stderr).toBe(0);
   expect(changed.summary).toMatch(

@@ -379,6 +379,8 @@ export interface RenderProblem {
   readonly kinds?: readonly string[];
   /** Set if the problem does not affect the first install of a release. */
   readonly isUpgradeOnly?: true;
+  /** Set if the cause is a Secret that the user may not list, which `--out-of-scope Secret` accepts. */
+  readonly isSecretDenied?: true;
 }
 
 export type FileRange = Pick<RenderProblem, "file" | "range">;

@@ -158,7 +158,17 @@ export function createPruneAnalyzer(
         ({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind),
       );
       const folderKind = unitSummaries.get(id)?.isSourceAssumed === false ? "folder" : "assumed folder";
-      return diffInventory(comparableKeys, objects, subject.unit?.source.kind === "chart" ? "chart" : folderKind);
+      const difference = diffInventory(
+        comparableKeys,
+        objects,
+        subject.unit?.source.kind === "chart" ? "chart" : folderKind,
+      );
+      if (!unitSummaries.get(id)?.hasUnknownValues || difference.missing.length === 0) return difference;
+      const names = formatList(
+        difference.missing.map(({ key }) => formatObjectKey(key)),
+        3,
+      );
+      return { missing: [], incompleteReason: `only a stored value can keep ${names}` };
     }, isSameJson);
     const removals = graph.derived(() => findRemovals(subject, inventory.get(), diff.get()), areSameRemovals);
     return { ...subject, inventory, diff, removals };

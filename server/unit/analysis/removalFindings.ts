@@ -67,6 +67,8 @@ export interface RenderedUnitSummary {
   readonly hooks: readonly ReleaseHook[];
   /** The kinds that were rendered incompletely: the real apply may send more objects of them. */
   readonly partlyRenderedKinds: readonly string[];
+  /** Whether the upgrade reuses stored values that the chart did not get. They may enable any object. */
+  readonly hasUnknownValues: boolean;
   /** See `Rendering.hasKnownSource`. */
   readonly isSourceAssumed: boolean;
   /**
@@ -143,6 +145,7 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
     objects,
     hooks: [...runningHooks, ...(rendering.idleHooks ?? []).map((hook) => ({ ...hook, running: undefined }))],
     partlyRenderedKinds: rendering.leftOut?.flatMap(({ kinds = [] }) => kinds) ?? [],
+    hasUnknownValues: rendering.storedValues === "unknown",
     isSourceAssumed: rendering.hasKnownSource !== true,
     hasEncryptedInput:
       release === undefined &&

@@ -162,6 +162,7 @@ function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFindi
   const problems = listRenderProblems(renderedUnit).filter(({ failure }) => failure === undefined || !hasBuildError);
   const problemGaps = problems.map((refusal) => ({
     cause: gapCauseByRefusalCode[refusal.code],
+    ...(refusal.isSecretDenied && { cause: "unlisted-kinds" as const, kinds: ["Secret"] }),
     reason: refusal.message,
     ...(refusal.shortMessage !== undefined && { shortReason: refusal.shortMessage }),
     nextStep: refusal.nextStep ?? nextStepByRefusalCode[refusal.code],

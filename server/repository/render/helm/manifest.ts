@@ -7,6 +7,7 @@ import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hookAnnotation } from "../../../../shared/manifest/helmMetadata.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
+import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
 import type { FileRange, IdleHook, Rendering, RenderProblem } from "../model.ts";
 import { throwRenderError } from "../refusals.ts";
 import { hasUnresolvedValues, judgeHelmFailure } from "./certainFailures.ts";
@@ -339,12 +340,16 @@ function listConditionalObjectGaps(
     return isCountable && renderedObjects.length === conditionalObjectLines.size;
   }
 
-  const unreadValuesSources = layers.flatMap(({ unknown: values }) =>
-    values && values.paths === undefined ? describeValuesOrigin(values.unknown) : [],
-  );
+  const unreadSources = layers.flatMap(({ unknown: values }) => (values && values.paths === undefined ? values : []));
   return taintedInputs.flatMap(({ name, nextStep, bodies }) => {
-    if (unreadValuesSources.includes(name))
-      return createRenderGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`, nextStep);
+    const source = unreadSources.find(({ unknown }) => describeValuesOrigin(unknown) === name);
+    if (source !== undefined)
+      return {
+        ...createRenderGap(chart.declaredAt, `${name} are not read, and may change what the chart renders`, nextStep),
+        // The plan names the objects whose deletion depends on stored values, and says nothing if there are none.
+        ...(source.unknown === storedValuesInputName && { kinds: [] }),
+        ...(source.isSecretDenied && { isSecretDenied: true as const }),
+      };
     const conditionalTemplates = bodies.flatMap((body) => {
       const { name: template, isTopLevel, conditionalObjectLines } = body;
       const [line] = conditionalObjectLines;

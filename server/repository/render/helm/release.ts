@@ -153,4 +153,6 @@ export interface UnknownValues {
   readonly paths?: readonly (readonly string[])[];
   /** Advice to the user on how to make the values available to the check. */
   readonly nextStep?: NextStep;
+  /** Set if they are in a Secret that the user may not list. */
+  readonly isSecretDenied?: boolean;
 }

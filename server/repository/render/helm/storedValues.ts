@@ -77,7 +77,8 @@ export async function addStoredValues(
     const isInCluster = read && (lastRelease !== undefined || (await hasRelease?.().catch(() => undefined)));
     if (isInCluster === false) return { layers };
     if (policy === undefined && !isInCluster) return { layers, storedValues: "unread", needsReuseFlag };
-    const unknown = { unknown: storedValuesInputName, nextStep: adviseOnStoredValues(release, read) };
+    const isSecretDenied = read?.answer !== undefined && "problem" in read.answer && read.answer.cause === "denied";
+    const unknown = { unknown: storedValuesInputName, nextStep: adviseOnStoredValues(release, read), isSecretDenied };
     const unknownLayer = { ...createLayer("stored.yaml", new Map()), unknown };
     return { layers: [...defaultLayers, unknownLayer, ...userLayers], storedValues: "unknown", needsReuseFlag };
   }

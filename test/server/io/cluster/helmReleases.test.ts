@@ -74,11 +74,11 @@ test.each<[string, ApiAnswer, string | RegExp]>([
     { state: "denied", message: "secrets is forbidden" },
     /^you may not list Secrets in namespace shop, .*"helm get manifest web -n shop"/,
   ],
-  ["quotes a Secret", serverError("password hunter2"), "prod answered HTTP 500"],
+  ["quotes a Secret", serverError("password hunter2"), "release web was not read: prod answered HTTP 500"],
   [
     "quotes a Secret and another server's status",
     serverError("password hunter2: the webhook answered HTTP 502"),
-    "prod answered HTTP 500",
+    "release web was not read: prod answered HTTP 500",
   ],
 ])("reports a server that %s", async (_, answer, problem) => {
   expect(await read([answer])).toMatchObject({
