@@ -182,7 +182,7 @@ export const contestedFieldSteps: Tests = {
     );
   },
 
-  "the review of a release that has no values says what it has not read": async () => {
+  "the review of a release that has no values is conclusive, since the release is read": async () => {
     await writeChart("bare", {
       ".field-ownership.yaml": "paths:\n- {path: '**', release: bare, namespace: default}\n",
       "templates/settings.yaml": configMap("bare", "info"),
@@ -192,7 +192,7 @@ export const contestedFieldSteps: Tests = {
     await open("bare/templates/settings.yaml");
     await clickLens("Conflict with");
     await chooseInReview("level", "Take theirs");
-    await showsVerdict("the values of release bare were not read");
+    await showsVerdict("will succeed");
     await closeReview();
   },
 

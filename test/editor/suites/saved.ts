@@ -199,6 +199,7 @@ export const run: () => Promise<void> = suite({
     await click(statusItem, "not checked: choose a Helm release");
     await picture("chart");
     await click(row, "Release");
+    await click(row, "Another name");
     await shows(".quick-input-widget", "Its name, as helm list shows it");
     await press("Enter");
     await click(row, "Only the chart's own");
