@@ -274,7 +274,7 @@ data:
 });
 
 test.each(["helm4", "helm3"] as const)("%s leaves a generated certificate to an injector", async (helm) => {
-  const hook = `{{- $secret := lookup "v1" "Secret" .Release.Namespace "ca" }}
+  const hook = `{{- $secret := lookup "v1" "Secret" "other-namespace" "ca" }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
@@ -466,12 +466,12 @@ test("an empty map of a packed chart draws no warning when another manager fills
   expect(await run("check")).toMatchObject({ code: 0, stdout: expect.not.stringContaining("warning") });
 });
 
-test("a value that is generated unless a lookup finds one is a possible consequence", async () => {
+test("a value that is generated unless an unanswered lookup finds one is a possible consequence", async () => {
   const token = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: token}
 data:
-  token: {{ dig "data" "token" (randAlpha 8) (lookup "v1" "Secret" .Release.Namespace "token") }}
+  token: {{ dig "data" "token" (randAlpha 8) (lookup "v1" "Secret" "other-namespace" "token") }}
 `;
   const chart = { ...createChart(splitImageDefaults, { image: splitImage }), "templates/token.yaml": token };
   const { kubectl, run } = await installProject({ chart });
