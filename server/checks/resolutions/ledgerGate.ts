@@ -31,7 +31,9 @@ export function passesLedger({ snapshot, field, leftovers }: Dispute, proposal: 
     ...leftovers,
     ...[...(proposal.coupled ?? []), ...(proposal.displaced ?? [])].map((path) => ({ path })),
   ];
-  const ownRows = new Set(findRowsOf(snapshot, fields));
+  // A removal or an ignore rule covers only its own field. Each coupled one is left, and judged, by a step of its own.
+  const leavesOneField = proposal.leaving === "removal" || proposal.leaving === "ignore-rule";
+  const ownRows = new Set(findRowsOf(snapshot, leavesOneField ? [field, ...leftovers] : fields));
   const result = predictStoredResult(applied);
   // A command changes the live object before the apply, so only the first ledger has the values that it deletes.
   const deletesForeignValue = listLedgerRows(snapshot).some((row) => {
