@@ -15,11 +15,11 @@ async function createProject(template: string): Promise<HelmProject> {
   return project;
 }
 
-test("an object that depends on a Secret or the revision is not checked, even if its rendering equals the live one", async () => {
+test("an object that depends on an unread Secret or the revision is not checked, even if its rendering equals the live one", async () => {
   const project = await createProject(
     [
       configMap("fixed", "{{ .Chart.Version }} {{ .Capabilities.KubeVersion }}"),
-      configMap("host", '{{ if lookup "v1" "Secret" .Release.Namespace "source" }}db{{ else }}localhost{{ end }}'),
+      configMap("host", '{{ if lookup "v1" "Secret" "other-namespace" "source" }}db{{ else }}localhost{{ end }}'),
       configMap("revision", "{{ .Release.Revision }}"),
       configMap("migrate-{{ .Release.Revision }}"),
     ].join(""),

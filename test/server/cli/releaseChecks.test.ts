@@ -61,7 +61,8 @@ test.each([
 
 test.each([
   ["ConfigMap", "web", { data: { a: "b" } }, true],
-  ["Secret", "web", {}, false],
+  ["Secret", "web", {}, true],
+  ["Secret", "", {}, false],
   ["secret", "web", {}, false],
   ["ServiceAccountToken", "web", {}, false],
   ["ConfigMap", "sh.helm.release.v1.shop.v1", {}, false],
