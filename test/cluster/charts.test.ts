@@ -50,8 +50,8 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
       "CronJob store-shop-report: unchanged",
       "Deployment store-mailer: unchanged",
       "Deployment store-shop: unchanged",
-      // Its password differs on each render.
-      "Secret store-shop: undecided",
+      // The chart keeps its password by lookup.
+      "Secret store-shop: unchanged",
       "Service store-shop: unchanged",
       "StatefulSet store-cache: unchanged",
     ]);
