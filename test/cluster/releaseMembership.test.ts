@@ -117,7 +117,7 @@ describe.concurrent.each(["helm3", "helm4"] as const)("%s", (helm) => {
     const project = await install(helm, configMap("settings"));
     await project.kubectl("replace --field-manager shop-operator -f chart/templates/all.yaml");
     project.write("released.yaml", await project.helm("get manifest shop"));
-    expect(await project.check(check)).toMatchObject({
+    expect(await project.check(`${check} --read-release=false`)).toMatchObject({
       code: 0,
       findings: [],
       actions: { "ConfigMap settings": "notChecked" },
@@ -203,11 +203,11 @@ describe.concurrent("Helm 3 without its last release", () => {
     const project = await install("helm3", deployment(1, "main"));
     await upgrade(project, deployment(1, "main", "tracer"));
     project.write("chart/templates/all.yaml", deployment(1, "main"));
-    expect(findFinding(await project.check(check), "removes-field")?.message).toContain(
+    expect(findFinding(await project.check(`${check} --read-release=false`), "removes-field")?.message).toContain(
       "will delete containers[tracer]",
     );
     await setStatusOfUpgrade(project, "failed");
-    expect(findFinding(await project.check(check), "removes-field")).toMatchObject({
+    expect(findFinding(await project.check(`${check} --read-release=false`), "removes-field")).toMatchObject({
       severity: "warning",
       message: expect.stringMatching(/may delete containers\[tracer\].*failed revision 2.*helm rollback/),
     });
@@ -221,7 +221,7 @@ describe.concurrent("Helm 3 without its last release", () => {
     const project = await install("helm3", configMap("settings", "", "a: b, level: info"));
     await project.kubectl('patch configmap settings -p {"data":{"level":"debug"}}');
     project.write("chart/templates/all.yaml", configMap("settings"));
-    expect(await project.check(check)).toMatchObject({
+    expect(await project.check(`${check} --read-release=false`)).toMatchObject({
       code: 0,
       gaps: [expect.stringContaining("deletes data.level if its last release had it")],
     });
