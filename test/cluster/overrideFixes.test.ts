@@ -62,7 +62,12 @@ async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): 
       ({ managers, severity }) => managers.length > 0 && severity !== "hint",
     );
     const menus = await Promise.all(findings.map(({ range }) => listMenu(session, file, range)));
-    const fix = menus.flat().find(({ id, preferred }) => preferred || id === "take-theirs");
+    const fix = menus
+      .flat()
+      .find(
+        ({ id, preferred, resolution }) =>
+          preferred || (id === "leave" && resolution?.isRecommended) || id === "take-theirs",
+      );
     if (fix === undefined) break;
     const edited = fix.otherFile?.path ?? file;
     expect([edited.startsWith(root), fix.furtherFiles]).toEqual([true, []]);
