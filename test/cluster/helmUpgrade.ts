@@ -19,7 +19,7 @@ export interface TestRelease {
   /** Runs a command as a user would paste it. */
   paste(command: string): Promise<void>;
   check(...flags: readonly string[]): Promise<JsonReport>;
-  /** Returns the report without `--read-release`, then the one with it. */
+  /** Returns the report without the last release, then the one with it. */
   upgrade(options?: UpgradeOptions): Promise<readonly JsonReport[]>;
 }
 
@@ -97,7 +97,7 @@ export async function installRelease(
     },
     async upgrade({ flags = [], helm = installer, fails = false, needsRelease = false } = {}) {
       const reports = await Promise.all([
-        ...(needsRelease ? [] : [check(...flags)]),
+        ...(needsRelease ? [] : [check(...flags, "--read-release=false")]),
         check(...flags, "--read-release"),
       ]);
       const before = await readObjects();

@@ -144,7 +144,10 @@ test("a patch under Helm's name conflicts with the next upgrade of a Helm 4 rele
   const release = await installRelease("helm4", "patched", configMap("notice") + configMap("same"), "{}\n");
   await release.kubectl("patch", "configmap/notice", "--field-manager=helm", "-p", '{"data":{"a":"y"}}');
   release.writeValues("unused: true\n");
-  for (const report of await release.upgrade({ fails: true })) {
+  // Only the release's record tells this patch from an upgrade by Helm 3.
+  const { units } = await release.check("--read-release=false");
+  expect(units[0]?.objects.find(({ object }) => object.name === "notice")?.action).toBe("notChecked");
+  for (const report of await release.upgrade({ fails: true, needsRelease: true })) {
     expect(codesOf(report)).toEqual(["error self-conflict"]);
     expect(report.objects.map(({ as }) => as.with)).toEqual(["server-side", "server-side"]);
   }
@@ -172,7 +175,7 @@ test("Helm 3 patches a custom resource only where the chart changed", async () =
   await release.kubectl("patch", `gadgets.${gadgetGroup}/emptied`, "--type=merge", "-p", '{"spec":{"color":null}}');
   release.writeValues("size: 2\n");
   // The live objects of "edited" and "resized" are alike, so only the release tells which one Helm patches.
-  const { units } = await release.check();
+  const { units } = await release.check("--read-release=false");
   expect(units[0]?.objects.filter(({ action }) => action === "unchanged")).toEqual([]);
   const [report] = await release.upgrade({ needsRelease: true });
   const unsent = report?.findings.filter(({ code }) => code === "unpatched-field");
