@@ -131,16 +131,37 @@ export function doesAnyRuleReportFailure(snapshot: Snapshot): boolean {
   return ruleFindings.some(reportsFailure) || listSnapshotsPerApplier(snapshot).some(doesAnyRuleReportFailure);
 }
 
-/** If the field manager is undecided, returns the findings that all candidate managers have in common. */
+/**
+ * If the field manager is undecided, returns the findings that all candidate managers have in common. Where they only
+ * word the same loss differently, that is the first candidate's finding, with its condition.
+ */
 function findFindingsForEveryManager(
   findingsPerApplier: readonly ReadonlyMap<string, UnadvisedDraft>[],
 ): readonly (readonly [string, UnadvisedDraft])[] {
   const [firstApplierFindings = [], ...otherApplierFindings] = findingsPerApplier;
-  return [...firstApplierFindings].filter(([key, { code, verdict }]) =>
-    otherApplierFindings.every(
-      (otherFindings) => otherFindings.get(key)?.code === code && otherFindings.get(key)?.verdict === verdict,
-    ),
-  );
+  const otherLosses = otherApplierFindings.map((findings) => new Set([...findings.values()].flatMap(listLossIds)));
+  return [...firstApplierFindings].flatMap(([key, draft]): (readonly [string, UnadvisedDraft])[] => {
+    const isSame = (other: UnadvisedDraft | undefined): boolean =>
+      other?.code === draft.code && other.verdict === draft.verdict;
+    if (otherApplierFindings.every((findings) => isSame(findings.get(key)))) return [[key, draft]];
+    const isShared = !draft.dataLoss && listLossIds(draft).some((id) => otherLosses.every((losses) => losses.has(id)));
+    if (!isShared) return [];
+    // The note on a file that may be partial names its manager already.
+    const { finding } = draft.origin;
+    const namesManager = finding.rows !== undefined && finding.missingInput === "completeness";
+    return [[key, namesManager ? draft : addApplierCondition(draft)]];
+  });
+}
+
+function listLossIds({ accountsForRow, origin: { finding } }: UnadvisedDraft): readonly string[] {
+  return accountsForRow ? (finding.rows ?? []).map(({ path, isChanged }) => `${isChanged} ${printPath(path)}`) : [];
+}
+
+function addApplierCondition(draft: UnadvisedDraft): UnadvisedDraft {
+  const { applier } = draft.origin.snapshot;
+  return applier.decided
+    ? { ...draft, detail: `${draft.detail} (if "${applier.manager}" applies it)`, briefDetail: undefined }
+    : draft;
 }
 
 /** A loss of data counts even if only one candidate manager causes it, so that the gate does not pass on a guess. */
@@ -150,14 +171,11 @@ function listPossibleLosses(
   return findingsPerApplier
     .flatMap((findings) => [...findings])
     .flatMap(([key, draft]) => {
-      const { applier } = draft.origin.snapshot;
-      if (!applier.decided || (draft.verdict !== "losesData" && draft.verdict !== "mayLoseData")) return [];
+      if (draft.verdict !== "losesData" && draft.verdict !== "mayLoseData") return [];
       const loss: UnadvisedDraft = {
-        ...draft,
+        ...addApplierCondition(draft),
         severity: draft.severity === "error" ? "warning" : draft.severity,
         verdict: "mayLoseData",
-        detail: `${draft.detail} (if "${applier.manager}" applies it)`,
-        briefDetail: undefined,
       };
       return [[key, loss] as const];
     });
