@@ -30,6 +30,7 @@ test("an object that another program has marked for the release gets the release
 
 test("the chart's defaults cause no finding for a release that has other values", async () => {
   const templates = {
+    "fixed.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: fixed\n",
     "worker.yaml": chart.templates["worker.yaml"]?.replaceAll("app: worker", "app: {{ .Values.level }} ") ?? "",
   };
   const installedWith = "--set level=debug,persist=true";

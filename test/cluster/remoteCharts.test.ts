@@ -47,7 +47,11 @@ test.each(["helm3", "helm4"] as const)("%s", { timeout: 240_000 }, async (helm) 
       chart: "prod.yaml:1",
     },
     { line: "-f configured/prod.yaml", value: "configured/prod.yaml:2", chart: "configured/.field-ownership.yaml:5" },
-    { line: "--helm umbrella --release shop", value: "umbrella/values.yaml:2", chart: "umbrella/Chart.yaml:7" },
+    {
+      line: "--helm umbrella --release shop --reset-values",
+      value: "umbrella/values.yaml:2",
+      chart: "umbrella/Chart.yaml:7",
+    },
   ];
   function checkAll(version: string, flags: string): Promise<readonly CheckResult[]> {
     const hashed = JSON.stringify(
