@@ -38,7 +38,7 @@ const listAttempts = (sources: readonly string[]): readonly string[] =>
 /** Templates that put expressions where a report may quote them. */
 const channels = {
   "field names": (expressions: readonly string[]): string =>
-    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n${expressions.map((code) => `{{ ${code} | trunc 900 | quote }}: a\n`).join("")}`,
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n${expressions.map((code) => `? {{ ${code} | quote }}\n: a\n`).join("")}`,
   "object names": (expressions: readonly string[]): string =>
     expressions
       .map((code) => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ ${code} | quote }}\n`)

@@ -53,7 +53,15 @@ export async function findLookupGuard(
   // If the templates contain no `lookup` call to replace, the call is inside a chart value that a template passes to
   // `tpl`.
   if (trapEdits.length === 0) return guards[0];
-  const result = await runHelm({ edits: [...trapEdits, ...edits] });
+  // A disabled `fail` skips its arguments, so it would hide a `lookup` among them.
+  const guardsWithLookup = guards.filter(({ action }) => action.code.search(lookupCallPattern) >= 0);
+  const otherEdits = edits.filter(
+    ({ name, start }) =>
+      !guardsWithLookup.some(
+        ({ template, action }) => template === name && action.start <= start && start < action.end,
+      ),
+  );
+  const result = await runHelm({ edits: [...trapEdits, ...otherEdits] });
   if ("output" in result) return undefined;
   return guards.findLast(({ template }) => result.stderr.includes(`/${template}:`)) ?? guards[0];
 }
