@@ -187,10 +187,14 @@ export function createPruneAnalyzer(
         ? controller !== undefined && isTrackedBy(controller, object, config.settings)
         : belongsToRelease(release, object);
     const unreadKeysByCause = new Map<GapCause, ObjectKey[]>();
-    const objects = missing.flatMap(({ key, successor, isRehashed }): readonly RemovedObject[] => {
+    const objects = missing.flatMap(({ key: listedKey, successor, isRehashed }): readonly RemovedObject[] => {
       if (isRehashed && summary?.hasEncryptedInput) return [];
-      const answer = live.answer(target, key);
+      const answer = live.answer(target, listedKey);
       const object = getUpToDateLiveObject(answer);
+      // A release's manifest may omit the namespace, which reports name for an object in a cluster.
+      const isInCluster = "source" in answer && answer.source.from === "cluster" && !answer.source.isSimulated;
+      const namespace = isInCluster ? stringAt(object, "metadata", "namespace") : undefined;
+      const key = namespace === undefined ? listedKey : { ...listedKey, namespace };
       if (object === undefined && !isRehashed && answer.state !== "absent" && answer.state !== "noSuchKind")
         getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
