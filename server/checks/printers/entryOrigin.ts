@@ -1,7 +1,7 @@
 /** The lines below a managedFields entry in `blame`: where its values come from, and what its deployer does to them. */
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
-import { iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
+import { has, iteratePaths, leaves } from "../../../shared/fieldpath/set.ts";
 import { findValueOrigin, type OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
 import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
@@ -31,9 +31,14 @@ const maxJudgedFields = 500;
 /** "image: release web also sets it. The next upgrade undoes this". */
 function describeDeployedFields(context: OriginContext, entry: ManagedFieldsEntry): readonly string[] {
   if (!context.units?.some(({ entries }) => !entries.includes(entry))) return [];
+  const deployerEntries = context.units.flatMap(({ entries }) => entries).filter((other) => other !== entry);
   const fields = [...iteratePaths(leaves(entry.fields))].slice(0, maxJudgedFields).flatMap((path) => {
+    // The field's own comment names a deployer that shares it.
+    if (deployerEntries.some((other) => has(other.fields, path))) return [];
     const { relation, sentence } = describeFieldFate(context, findValueOrigin(context, entry, path), path) ?? {};
     return relation === undefined ? [] : { path, text: `${relation}. ${sentence}` };
   });
-  return [...groupBy(fields, ({ text }) => text)].map(([text, group]) => `${formatFieldPaths(group)}: ${text}`);
+  return [...groupBy(fields, ({ text }) => text)].map(
+    ([text, group]) => `${group.length > 1 ? "Each of " : ""}${formatFieldPaths(group)}: ${text}`,
+  );
 }

@@ -101,7 +101,7 @@ export const firstFixSteps: Tests = {
     );
   },
 
-  "a conflict with an unknown manager offers to save its role, which the hover then gives": async () => {
+  "a conflict with an unknown manager offers to save its role, which the fixes then follow": async () => {
     const configFile = workspaceFile(".field-ownership.yaml");
     const configBefore = await vscode.workspace.fs.readFile(configFile).then(undefined, () => undefined);
     await writeFile(
