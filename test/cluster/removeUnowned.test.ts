@@ -36,6 +36,7 @@ async function fixInEditor(root: string, name: string): Promise<string | undefin
     disk: { roots: [root], liveGlobs: [] },
     catalog: { env: createEnvironment() },
     cluster: async () => createCluster(),
+    readsReleases: true,
     ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
   });
   onTestFinished(() => session.dispose());
