@@ -146,7 +146,10 @@ export function isLeftToServer(snapshot: Snapshot, row: LedgerRow): boolean {
 function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): boolean {
   if (written !== undefined || equalPaths(path, replicasPath) || findRemoval(snapshot, path) !== "pending")
     return false;
-  return isSecretData(snapshot, path) || ["permissions", "traffic"].includes(categorizeField(snapshot, path));
+  if (!isSecretData(snapshot, path)) return ["permissions", "traffic"].includes(categorizeField(snapshot, path));
+  // An empty key granted nothing: it only held the place for its writer.
+  const base = findFieldBase(snapshot, path);
+  return base.kind !== "proven" || base.value === null || !isEmptySecretValue(base.value);
 }
 
 /** Whether the user has removed a field that now holds only another manager's value, and nothing of the files'. */
