@@ -42,7 +42,9 @@ export async function decodeReleaseSecret(
   );
   const jsonBytes = await promisify(gunzip)(gzippedRelease, { maxOutputLength: limit.bytes }).catch(() => undefined);
   const release = jsonBytes && parseJson(jsonBytes.toString(), "copies", limit.values).value;
-  const manifest = stringAt(release, "manifest");
+  // Helm omits the manifest of a release that has only hooks or crds/.
+  const isEmpty = valueAt(release, "manifest") === undefined && stringAt(release, "name") !== undefined;
+  const manifest = isEmpty ? "" : stringAt(release, "manifest");
   if (manifest === undefined) return undefined;
   return {
     manifest,

@@ -51,7 +51,7 @@ export interface LinkedObject {
 }
 
 export function linkObjects(
-  { analysis, sources: { live, kinds, documentCache } }: PlanContext,
+  { analysis, sources: { live, kinds, documentCache, pruning } }: PlanContext,
   file: OpenFile,
   build: UnitBuild | undefined,
   objects: readonly PlannedObject[],
@@ -61,6 +61,9 @@ export function linkObjects(
       analysis.listObjects(file, document).map((one) => [one.summary.key, { one, index }] as const),
     ),
   );
+  // A removed object was read under the key in its inventory, which may lack the namespace.
+  const removedObjects = objects.some(({ removal }) => removal) ? (pruning.getRemovals(file)?.objects ?? []) : [];
+  const removedByKey = new Map(removedObjects.map((removed) => [removed.key, removed.live]));
   const parse = ({ yamlDocument, objectIndex }: LocatedObject) =>
     documentCache.document(yamlDocument).objects[objectIndex];
   return objects.map((planned) => {
@@ -70,7 +73,7 @@ export function linkObjects(
     const getAnswer = () => live.answer(file.target, planned.object);
     const status = planned.live !== undefined && "source" in planned.live ? planned.live : getAnswer();
     const source = "source" in status ? status.source : undefined;
-    const getLive = (): Value | undefined => getUpToDateLiveObject(getAnswer());
+    const getLive = (): Value | undefined => removedByKey.get(planned.object) ?? getUpToDateLiveObject(getAnswer());
     const namespace =
       planned.object.namespace ??
       (source?.from === "cluster" ? source.namespace : stringAt(getLive(), "metadata", "namespace")) ??
