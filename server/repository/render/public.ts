@@ -53,6 +53,5 @@ export {
   type ValuesProbe,
 } from "./model.ts";
 export { addRenderOmissions, describeUnexpectedError, withoutCertainty } from "./refusals.ts";
-export type { LastReleaseRead } from "./renderer.ts";
-export { flagValuesName, type RenderContext } from "./renderer.ts";
+export { flagValuesName, type LastReleaseRead, type RenderContext } from "./renderer.ts";
 export { applyEditToRendering, mapRangeThroughEdit } from "./typing.ts";

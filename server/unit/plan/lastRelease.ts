@@ -37,6 +37,7 @@ function listRecordGaps(
   objects: readonly PlannedObject[],
 ): readonly Gap[] {
   const failure = sources.releases.findProblem(file.target, release);
+  if (failure === undefined) return [];
   const wasDeployed = ({ object, readableRelease }: PlannedObject): boolean => {
     const answer = sources.live.answer(file.target, object);
     const entries = readableRelease !== undefined && answer.state === "live" ? answer.live.managedFields : [];
@@ -44,7 +45,7 @@ function listRecordGaps(
   };
   // A controller always uses Secrets, so without one it has no release yet.
   const mayBeElsewhere = release.deployer === undefined && objects.some(wasDeployed);
-  if (failure?.cause !== "unreadable" && !(failure?.cause === "absent" && mayBeElsewhere)) return [];
+  if (failure.cause !== "unreadable" && !(failure.cause === "absent" && mayBeElsewhere)) return [];
   return [
     { cause: "unknown-input", reason: failure.problem, nextStep: adviseOnLastManifest(true), ...unit.declaredAt },
   ];
