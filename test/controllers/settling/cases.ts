@@ -148,12 +148,12 @@ export const settlingCases: readonly SettlingCase[] = [
   {
     name: "an empty source option of a child Application",
     files: { ...childFiles, "object.yaml": printChild("    directory:\n      recurse: false\n", " {}") },
-    fixes: ["take-theirs", "write-as-stored", "ignore-difference"],
+    fixes: ["write-as-stored", "ignore-difference"],
   },
   {
     name: "the only sync option of a child Application",
     files: { ...childFiles, "object.yaml": printChild("", "\n      prune: false") },
-    fixes: ["take-theirs", "write-as-stored", "ignore-difference"],
+    fixes: ["write-as-stored", "ignore-difference"],
   },
   {
     name: "a refreshed ApplicationSet",

@@ -2,6 +2,7 @@
  * The object as the API server returns it after the predicted apply: the prediction's result, with defaults and
  * allocated values.
  */
+
 import { normalizeAsServerStores, normalizeCustomResourceMetadata } from "../../../apply/asStored.ts";
 import { withoutManagedFields } from "../../../apply/liveObject.ts";
 import { withoutNulls } from "../../../clientside/jsonMerge.ts";
@@ -11,10 +12,10 @@ import { findBundledKind } from "../../../schema/bundled.ts";
 import { withDefaults } from "../../model/defaults.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { convertMaskedStringData } from "../../model/stringData.ts";
+import { withoutDiscardedFields } from "../../prediction/ledger/storedForm.ts";
 import { predict } from "../../prediction/predict.ts";
 import { getSentObject } from "../../prediction/sentObject.ts";
 import { dropUndeclaredFields } from "../predictWrite.ts";
-import { removeSelectedFields } from "./normalize.ts";
 
 /** Undefined if the apply is not predicted to succeed. */
 export function predictStoredObject(snapshot: Snapshot): LiveObject | undefined {
@@ -23,7 +24,7 @@ export function predictStoredObject(snapshot: Snapshot): LiveObject | undefined 
   if (written === undefined) return undefined;
   const live = snapshot.live.state === "live" ? withoutManagedFields(snapshot.live.live.object) : undefined;
   const stored = withAllocatedValues(withDefaults(snapshot, [], written, live).value);
-  const object = (snapshot.policy?.comparison?.discardedFields ?? []).reduce(removeSelectedFields, stored);
+  const object = withoutDiscardedFields(snapshot, stored);
   return { object, managedFields: result?.managedFields ?? [], problems: [] };
 }
 

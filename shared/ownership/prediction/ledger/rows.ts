@@ -36,7 +36,13 @@ import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
 import type { FieldConflict } from "../predict.ts";
 import { predict, predictObjectAfterApply } from "../predict.ts";
 import { isAddedByDeployer } from "../sentObject.ts";
-import { getStoredManifest, isRecordField, isSameStoredValue, toStoredObject } from "./storedForm.ts";
+import {
+  getStoredManifest,
+  isRecordField,
+  isSameStoredValue,
+  toStoredObject,
+  withoutDiscardedFields,
+} from "./storedForm.ts";
 /** A scalar, an atomic list or map, or an item of a set. Its values are in stored form, and undefined where absent. */
 export interface LedgerRow {
   readonly path: FieldPath;
@@ -69,8 +75,8 @@ export const listLedgerRows: (snapshot: Snapshot) => readonly LedgerRow[] = memo
   if (!applier.decided || live.state !== "live" || live.stale !== undefined) return [];
   const liveObject = live.live.object;
   const theirs = toStoredObject(snapshot, liveObject, liveObject);
-  const mine = getStoredManifest(snapshot, object.value);
-  const result = predictStoredResult(snapshot);
+  const mine = withoutDiscardedFields(snapshot, getStoredManifest(snapshot, object.value));
+  const result = withoutDiscardedFields(snapshot, predictStoredResult(snapshot));
   const differences: Difference[] = [];
   collectDifferences(snapshot, { path: [], ordinal: 0, mine, theirs, result }, kind.type, differences);
 

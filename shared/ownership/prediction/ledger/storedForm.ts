@@ -19,6 +19,7 @@ import type { SchemaType } from "../../../schema/model.ts";
 import { typeAtPath } from "../../../typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../util/collections.ts";
 import { withDefaults } from "../../model/defaults.ts";
+import { removeFieldsAt, selectPaths } from "../../model/ignoredFields.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
@@ -49,6 +50,14 @@ const getStoredManifests = memoize((_live: ValueMap) => memoize((_type: SchemaTy
 /** Completes an object that the merge has normalized already. */
 export function toStoredObject(snapshot: Snapshot, object: Value, liveObject: Value): Value {
   return withoutEmptyGeneratorTemplates(withDefaults(snapshot, [], foldStringData(object), liveObject).value);
+}
+
+/** Removes the empty fields that the deployer's own controller drops after each apply. */
+export function withoutDiscardedFields({ policy }: Snapshot, object: Value): Value {
+  return (policy?.comparison?.discardedFields ?? []).reduce(
+    (rest: Value, selector) => removeFieldsAt(rest, [...selectPaths(rest, undefined, selector)]),
+    object,
+  );
 }
 
 function foldStringData(object: Value): Value {

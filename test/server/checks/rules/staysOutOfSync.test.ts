@@ -125,6 +125,24 @@ describe("a child Application", () => {
 `),
     ));
 
+  test("blames nobody for a value that Argo CD has removed since the last sync", () => {
+    const applied = JSON.stringify({ spec: { source: { path: "web", directory: { recurse: false } } } });
+    checkDiagnostics(
+      child(`  source:
+    path: web
+    directory: {recurse: false}
+    ^^^^^^^^^ warning stays-out-of-sync 💡 Argo CD removes source.directory
+//- live
+metadata:
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '${applied}' # @argocd-controller=Update
+spec:
+  source:
+    path: web # @argocd-controller=Update
+`),
+    );
+  });
+
   test("keeps a map that loses all its fields", () => {
     const source = child(
       "  syncPolicy:\n    retry:\n      limit: 0\n      ^^^^^ warning stays-out-of-sync 💡 Write retry: {}\n",
