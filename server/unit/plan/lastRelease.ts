@@ -51,15 +51,13 @@ function listRecordGaps(
   ];
 }
 
-/** Unknown values need no report here, because the rendering has a gap for them. */
 function reportStoredValues(
   { unit, rendering: { storedValues } }: UnitBuild,
   release: Release,
   objects: readonly PlannedObject[],
   hasDeletions: boolean,
 ): ReleaseReport {
-  if (!getToolProfile(unit).charts.reusesStoredValues || storedValues === undefined || storedValues === "unknown")
-    return emptyReport;
+  if (!getToolProfile(unit).charts.reusesStoredValues || storedValues === undefined) return emptyReport;
   if (storedValues === "read")
     return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
   if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
@@ -78,11 +76,15 @@ function reportStoredValues(
   const nextStep = adviseOnStoredValues(release);
   // Another field manager owns a field that Helm sends, and its value matches the chart's default. The release's stored
   // values may set a different value, so only they can tell whether Helm will conflict with that manager.
-  const takenOverObject = objects.find(({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail");
+  const takenOverObject = objects.find(
+    ({ action, otherWrites }) => otherWrites === "displaced" && action !== "fail" && action !== "notChecked",
+  );
   if (takenOverObject !== undefined) {
     const reason = `the values of release ${release.name} were not read, and an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
     return reportGap({ reason, nextStep });
   }
+  // The rendering has its own gap for unknown values.
+  if (storedValues === "unknown") return emptyReport;
   const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
     (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
   if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;

@@ -39,6 +39,7 @@ interface Situation {
   readonly ask?: (question: string) => Promise<string | undefined>;
   readonly variables?: Readonly<Record<string, string>>;
   readonly problem?: ReleaseProblem;
+  readonly hasRelease?: Cluster["hasRelease"];
 }
 
 async function check(
@@ -51,6 +52,7 @@ async function check(
     ask,
     variables,
     problem,
+    hasRelease = async () => true,
   }: Situation = {},
 ): Promise<{ readonly code: number; readonly said: string; readonly queries: readonly ReleaseQuery[] }> {
   const { root } = folderWith({
@@ -86,7 +88,7 @@ async function check(
     get: async (target, key, signal) =>
       key.name === "web" ? { state: "live", object, source, readAt: 0 } : played.get(target, key, signal),
     listReleaseRevisions: async () => [{ number: 1, status: "deployed" }],
-    hasRelease: async () => true,
+    hasRelease,
     async readStoredRelease(_, query) {
       queries.push(query);
       if (problem !== undefined) return problem;
@@ -221,4 +223,16 @@ test("without the permission, --read-release is not advised", async () => {
   const { said } = await check("check", { problem: { problem: "forbidden", cause: "denied" } });
   expect(said).toContain("helm get values shop");
   expect(said).not.toContain("--read-release");
+});
+
+test("accepting unread Secrets gives no all-clear for a hotfix that equals the chart's default", async () => {
+  const { said } = await check("check --out-of-scope Secret", { problem: { problem: "forbidden", cause: "denied" } });
+  expect(said).toContain("may conflict with a change to ConfigMap web");
+  expect(said).not.toContain("no findings");
+});
+
+test("no default stands in if the cluster does not say whether the release exists", async () => {
+  const { said } = await check("check --read-release=false", { liveSize: "large", hasRelease: async () => undefined });
+  expect(said).toContain(unknownValues);
+  expect(said).not.toContain("small");
 });

@@ -76,7 +76,7 @@ export async function addStoredValues(
     if (isDeclaredEmpty || !mayReadValues(inputs)) return { layers };
     const isInCluster = read && (lastRelease !== undefined || (await hasRelease?.().catch(() => undefined)));
     if (isInCluster === false) return { layers };
-    if (policy === undefined && !isInCluster) return { layers, storedValues: "unread", needsReuseFlag };
+    if (policy === undefined && read === undefined) return { layers, storedValues: "unread", needsReuseFlag };
     const isSecretDenied = read?.answer !== undefined && "problem" in read.answer && read.answer.cause === "denied";
     const unknown = { unknown: storedValuesInputName, nextStep: adviseOnStoredValues(release, read), isSecretDenied };
     const unknownLayer = { ...createLayer("stored.yaml", new Map()), unknown };
