@@ -40,10 +40,7 @@ function isIndependentOfWorkspace(unit: ApplyUnit | undefined): boolean {
 
 /** A pipeline may keep the cache, or Helm's list of repositories, in the checkout, where a commit can replace a chart. */
 function mayPlantDownloads(cwd: string, env: NodeJS.ProcessEnv): boolean {
-  const root = findRepositoryRoot(cwd);
+  const root = findRepositoryRoot(cwd) ?? cwd;
   const helmConfig = env.HELM_REPOSITORY_CONFIG || env.HELM_CONFIG_HOME || env.XDG_CONFIG_HOME || env.HOME;
-  return (
-    root !== undefined &&
-    [getSourceCacheFolder(env), helmConfig].some((one) => one && isWithin(path.resolve(cwd, one), root))
-  );
+  return [getSourceCacheFolder(env), helmConfig].some((one) => one && isWithin(path.resolve(cwd, one), root));
 }

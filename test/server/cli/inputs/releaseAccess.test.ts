@@ -21,18 +21,19 @@ test.each<[string, Partial<ReleaseRequest>, boolean]>([
 ])("whether a pipeline renders the stored values with %s", (_, request, expected) => {
   const unit = createReleaseUnit({ ...localChart, ...request }, ["/repo"]);
   expect(
-    decideReleaseAccess(defaultCheckOptions, { cwd: "/", variables: {} }, unit, () => undefined)?.rendersValues,
+    decideReleaseAccess(defaultCheckOptions, { cwd: "/repo", variables: {} }, unit, () => undefined)?.rendersValues,
   ).toBe(expected);
 });
 
-test.each(["KUBECTL_OWNERSHIP_CACHE", "HELM_REPOSITORY_CONFIG"])(
-  "a remote chart gets none if %s is in the checkout",
-  (name) => {
-    const { root } = folderWith({ ".git/config": "" });
-    const unit = createReleaseUnit({ ...localChart, remote }, [root]);
-    const rendersValues = (folder: string) =>
-      decideReleaseAccess(defaultCheckOptions, { cwd: root, variables: { [name]: folder } }, unit, () => undefined)
-        ?.rendersValues;
-    expect([rendersValues(`${root}/.cache`), rendersValues(folderWith().root)]).toEqual([false, true]);
-  },
-);
+test.each([
+  ["KUBECTL_OWNERSHIP_CACHE", ".git/config"],
+  ["HELM_REPOSITORY_CONFIG", ".git/config"],
+  ["KUBECTL_OWNERSHIP_CACHE", "README.md"],
+])("a remote chart gets none if %s is in a checkout with %s", (name, file) => {
+  const { root } = folderWith({ [file]: "" });
+  const unit = createReleaseUnit({ ...localChart, remote }, [root]);
+  const rendersValues = (folder: string) =>
+    decideReleaseAccess(defaultCheckOptions, { cwd: root, variables: { [name]: folder } }, unit, () => undefined)
+      ?.rendersValues;
+  expect([rendersValues(`${root}/.cache`), rendersValues(folderWith().root)]).toEqual([false, true]);
+});
