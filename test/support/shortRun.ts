@@ -1,7 +1,7 @@
 /**
  * The short run, which `npm test` and `.ci/run` select with `TEST_SHORT=1`: of a costly list it plays every nth case.
- * `TEST_SAMPLE` decides which case is the first. `.ci/run` takes it from the commit, so each commit plays another
- * sample, and the same one again when it is rerun. Without `TEST_SHORT` every suite plays all of its cases.
+ * `TEST_SAMPLE` decides which case is the first. It is 0 by default, so that a pull request fails only for
+ * its own fault. Without `TEST_SHORT` every suite plays all of its cases.
  */
 
 export const isShortRun: boolean = process.env.TEST_SHORT === "1";
