@@ -10,6 +10,7 @@ import {
   isNewerThanLastApply,
   type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { wasInFilesAtLastWrite } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findRemoval } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -104,8 +105,10 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
 
 /** Whether the user has handed the field over. One that was set again after its removal was applied is an addition. */
 function isLeftToEditor(snapshot: Snapshot, leftover: Leftover): boolean {
-  if (findRemoval(snapshot, leftover.path) === "applied" && isNewerThanLastApply(snapshot, leftover.owner))
-    return false;
+  const { path, owner } = leftover;
+  // An apply that only stops sending a field leaves the time of its entry alone, so that time may precede the removal.
+  const isSetAgain = isNewerThanLastApply(snapshot, owner) && !wasInFilesAtLastWrite(snapshot, path);
+  if (isSetAgain && findRemoval(snapshot, path) === "applied") return false;
   const rows = findRowsOf(snapshot, [leftover]);
   return rows.length > 0 && rows.every((row) => rateRow(snapshot, row) === "hint");
 }

@@ -667,3 +667,20 @@ test.each(["kubectl-edit", "OpenAPI-Generator"])(
     expect(await check()).toBe(before);
   },
 );
+
+test("a field that was left to a person is quiet, although the apply that left it kept its entry's time", async () => {
+  const entries = [
+    createEntry("kubectl", "Apply", 0, { ...ownedLabel, ...ownedRules }),
+    createEntry("kubectl-edit", "Update", minute, { "f:metadata": { "f:labels": { "f:tier": {} } } }),
+  ];
+  const record = `  annotations: {kubectl.kubernetes.io/last-applied-configuration: '${JSON.stringify(createRole("pods"))}'}\n`;
+  const repository = createRepository(
+    printLiveRole("pods", entries, { tier: "theirs" }).replace("  labels:\n", `${record}$&`),
+  );
+  repository.commit(-day, { "role.yaml": printRole("pods").replace("team: a", "team: a\n    tier: mine") });
+  repository.commit(2 * minute, roleFile("pods"));
+  const { stdout } = await cli("check -f role.yaml --live live --field-manager kubectl --server-side", {
+    cwd: repository.root,
+  });
+  expect(stdout).toContain("no findings");
+});
