@@ -70,7 +70,7 @@ function readAddonManager(live: LiveObject, entry: ManagedFieldsEntry): ValueOri
 function readBuiltIn(live: LiveObject, entry: ManagedFieldsEntry, path: FieldPath): ValueOrigin | undefined {
   const isMetadata = isAtOrBelow(path, fieldPath("metadata"));
   if (hasManagerTrait(entry.manager, "flow-control")) {
-    const isUpdated = readMark(live, "annotations", "apf.kubernetes.io/autoupdate-spec") !== "false";
+    const isUpdated = readMark(live, "annotations", "apf.kubernetes.io/autoupdate-spec") === "true";
     return {
       kind: "builtIn",
       entry,
