@@ -39,13 +39,13 @@ const maxManagerWidth = 60;
 
 export function formatAuditText(audit: Audit, context: TextContext, useColor: boolean): string {
   const sections: readonly Section[] = [
-    ...describeManagers(audit.managers, context),
+    { heading: describeVerdict(audit), lines: listVerdictNotes(audit) },
     ...describeHandEdits(audit, context),
     ...describeSharedDeployments(audit.sharedDeployments, context),
     ...describeGoneVersions(audit.goneVersions, context),
     ...describeGapSection("Not checked", audit.notChecked, context),
     ...describeGapSection("Out of scope", audit.outOfScope, context),
-    { heading: describeVerdict(audit), lines: listVerdictNotes(audit) },
+    ...describeManagers(audit.managers, context),
   ];
   const emphasize = (text: string): string => (useColor ? styleText("bold", text) : text);
   return sections

@@ -46,7 +46,7 @@ test.each<[string, Answer, string]>([
   server.answer(listPaths.secrets, answer);
   const { code, stdout } = await server.audit("--fail-on any");
   expect(code).toBe(3);
-  expect(stdout).toMatch(new RegExp(`Not checked:\n  secrets: .*${reason}\n\n.*: 1 kind not checked\n`));
+  expect(stdout).toMatch(new RegExp(`^.*: 1 kind not checked\n\nNot checked:\n  secrets: .*${reason}\n`));
   expect(stdout).not.toMatch(/no findings|planted/);
 });
 
@@ -58,7 +58,7 @@ test("pages are followed, also past an expired token that the server replaces", 
   server.answer(`${listPaths.configMaps}&continue=last`, createPage([edited]));
   expect(await server.audit()).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/2 objects .*: 1 edit by hand\n$/),
+    stdout: expect.stringMatching(/^2 objects .*: 1 edit by hand\n/),
   });
 });
 

@@ -53,7 +53,7 @@ test("a clean namespace has no findings, and only metadata of its writable kinds
   const server = await serveConfigMaps(createItem("flags", [createEntry("helm", 1, apply)]));
   const { code, stdout } = await server.audit("--fail-on any,unknown-manager");
   expect(code).toBe(0);
-  expect(stdout).toMatch(/\n1 object in namespace shop of context test: no findings\n$/);
+  expect(stdout).toMatch(/^1 object in namespace shop of context test: no findings\n/);
   expect(server.requests.toSorted()).toEqual(["/api", "/apis", ...Object.values(listPaths)].toSorted());
   expect(server.lastHeaders().accept).toBe("application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1");
 });
