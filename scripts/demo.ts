@@ -49,7 +49,7 @@ async function runDemo(): Promise<void> {
   for (const { file, text } of hovered) await showHover(session, file, text);
   session.dispose();
 
-  await showCommand("2. Will the apply work?", ["check", ...inputs]);
+  await showCommand("2. Will the apply work?", ["check", ...inputs, "-o", "plan"]);
   // The demo's user has decided that the files are right where somebody edited by hand, and keeps what others added to
   // lists.
   const choices = ["image=keep-mine", "env[LOG_LEVEL].value=keep-mine", "ingress=merge", "tolerations=take-theirs"];

@@ -75,7 +75,7 @@ const mayImport: Record<string, readonly string[]> = {
   "server/unit/": [...foundation, "server/checks/", "server/repository/"],
   "server/commit/": [...foundation, "server/checks/", "server/repository/", "server/unit/"],
   "server/editor/": [...belowFrontEnds, "vscode-languageserver", "vscode-languageserver-textdocument", "unbash"],
-  "server/cli/": [...belowFrontEnds, "diff"],
+  "server/cli/": [...belowFrontEnds, "@clack/core", "diff"],
   "client/": [
     "shared/changeBase.ts",
     "shared/gitSafety.ts",

@@ -15,6 +15,7 @@ import { provideAbortSignalAny } from "./process/abortSignalAny.ts";
 import { limitHeapGrowth, limitHeapOfLongRun } from "./process/heapLimits.ts";
 import { findInstalledDocs, readInstalledVersion } from "./process/installation.ts";
 import { runCommandLine } from "./run.ts";
+import type { Menu } from "./terminal/menu.ts";
 import { printLine } from "./terminal/printable.ts";
 import { createPrompt } from "./terminal/prompt.ts";
 import { wrapAfter } from "./terminal/wrap.ts";
@@ -74,10 +75,11 @@ async function runCli(): Promise<number> {
 }
 
 /** Creates the prompt at the first question, since a command may read stdin in another way. */
-function askOnTerminal(question: string): Promise<string | undefined> {
-  prompt ??= createPrompt(process.stdin, environment.stdout);
+function askOnTerminal(question: string, menu?: Menu): Promise<string | undefined> {
+  const screen = { output: process.stdout, setRawMode: (isRaw: boolean) => process.stdin.setRawMode(isRaw) };
+  prompt ??= createPrompt(process.stdin, environment.stdout, process.env.TERM === "dumb" ? undefined : screen);
   const lines = question.split("\n").flatMap((line) => wrapAfter("", line, environment.columns));
-  return prompt(lines.join("\n"));
+  return prompt(lines.join("\n"), menu);
 }
 
 async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {

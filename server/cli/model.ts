@@ -8,6 +8,7 @@ import type { ApplyUnit } from "../repository/deployers/public.ts";
 import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
 import type { ChangedFile, Plan } from "../unit/types/public.ts";
 import type { InputReadResult } from "./inputs/inputs.ts";
+import type { Menu } from "./terminal/menu.ts";
 
 /** A command's access to the outside world. Tests substitute their own. */
 export interface CliEnvironment {
@@ -30,7 +31,7 @@ export interface CliEnvironment {
    * Reads the answer to a question. Absent unless stdin and stdout are a terminal. Resolves to undefined at the end of
    * input.
    */
-  readonly ask?: ((question: string) => Promise<string | undefined>) | undefined;
+  readonly ask?: ((question: string, menu?: Menu) => Promise<string | undefined>) | undefined;
   /** Called for each host from which a download is needed and not allowed. */
   readonly onHostNeeded?: (host: string) => void;
   readonly now: () => number;

@@ -5,11 +5,13 @@ import { minSecretLength } from "./storedValues.ts";
 import { describeHiddenValue } from "./tokens.ts";
 
 /** These are no secret under any name. */
-const harmlessTexts: readonly string[] = ["", "true", "false", "null"];
+export const harmlessTexts: readonly string[] = ["", "true", "false", "null"];
+
+export const secretNamePattern: RegExp = /pass|pwd|secret|token|credential|key|cert|salt|auth|licen[cs]e|dsn|private/i;
 
 /** Whether the name of a chart value, such as `auth.rootPassword`, suggests a secret. */
 export function isSecretValueName(name: string): boolean {
-  return /pass|pwd|secret|token|credential|key|cert|salt|auth|licen[cs]e|dsn|private/i.test(name);
+  return secretNamePattern.test(name);
 }
 
 /**

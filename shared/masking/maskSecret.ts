@@ -8,6 +8,7 @@
  * - `requests.ts` does the same for a patch that the user gives, and for the answer to a dry run.
  * - `storedValues.ts` hides the values of Helm's last release that a chart now renders outside a Secret.
  * - `filledValues.ts` takes what was filled in for a placeholder out of a live value that differs in another part.
+ * - `likelySecrets.ts` hides, in the rows of a plan, the other values whose name suggests a secret.
  * - A token is printed as "(hidden, 7 bytes)". `objectDiffs.ts` adds "changed" in a diff, and shortens ciphertext.
  *
  * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:

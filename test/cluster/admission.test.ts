@@ -60,7 +60,7 @@ test.concurrent.each([
 
     const { code, stdout, stderr } = await ask(`check ${input} --verbose`);
     expect([code, stdout]).toEqual([0, expect.stringContaining("3 unchanged; no findings")]);
-    expect(stdout).toMatch(/Job a .*image.*: probably changed by admission/);
+    expect(stdout).toMatch(/Job \S*a\n(?: {2}= .*\n)* {2}= .*image +stays, from admission, probably/);
     expect(stderr.match(/note: admission/g)).toHaveLength(1);
     const again = await run(`${apply} -n ${tool} >&2; kubectl get jobs -n ${tool} -o jsonpath={..generation}`);
     expect(again).toMatchObject({ code: 0, stdout: "1 1 1" });

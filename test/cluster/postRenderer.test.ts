@@ -178,7 +178,7 @@ test("Helm 3 leaves a controller's request after one deletion, which is not reco
   expect(field.resolutions).toContainEqual(expect.objectContaining({ intent: "leave", recommended: false }));
   expect(JSON.stringify(field)).toContain("Helm 3 deletes it once, until its owner sets it again");
   const { stdout } = await runOnChart("resolve --choose cpu=leave --write");
-  expect(stdout).toMatch(/Deletes \S+requests.cpu \("70m"\)/);
+  expect(stdout).toMatch(/- requests.cpu +70m/);
   await upgrade(await followSteps(stdout));
   expect(await shell(readRequests)).toBe('{"memory":"1Gi"}');
   await resize("80m");

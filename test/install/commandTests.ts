@@ -43,10 +43,11 @@ export function testInstalledFiles(openShell: ShellOpener): void {
     expect((await run(["--version"], openShell())).output).toBe(`kubectl-ownership ${packageInfo.version}\n`);
   });
 
-  test("check finds the conflict, in colour only on a terminal", async () => {
+  test("check finds the conflict, as a plan in colour only on a terminal", async () => {
     const piped = await run(conflictCheck, openShell());
     const shown = await (await startInTerminal(conflictCheck, openShell())).finish();
-    for (const outcome of [piped, shown]) expectOutcome(outcome, 1, /apply-conflict/);
+    expectOutcome(piped, 1, /apply-conflict/);
+    expectOutcome(shown, 1, /✗ image +1\.1 → 1\.0 +conflicts with kubectl set/);
     expect([piped.hasColor, shown.hasColor]).toEqual([false, true]);
   });
 
@@ -169,6 +170,17 @@ export function testResolveDialogue(openShell: ShellOpener): void {
     expect(readFile(shell, "web.yaml")).toBe(deploymentWithHotfix);
   });
 
+  test("resolve takes the choice that the arrow keys select", async () => {
+    const { shell, session, takeTheirs } = await startResolve();
+    session.type(keys.down.repeat(Number(takeTheirs) + 1) + keys.up);
+    await session.waitFor(/❯ \d\) Take theirs/);
+    session.type(keys.enter);
+    await session.waitFor(writePrompt);
+    session.type(`y${keys.enter}`);
+    expectOutcome(await session.finish(), 0, /web\.yaml/);
+    expect(readFile(shell, "web.yaml")).toBe(deploymentWithHotfix);
+  });
+
   test("resolve keeps an answer that is typed ahead", async () => {
     const { shell, session, takeTheirs } = await startResolve();
     session.type(`${takeTheirs}${keys.enter}y${keys.enter}`);
@@ -177,7 +189,7 @@ export function testResolveDialogue(openShell: ShellOpener): void {
   });
 
   test.each([
-    { what: "Ctrl+C", pressed: keys.ctrlC, exitCode: 130, ending: /: \^C\n?$/ },
+    { what: "Ctrl+C", pressed: keys.ctrlC, exitCode: 130, ending: /quit: \n+$/ },
     { what: "the end of input", pressed: keys.ctrlD, exitCode: 1, ending: /: \nerror: nothing was written/ },
   ])("resolve writes nothing after $what at a choice", async ({ pressed, exitCode, ending }) => {
     const { shell, session } = await startResolve();

@@ -32,7 +32,15 @@ export interface Session {
 
 export type SessionStarter = (args: readonly string[], shell: Shell) => Promise<Session>;
 
-export const keys = { enter: "\r", backspace: "\x7f", ctrlC: "\x03", ctrlD: "\x04", ctrlV: "\x16" } as const;
+export const keys = {
+  up: "\x1b[A",
+  down: "\x1b[B",
+  enter: "\r",
+  backspace: "\x7f",
+  ctrlC: "\x03",
+  ctrlD: "\x04",
+  ctrlV: "\x16",
+} as const;
 
 /** A command that hangs is ended before its test is, so that the failure shows its output. */
 const patienceMs = 120_000;

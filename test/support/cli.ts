@@ -1,7 +1,9 @@
 /** Command lines run in this process, with a fake cluster. */
+
 import path from "node:path";
 import type { CliEnvironment } from "../../server/cli/model.ts";
 import { runCommandLine } from "../../server/cli/run.ts";
+import { formatMenu } from "../../server/cli/terminal/menu.ts";
 import type { Cluster, ObjectReadResult } from "../../server/io/cluster/ports.ts";
 import { createFakeCluster } from "./cluster.ts";
 
@@ -30,6 +32,7 @@ export async function cli(
     variables?: Readonly<Record<string, string>>;
   } = {},
 ): Promise<Answer> {
+  const { ask } = world;
   const out = { stdout: "", stderr: "" };
   const code = await runCommandLine(line.split(" "), {
     cwd: world.cwd ?? root,
@@ -44,7 +47,12 @@ export async function cli(
       out.stderr += text;
     },
     stdin: async () => Buffer.from(world.stdin ?? ""),
-    ask: world.ask,
+    ask:
+      ask &&
+      ((question, menu) => {
+        if (menu !== undefined) out.stdout += formatMenu(menu, menu.initialIndex);
+        return ask(question);
+      }),
     now: () => Date.parse("2026-11-30T12:00:00Z"),
     cluster: async () => {
       if (world.client !== undefined) return world.client;

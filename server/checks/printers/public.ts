@@ -11,6 +11,21 @@ export { escapeInvisibleCharacters } from "./invisible.ts";
 export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners } from "./liveObject.ts";
 export { escapeMarkdown, formatBold, formatLink } from "./markdown.ts";
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
+export { toChangedObject } from "./rows/consequenceRows.ts";
+export {
+  type ChangedObject,
+  foldRows,
+  type NamedObject,
+  type NamedRow,
+  nameObjects,
+  nameRows,
+  type RankedRow,
+  type RowSection,
+  ranks,
+} from "./rows/foldRows.ts";
+export { listPlainRows } from "./rows/plainRows.ts";
+export { isLong } from "./rows/rowKinds.ts";
+export { describeEffect, describeValues, getRowSign, hasLikelySecret, maskRow } from "./rows/rowText.ts";
 export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
 export { describeDryRunVerification } from "./verificationText.ts";
 export { describeWriteSequel } from "./writeEffectText.ts";

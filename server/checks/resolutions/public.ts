@@ -43,7 +43,7 @@ export {
   selectIncidentalConsequences,
 } from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
-export { listDistinctConsequences, summarizeConsequences } from "./consequenceText.ts";
+
 export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";

@@ -54,6 +54,7 @@ export { findUndeployedReason, undeployedFile } from "./deployment/undeployedFil
 export { unmatchedIgnoreRule } from "./deployment/unmatchedIgnoreRule.ts";
 export { unusedFile } from "./deployment/unusedFile.ts";
 export { unusedValue } from "./deployment/unusedValue.ts";
+export { listPlanRows, listRowsBetween, type PlanRow, type RowEffect, staysAsLive } from "./ledger/planRows.ts";
 export { isLeftToItsWriter } from "./ledger/severity.ts";
 export { duplicateItem } from "./lists/duplicateItem.ts";
 export { missingMergeKey } from "./lists/missingMergeKey.ts";

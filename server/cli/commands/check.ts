@@ -4,7 +4,6 @@ import path from "node:path";
 import { getErrorCode } from "../../io/files/public.ts";
 import { writeAtomically } from "../../io/files/writeAtomically.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
-import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";
 import type { CliCommand } from "../flags/flags.ts";
 import { verifyFlags } from "../flags/verifyFlags.ts";
@@ -13,13 +12,18 @@ import { type CliEnvironment, exitCodes } from "../model.ts";
 import { locateGuides } from "../reports/guideNote.ts";
 import { printMarkdown } from "../reports/markdown.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
-import { logFindings, printReport } from "../reports/report.ts";
-import { composeResolveCommand, createCheckRequest, printRecipeSteps } from "../resolve/recipeSteps.ts";
+import {
+  logFindings,
+  printReport,
+  type ReportOptions,
+  readReportOptions,
+  withDefaultFormat,
+} from "../reports/report.ts";
+import { createCheckRequest, printNextStep } from "../resolve/resolveStep.ts";
 import { printLine } from "../terminal/printable.ts";
 
-interface CheckCommandOptions extends CheckOptions {
+interface CheckCommandOptions extends ReportOptions {
   readonly markdownFile: string | undefined;
-  readonly resolveCommand: string | undefined;
 }
 
 export const checkCommand: CliCommand<CheckCommandOptions> = {
@@ -45,21 +49,16 @@ export const checkCommand: CliCommand<CheckCommandOptions> = {
       description: "also write the Markdown report to this file",
     },
   ],
-  read(parsedFlags) {
-    return {
-      ...verifyFlags.read(parsedFlags),
-      ...planFlags.read(parsedFlags),
-      markdownFile: parsedFlags.getString("markdown-file"),
-      resolveCommand: composeResolveCommand(parsedFlags),
-    };
-  },
-  run: runCheck,
+  read: (parsedFlags) => ({ ...readReportOptions(parsedFlags), markdownFile: parsedFlags.getString("markdown-file") }),
+  run: (options, environment) => runCheck(withDefaultFormat(options, environment), environment),
 };
 
 /** Checks, prints and returns the exit code. */
 async function runCheck(options: CheckCommandOptions, environment: CliEnvironment): Promise<number> {
   const { markdownFile, output } = options;
   const needsDiffs = output === "markdown" || markdownFile !== undefined;
+  // The plan leaves the choices to `resolve`, so it need not try them.
+  const printsAdvice = output !== "plan" || needsDiffs || Boolean(options.isVerbose || options.printsFullCommands);
   let diffs: ReportedObjectDiff[] = [];
   const notes: string[] = [];
   const { run: planRun } = await planWithConsent(options, environment, {
@@ -70,19 +69,19 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
         onNote: (line) => notes.push(line),
         ...(needsDiffs && createDiffPlanRequest("blocks", (diff) => diffs.push(diff))),
         isForReport: true,
-        resolutions: createCheckRequest(output === "json" ? "all" : "needed"),
+        ...(printsAdvice && { resolutions: createCheckRequest(output === "json" ? "all" : "needed") }),
       };
     },
   });
   if (planRun === undefined) return exitCodes.usage;
   const report = printReport(planRun, diffs, options, environment);
-  if (output === "text") notes.push(...locateGuides(planRun, environment));
+  if (output === "plan" || output === "text") notes.push(...locateGuides(planRun, environment, printsAdvice));
   // In a terminal the findings come first, then the notes, and then the summary, which follows the last blank line.
   const summaryStart = output === "text" && report.includes("\n\n") ? report.lastIndexOf("\n\n") + 2 : 0;
   if (summaryStart > 0) environment.stdout(report.slice(0, summaryStart));
   for (const note of notes) printLine(environment.stderr, note);
   environment.stdout(report.slice(summaryStart));
-  if (output === "text") environment.stdout(printRecipeSteps(planRun, options.resolveCommand));
+  if (output === "text") environment.stdout(printNextStep(planRun, options.resolveCommand));
   logFindings(planRun, options, environment);
   try {
     if (markdownFile !== undefined)

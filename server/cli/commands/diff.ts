@@ -8,10 +8,16 @@ import { verifyFlags } from "../flags/verifyFlags.ts";
 import { findReportPrompt, planWithConsent } from "../inputs/consent.ts";
 import { type CliEnvironment, exitCodes, type PlanRun } from "../model.ts";
 import { createDiffPlanRequest, type ReportedObjectDiff } from "../reports/objectDiffs.ts";
-import { logFindings, printReport } from "../reports/report.ts";
+import {
+  logFindings,
+  printReport,
+  type ReportOptions,
+  readReportOptions,
+  withDefaultFormat,
+} from "../reports/report.ts";
 import { shouldUseColor } from "../terminal/printable.ts";
 
-export const diffCommand: CliCommand<CheckOptions> = {
+export const diffCommand: CliCommand<ReportOptions> = {
   name: "diff",
   summary: "Show what an apply would change, with read access only",
   usage: "[flags] (-f PATH | -k FOLDER | --helm CHART | -- DEPLOY_COMMAND)",
@@ -24,12 +30,12 @@ export const diffCommand: CliCommand<CheckOptions> = {
   notes:
     "Exit codes: 0 no differences, 1 differences, 2 bad usage or input, 3 no answer or no permission, 4 the apply will fail or nothing is certain.\nWith --fail-on never, a failing apply counts as a difference.",
   flags: [...planFlags.flags, ...verifyFlags.flags],
-  read: (parsedFlags) => ({ ...verifyFlags.read(parsedFlags), ...planFlags.read(parsedFlags) }),
-  run: runDiff,
+  read: readReportOptions,
+  run: (options, environment) => runDiff(withDefaultFormat(options, environment), environment),
 };
 
-async function runDiff(options: CheckOptions, environment: CliEnvironment): Promise<number> {
-  const isTextOutput = options.output === "text";
+async function runDiff(options: ReportOptions, environment: CliEnvironment): Promise<number> {
+  const isTextOutput = options.output === "plan" || options.output === "text";
   let diffs: ReportedObjectDiff[] = [];
   const textFormat = shouldUseColor(options, environment) ? "color" : "plain";
   const { run: planRun } = await planWithConsent(options, environment, {
@@ -43,7 +49,7 @@ async function runDiff(options: CheckOptions, environment: CliEnvironment): Prom
     },
   });
   if (planRun === undefined) return exitCodes.usage;
-  const report = printReport(planRun, diffs, options, environment);
+  const report = printReport(planRun, diffs, options, environment, true);
   // As with kubectl diff, stdout is empty where nothing differs.
   environment.stdout(isTextOutput ? diffs.map(({ text }) => text).join("") : report);
   if (isTextOutput) environment.stderr(report);

@@ -22,6 +22,7 @@ import { isAddress } from "../inputs/pathArguments.ts";
 import { type PlanRequest, planInputs } from "../inputs/planInputs.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 import { exitCodes } from "../model.ts";
+import { chooseLayout } from "../plan/layout.ts";
 import { isCausedByAdoption, printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import type { ChoiceArgument, DisputedField } from "../resolve/choices.ts";
 import { findChosenIntent, identifyField, namesField, namesManager, parseChoice } from "../resolve/choices.ts";
@@ -29,7 +30,7 @@ import { buildResultJson, combineResult, printCombinedResult } from "../resolve/
 import { describeUnacceptedObjects } from "../resolve/dryRuns.ts";
 import { composeFinalCommand } from "../resolve/finalCommand.ts";
 import { askForChoices } from "../resolve/questions.ts";
-import { resolveInputFlags } from "../resolve/recipeSteps.ts";
+import { resolveInputFlags } from "../resolve/resolveStep.ts";
 import {
   changedMessage,
   composeWriteQuestion,
@@ -37,7 +38,7 @@ import {
   printNextSteps,
   writeIfUnchanged,
 } from "../resolve/writeResult.ts";
-import { printLine, printSafeJson, shouldUseColor } from "../terminal/printable.ts";
+import { printLine, printSafeJson } from "../terminal/printable.ts";
 import { askForConfirmation } from "../terminal/prompt.ts";
 
 interface ResolveOptions extends CheckOptions {
@@ -160,12 +161,7 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
     }
   }
 
-  const textOptions = {
-    getFileName: run.getFileName,
-    useColor: shouldUseColor(options, environment),
-    isVerbose: options.isVerbose,
-    columns: environment.columns,
-  };
+  const textOptions = { ...chooseLayout(options, environment), getFileName: run.getFileName };
   const questions = result.openFields.filter(
     (field) => field.dispute.resolutions.length > 0 && !field.dispute.needsNoQuestion && !isContestedByAdopter(field),
   );
@@ -178,7 +174,6 @@ async function runResolve(typedOptions: ResolveOptions, environment: CliEnvironm
     if (run === undefined) return failWith(environment, changedMessage, exitCodes.unwritten);
     result = combineResult(run);
     if (!areSameFields(askedFields, result.fields)) return failWith(environment, changedMessage, exitCodes.unwritten);
-    environment.stdout("\n");
   }
 
   const resultText = output === "text" ? printCombinedResult(run, result, textOptions) : "";

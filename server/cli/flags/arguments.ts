@@ -77,7 +77,7 @@ export interface CheckOptions extends ClusterFlags {
    * `dataLoss`.
    */
   readonly failOn?: Severity | "data-loss" | "never" | undefined;
-  readonly output: "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
+  readonly output: "plan" | "text" | "json" | "markdown" | "github" | "gitlab" | "sarif";
   readonly color: "auto" | "always" | "never";
 }
 

@@ -93,9 +93,23 @@ const fullCommandFlags: FlagGroup<Pick<CheckOptions, "printsFullCommands">> = {
 
 export const verboseFlags: FlagGroup<Pick<CheckOptions, "isVerbose">> = {
   flags: [
-    { name: "verbose", section: "report", description: "print every contested field in full, and summarize nothing" },
+    {
+      name: "verbose",
+      section: "report",
+      description: "print every change and contested field in full, and fold nothing",
+    },
   ],
   read: (parsedFlags) => (parsedFlags.getBoolean("verbose") ? { isVerbose: true } : {}),
+};
+
+const reportFormats = ["plan", "text", "json", "markdown", "github", "gitlab", "sarif"] as const;
+
+const reportFlags: FlagGroup<Pick<CheckOptions, "output">> = {
+  flags: createOutputFlags(...reportFormats).flags.map((flag) => ({
+    ...flag,
+    description: `${reportFormats.join(", ")} (default: plan, or text in a pipe)`,
+  })),
+  read: (parsedFlags) => ({ output: parsedFlags.getChoice("output", reportFormats) ?? "text" }),
 };
 
 export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
@@ -103,7 +117,7 @@ export const planFlags: FlagGroup<Omit<CheckOptions, "verify">> = combineFlags(
   clusterFlags,
   managerFlags,
   applyMethodFlags,
-  createOutputFlags("text", "json", "markdown", "github", "gitlab", "sarif"),
+  reportFlags,
   colorFlags,
   fullCommandFlags,
   verboseFlags,

@@ -29,7 +29,9 @@ export interface ConsentedRun<Options> {
 export function findReportPrompt(options: CheckOptions, { ask, variables }: CliEnvironment): CliEnvironment["ask"] {
   const { chart, deployCommand, inputs, output } = options;
   const isNamed = chart !== undefined || deployCommand !== undefined || inputs.some(isAddress);
-  return isNamed && output === "text" && !variables.CI && !inputs.includes("-") ? ask : undefined;
+  return isNamed && (output === "plan" || output === "text") && !variables.CI && !inputs.includes("-")
+    ? ask
+    : undefined;
 }
 
 /** Plans the inputs as `planInputs` does, and again after each yes. Only the last attempt's notes are passed on. */

@@ -16,7 +16,7 @@ import { countActions, listFindings, listSentObjects, splitPreexisting } from ".
 import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { listStderrNotes } from "../reports/notes.ts";
+import { listNotesBesidePlan, listStderrNotes } from "../reports/notes.ts";
 import { isSavedCluster, parseSavedCluster } from "../saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "../saved/replay.ts";
 import { printLine } from "../terminal/printable.ts";
@@ -218,7 +218,6 @@ async function planWithSavedLiveFiles(
       ...request,
       ...toDryRunOptions(options, printNote),
       readReleases: decideReleaseAccess(options, environment, unit, (problem) => printNote(`warning: ${problem}`)),
-      heldFields: request.isForReport === true && options.isVerbose === true,
       ignoresHints: request.isForReport === true && options.output !== "json" && options.failOn !== "hint",
       onProgress: progress.show,
       ...(request.resolutions && { resolutions: { ...request.resolutions, onChartSearch: progress.showChartSearch } }),
@@ -320,7 +319,9 @@ async function planWithSavedLiveFiles(
     ...savedFileErrors,
     ...folderWarnings,
     ...describeSkippedDocuments(savedContents),
-    ...listStderrNotes(planRun, options.live),
+    ...(options.output === "plan" && !options.isVerbose
+      ? listNotesBesidePlan(planRun)
+      : listStderrNotes(planRun, options.live)),
   ])
     (request.onNote ?? printNote)(line);
   return planRun;

@@ -158,7 +158,7 @@ function summarizeFields(printer: Printer, block: FindingGroup): readonly string
 }
 
 /** The detail to print beside the finding's diff lines, which replace its values. */
-export function getBriefDetail({ detail, briefDetail, diff }: PlanFinding): string {
+function getBriefDetail({ detail, briefDetail, diff }: PlanFinding): string {
   return diff === undefined ? detail : (briefDetail ?? detail);
 }
 
@@ -212,9 +212,9 @@ export function hasRoomFor({ line, previewLine }: AdvisedCommand, commandCount: 
 }
 
 /** Says where to get a command that the report leaves out. Undefined if the command is printed. */
-function pointToCommand(
+export function pointToCommand(
   command: AdvisedCommand,
-  { printsFullCommands, isVerbose, commandCount }: Printer,
+  { printsFullCommands, isVerbose, commandCount = Number.POSITIVE_INFINITY }: Partial<Printer>,
 ): string | undefined {
   const { line, purpose, previewLine, patch } = command;
   if (printsFullCommands || isVerbose || hasRoomFor(command, commandCount)) return undefined;
@@ -244,7 +244,11 @@ function formatRepeats(
   return lines;
 }
 
-export function formatLocation({ getFileName }: PlanRun, { texts }: Plan, { file, range }: SourceLocation): string {
+export function formatLocation(
+  { getFileName }: Pick<PlanRun, "getFileName">,
+  { texts }: Plan,
+  { file, range }: SourceLocation,
+): string {
   const { line, column } = texts.positionAt(file, range.start);
   return `${sanitizeLine(getFileName(file))}:${line + 1}:${column + 1}`;
 }

@@ -4,8 +4,14 @@ import { listFindings } from "../../unit/plan/public.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
 
 /** Empty unless a printed finding names a guide. A log gets no note, since its reader is on another machine. */
-export function locateGuides({ plans }: PlanRun, { isStdoutTerminal, findDocs }: CliEnvironment): readonly string[] {
-  const namesGuide = listFindings(plans).some(({ guide, severity }) => guide !== undefined && severity !== "hint");
+export function locateGuides(
+  { plans }: PlanRun,
+  { isStdoutTerminal, findDocs }: CliEnvironment,
+  printsAllAdvice: boolean,
+): readonly string[] {
+  const namesGuide = listFindings(plans).some(
+    ({ guide, severity, isDisputed }) => guide !== undefined && severity !== "hint" && (printsAllAdvice || !isDisputed),
+  );
   const folder = isStdoutTerminal && namesGuide ? findDocs?.() : undefined;
   return folder === undefined ? [] : [`note: the guides are in ${folder}`];
 }

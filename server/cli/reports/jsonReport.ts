@@ -19,6 +19,7 @@ import {
   isDeferred,
   isUncertain,
   listFindings,
+  listRows,
   listSentObjects,
   listSkippedInputs,
   type SentObject,
@@ -35,10 +36,11 @@ import type {
 } from "../../unit/types/public.ts";
 import { countRunTotals, type PlanRun, type RunCounts } from "../model.ts";
 import { type JsonHunk, toJsonHunk } from "../resolve/hunkJson.ts";
-import { areAllDisputesTried } from "../resolve/recipeSteps.ts";
 import type { JsonResolution } from "../resolve/resolutionJson.ts";
 import { toJsonResolution } from "../resolve/resolutionJson.ts";
+import { areAllDisputesTried } from "../resolve/resolveStep.ts";
 import { toOneBased } from "./annotations.ts";
+import { type JsonRow, toJsonRow } from "./jsonRows.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
@@ -73,7 +75,11 @@ export interface JsonUnit extends Pick<ApplyUnit, "id" | "name" | "tool">, JsonL
   /** The operation that the deployer decides to start, such as an upgrade, and why. Absent for an ordinary apply. */
   readonly decision?: Pick<UnitDecision, "action" | "cause" | "reason" | "verdict"> & { readonly manual?: true };
   readonly objects: readonly (JsonLocation &
-    Partial<JsonReason> & { readonly object: ObjectKey; readonly action: PlanAction } & JsonStepMarks)[];
+    Partial<JsonReason> & {
+      readonly object: ObjectKey;
+      readonly action: PlanAction;
+      readonly rows?: readonly JsonRow[];
+    } & JsonStepMarks)[];
   /** Effects of the apply beyond `objects` that were not checked. */
   readonly notChecked: readonly (JsonLocation & JsonReason)[];
   /** The objects that the change edits or removes, and that the apply leaves alone. Absent if there are none. */
@@ -91,6 +97,7 @@ interface JsonStepMarks {
    * base.
    */
   readonly hook?: true;
+  readonly restartsPods?: true;
   /** Only a later apply takes the action. */
   readonly deferred?: true;
   /** A race decides whether the object is deleted or replaced. */
@@ -236,6 +243,8 @@ function toJsonUnit(run: PlanRun, plan: Plan): JsonUnit {
     objects: plan.objects.map((plannedObject) => ({
       object: toJsonKey(plannedObject.object),
       action: plannedObject.action,
+      ...(listRows(plannedObject).length > 0 && { rows: listRows(plannedObject).map(toJsonRow) }),
+      ...(plannedObject.action === "update" && plannedObject.restartsPods && { restartsPods: true }),
       ...(plannedObject.hook && { hook: true }),
       ...(isDeferred(plannedObject) && { deferred: true }),
       ...(isUncertain(plannedObject) && { uncertain: true }),

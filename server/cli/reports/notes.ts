@@ -39,15 +39,13 @@ export function listStderrNotes(
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
   const otherClusters = describeOtherClusters(allPlans);
   const sentObjects = listSentObjects(plans).filter(({ action }) => action !== "outOfScope");
-  const brokenDocuments = allPlans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   const skippedNotes = plans.flatMap((plan) => noteSkippedDocuments(plan, getFileName));
   const asksForRelease = skippedNotes.some((note) => note.asksForRelease);
   const planNotes = plans
     .flatMap((plan) => plan.notes ?? [])
     .filter((text) => text !== estimatedRemovalsNote || !asksForRelease);
   const notes = [
-    ...new Set(brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`)),
-    ...new Set(plans.flatMap(({ warnings }) => warnings.map((text) => `warning: ${text}`))),
+    ...listInputProblems(allPlans, getFileName),
     ...new Set(planNotes.map((text) => `note: ${text}`)),
     ...groupNotes(caveat === undefined ? plans.flatMap(noteInferredManagers) : []),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
@@ -60,6 +58,24 @@ export function listStderrNotes(
   if (otherClusters !== undefined) lines.push(`not checked: ${otherClusters}`);
   if (wrongCluster !== undefined) lines.push(`warning: ${wrongCluster}`);
   return lines;
+}
+
+/** The plan names what was not checked itself, and leaves the notes on the method to `--verbose`. */
+export function listNotesBesidePlan({ plans, getFileName }: PlanRun): readonly string[] {
+  const wrongCluster = describeWrongCluster(plans);
+  return [
+    ...listInputProblems(plans, getFileName),
+    ...(wrongCluster === undefined ? [] : [`warning: ${wrongCluster}`]),
+  ];
+}
+
+function listInputProblems(plans: readonly Plan[], getFileName: PlanRun["getFileName"]): ReadonlySet<string> {
+  const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
+  const warnings = plans.flatMap((plan) => (isForOtherCluster(plan) ? [] : plan.warnings));
+  return new Set([
+    ...brokenDocuments.map(({ file, reason }) => `error: ${getFileName(file)}: ${reason}`),
+    ...warnings.map((text) => `warning: ${text}`),
+  ]);
 }
 
 /**

@@ -1,7 +1,14 @@
 /** Prints a run in the format of `-o`. */
+
 import type { CheckOptions } from "../flags/arguments.ts";
+import { planFlags } from "../flags/ciFlags.ts";
+import type { ParsedFlags } from "../flags/flags.ts";
+import { verifyFlags } from "../flags/verifyFlags.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { printSafeJson, shouldUseColor } from "../terminal/printable.ts";
+import { chooseLayout } from "../plan/layout.ts";
+import { printPlan } from "../plan/planReport.ts";
+import { composeResolveCommand } from "../resolve/resolveStep.ts";
+import { printSafeJson } from "../terminal/printable.ts";
 import { listAnnotations } from "./annotations.ts";
 import { listCaveatAnnotations, printBaseNotes } from "./baseNotes.ts";
 import { listChangedFileAnnotations } from "./changedFiles.ts";
@@ -11,15 +18,45 @@ import { printMarkdown } from "./markdown.ts";
 import type { ReportedObjectDiff } from "./objectDiffs.ts";
 import { printTextReport, summarizeRun } from "./textReport.ts";
 
+export interface ReportOptions extends CheckOptions {
+  readonly isFormatGiven: boolean;
+  readonly resolveCommand: string | undefined;
+}
+
+export function readReportOptions(parsedFlags: ParsedFlags): ReportOptions {
+  return {
+    ...verifyFlags.read(parsedFlags),
+    ...planFlags.read(parsedFlags),
+    isFormatGiven: parsedFlags.getString("output") !== undefined,
+    resolveCommand: composeResolveCommand(parsedFlags),
+  };
+}
+
+/** A terminal gets the plan by default. Scripts and logs keep the text report. */
+export function withDefaultFormat<Options extends ReportOptions>(
+  options: Options,
+  { isStdoutTerminal }: CliEnvironment,
+): Options {
+  return isStdoutTerminal && !options.isFormatGiven ? { ...options, output: "plan" } : options;
+}
+
 export function printReport(
   run: PlanRun,
   diffs: readonly ReportedObjectDiff[],
-  options: CheckOptions,
+  options: ReportOptions,
   environment: CliEnvironment,
+  followsDiff = false,
 ): string {
+  const layout = {
+    ...chooseLayout(options, environment),
+    printsFullCommands: options.printsFullCommands,
+    getFileName: run.getFileName,
+  };
   switch (options.output) {
+    case "plan":
+      return printPlan(run, followsDiff ? "beside-diff" : "whole", options.resolveCommand, layout);
     case "text":
-      return printTextReport(run, { ...options, useColor: shouldUseColor(options, environment) }) + printBaseNotes(run);
+      return printTextReport(run, layout, followsDiff) + printBaseNotes(run);
     case "json":
       return `${printSafeJson(buildJsonReport(run))}\n`;
     case "markdown":

@@ -1,20 +1,19 @@
 /**
- * The text report of `check`: the findings, each as `file:line:column: severity: message [code]`, the objects that
- * change, and a summary line.
+ * The text report of `check`: the findings, each as `file:line:column: severity: message [code]`, the rows that have
+ * no finding, and a summary line.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { findMostCommonString, formatCount } from "../../../shared/util/text.ts";
 import {
-  countMatching,
+  countHooksToRun,
   countObjects,
   describeDeferredChanges,
   describeOpenChanges,
   describeOutOfScope,
   foldProblems,
   formatActionCounts,
-  isDeferred,
   listFindings,
   listReasonsNotChecked,
   listSentObjects,
@@ -25,13 +24,12 @@ import {
 } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import { countRunTotals, type PlanRun } from "../model.ts";
+import { formatChanges } from "../plan/changeLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { foldAdoptionFindings } from "./adoptedReleases.ts";
 import { printChangedFiles } from "./changedFiles.ts";
-import { listChangeLines } from "./changeLines.ts";
 import { groupFindingsByCause } from "./findingGroups.ts";
 import { createFindingPrinter, formatLocation, type TextOptions } from "./findingText.ts";
-import { listHeldLines } from "./heldLines.ts";
 import { createTextStyles, type TextStyles } from "./textStyles.ts";
 import { listShortFindings, needsShortReport } from "./wrongCluster.ts";
 
@@ -42,7 +40,7 @@ const maxLinesOnWrongCluster = 14;
  * Formats each object's findings. Identical findings are printed once, and hints are omitted. The API server's answer
  * follows on request, or if no error explains it.
  */
-export function printTextReport(run: PlanRun, options: TextOptions): string {
+export function printTextReport(run: PlanRun, options: TextOptions, followsDiff = false): string {
   const styles = createTextStyles(options.useColor);
   const shownPlans = options.isVerbose ? run.plans : run.plans.map(foldAdoptionFindings);
   const plans = foldProblems(shownPlans, "terminal");
@@ -83,10 +81,11 @@ export function printTextReport(run: PlanRun, options: TextOptions): string {
   if (listFindings(shownPlans).length < listFindings(run.plans).length)
     blocks.push("More findings have the same cause, a release with two deployers: --verbose shows them");
   const isVerbose = options.isVerbose === true;
-  const changeLines = needsShortReport(run.plans) && !isVerbose ? [] : listChangeLines(run.plans, isVerbose);
-  const heldLines = isVerbose ? listHeldLines(run.plans) : [];
+  const omitsChanges = followsDiff || (needsShortReport(run.plans) && !isVerbose);
+  const changeLines = omitsChanges
+    ? []
+    : formatChanges(run.plans, "beside-findings", { ...options, getFileName: run.getFileName });
   const summary = [
-    ...heldLines,
     ...(isVerbose ? listReasonLines(run.plans) : []),
     ...changeLines,
     ...listVerdictLines(run.plans).map(sanitizeLine),
@@ -121,13 +120,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
   const { counts, isConclusive } = summarize(run.plans);
   const objectCount = countObjects(run.plans);
-  const hookCount = countMatching(
-    run.plans,
-    (object) =>
-      object.hook?.isCounted === false &&
-      !isDeferred(object) &&
-      (object.action !== "unchanged" || object.hook.runsAgain === true),
-  );
+  const hookCount = countHooksToRun(run.plans);
   const outcome = [
     formatActionCounts({ ...counts, fail: 0, outOfScope: 0 }) + formatNotCheckedReasons(run.plans),
     describeOpenChanges(run.plans, run.changedFiles),

@@ -1,14 +1,13 @@
 /** The text and JSON reports of `explain-write`: the verdict, each field with its owners, and the consequences. */
-import { printJson } from "../../../shared/fieldpath/json.ts";
+
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import type { Value } from "../../../shared/fieldpath/value.ts";
-import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
 import { describeChangedFields, type WriteExplanation } from "../../checks/printers/public.ts";
 import type { ExplainedWrite } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { printSafeJson, sanitizeLine } from "../terminal/printable.ts";
 import { type JsonOrigin, toJsonOrigin } from "./jsonOrigin.ts";
 import { type JsonManager, toJsonManager } from "./jsonReport.ts";
+import { toPlainJson } from "./jsonRows.ts";
 
 type PredictedWrite = Exclude<ExplainedWrite, { readonly problem: string }>;
 
@@ -71,8 +70,4 @@ function toJsonWriteReport({ snapshot, explanation }: PredictedWrite): JsonWrite
     })),
     next,
   };
-}
-
-function toPlainJson(value: Value): unknown {
-  return JSON.parse(printJson(replaceMaskedSecretValues(value)));
 }

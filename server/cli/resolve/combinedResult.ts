@@ -9,12 +9,14 @@ import { isDeepStrictEqual } from "node:util";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { foldRows, toChangedObject } from "../../checks/printers/public.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
-import { summarizeEffects } from "../../unit/queries/public.ts";
 import type { Plan, PlannedObject, Preview } from "../../unit/types/public.ts";
 import { printFileRewrite } from "../fix/rewrites.ts";
 import type { PlanRun } from "../model.ts";
+import { formatProse } from "../plan/layout.ts";
+import { formatSection } from "../plan/rowLines.ts";
 import { toJsonKey, toJsonManager } from "../reports/jsonReport.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
@@ -110,7 +112,7 @@ export function printCombinedResult(
       preview.publicTexts,
     );
   });
-  const effectLines = summarizeEffects(preview.effects).map((line) => sanitizeLine(`  ${line}`));
+  const effectLines = formatEffects(preview, options);
   const printBlock = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
   const blocks = diffs.length > 0 ? [diffs.join("")] : [];
   if (chosenLines.length > 0) blocks.push(printBlock(["Chosen:", ...chosenLines]));
@@ -135,6 +137,15 @@ export function printCombinedResult(
   const dryRunLines = describeUnacceptedObjects(run.plans);
   if (dryRunLines.length > 0) blocks.push(printBlock(dryRunLines));
   return blocks.map((block) => `${block}\n`).join("");
+}
+
+function formatEffects({ effects }: Preview, layout: ResolveTextOptions): readonly string[] {
+  const objects = effects.map(({ object, consequences }) => toChangedObject(object, consequences));
+  const { sections, counts } = foldRows(objects, layout.isVerbose === true);
+  return [
+    ...sections.flatMap((section) => formatSection(section, layout)),
+    ...counts.flatMap((text) => formatProse("~ ", text, layout)),
+  ];
 }
 
 /** No choice deletes an object, but the apply that `resolve` sends the user to may. */

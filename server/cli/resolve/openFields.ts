@@ -11,7 +11,12 @@ import type { Resolution } from "../../unit/types/public.ts";
 import { maxListedFields } from "../reports/findingText.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, groupCoupledFields, namesField } from "./choices.ts";
-import { describeDisputedField, formatFieldHeading, type ResolveTextOptions } from "./resolutionText.ts";
+import {
+  describeDisputedField,
+  describeResolution,
+  formatFieldHeading,
+  type ResolveTextOptions,
+} from "./resolutionText.ts";
 
 /** Returns blocks of printable lines. `fields` are all of the run, among which a flag must be unambiguous. */
 export function describeOpenFields(
@@ -62,7 +67,10 @@ function describeOpenField(
   const flag = composeCommandLine(["--choose", `${text}=INTENT`]);
   const hasChoices = field.dispute.resolutions.length > 0;
   return [
-    ...describeDisputedField(field, options, ({ intent }) => `[${intent}]`, partners),
+    ...describeDisputedField(field, partners, options),
+    ...field.dispute.resolutions.flatMap((resolution) =>
+      describeResolution(field, resolution, `  [${resolution.intent}] `, options),
+    ),
     sanitizeLine(hasChoices && flag !== undefined ? `  Choose with ${flag}` : `  help: ${field.finding.advice}`),
   ];
 }

@@ -3,9 +3,11 @@
 import type { Intent } from "../../../shared/intents.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { CliEnvironment } from "../model.ts";
+import { toCharacterSet } from "../plan/layout.ts";
+import type { Menu } from "../terminal/menu.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type DisputedField, type FieldGroup, groupCoupledFields, identifyField } from "./choices.ts";
-import { describeDisputedField, type ResolveTextOptions } from "./resolutionText.ts";
+import { describeDisputedField, describeResolution, type ResolveTextOptions } from "./resolutionText.ts";
 
 type Ask = NonNullable<CliEnvironment["ask"]>;
 
@@ -35,20 +37,14 @@ export async function askForChoices(
     const [group, ...laterGroups] = groups.filter((candidate) => !done.has(candidate));
     if (group === undefined) return new Map(answered.flatMap(listIntentsById));
     const [field, ...partners] = group;
-    const headingLead = `(${done.size + 1}/${groups.length}) `;
-    const lines = describeDisputedField(
-      field,
-      { ...options, headingLead },
-      (_, position) => `${position + 1})`,
-      partners,
-    );
-    print(`\n${lines.join("\n")}\n`);
+    const lines = describeDisputedField(field, partners, options, `${done.size + 1} of ${groups.length}`);
+    print(`${lines.join("\n")}\n`);
     const sameManagerGroups = laterGroups.filter(([other]) => nameManagers(other) === nameManagers(field));
     const answer = await askUntilValid(
       field,
       answered.length > 0,
       nameManagers(field) !== "" && sameManagerGroups.length > 0,
-      ask,
+      (question) => ask(question, createMenu(field, options)),
     );
     if (answer === "quit") return undefined;
     if (answer === "back") answered.pop();
@@ -81,6 +77,21 @@ function nameManagers({ finding }: DisputedField): string {
   return formatList([...new Set(finding.managers.map(({ manager }) => manager))].sort());
 }
 
+function createMenu(field: DisputedField, options: ResolveTextOptions): Menu {
+  const { resolutions } = field.dispute;
+  const itemLayout = { ...options, columns: options.columns && options.columns - "❯ ".length };
+  const items = resolutions.map((resolution, index) => ({
+    answer: String(index + 1),
+    lines: describeResolution(field, resolution, `${index + 1}) `, itemLayout),
+  }));
+  const recommendedIndex = resolutions.findIndex(({ isRecommended }) => isRecommended);
+  return {
+    items: [...items, { answer: "s", lines: ["s) Skip"] }],
+    initialIndex: recommendedIndex < 0 ? undefined : recommendedIndex,
+    pointer: toCharacterSet("❯", options),
+  };
+}
+
 /** Enter takes the recommended resolution, and nothing if there is none. */
 async function askUntilValid(
   field: DisputedField,
@@ -92,7 +103,7 @@ async function askUntilValid(
   const recommendedIndex = resolutions.findIndex(({ isRecommended }) => isRecommended);
   const numbers = resolutions.length === 1 ? "1" : `1-${resolutions.length}`;
   const allHint = canCoverManager ? ` (add a for all fields of ${sanitizeLine(nameManagers(field))})` : "";
-  const question = `Choose ${numbers}${allHint}, s to skip, ${canGoBack ? "b to go back, " : ""}q to quit${recommendedIndex < 0 ? "" : ` [${recommendedIndex + 1}]`}: `;
+  const question = `Choose ${numbers}${allHint}, ${canGoBack ? "b to go back, " : ""}q to quit: `;
   for (let correction = ""; ; ) {
     const answer = (await ask(correction + question))?.trim().toLowerCase();
     if (answer === undefined || answer === "q") return "quit";
@@ -102,6 +113,6 @@ async function askUntilValid(
     const number = Number(coversManager ? answer.slice(0, -1) : answer);
     const resolution = resolutions[answer === "" ? recommendedIndex : number - 1];
     if (resolution !== undefined) return { intent: resolution.intent, coversManager };
-    correction = answer === "" ? "No choice is recommended, so type one.\n" : "That is not one of the choices.\n";
+    correction = answer === "" ? "No choice is recommended, so pick one.\n" : "That is not one of the choices.\n";
   }
 }

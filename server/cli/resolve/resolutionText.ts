@@ -1,60 +1,72 @@
 /** Words resolutions and recipes for a terminal. */
 
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
-import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { nameRows } from "../../checks/printers/public.ts";
+import { isAboutField, listRows } from "../../unit/plan/public.ts";
 import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/queries/public.ts";
 import type { Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
-import { getBriefDetail, type TextOptions } from "../reports/findingText.ts";
-import { formatDiffLines } from "../terminal/diffLines.ts";
+import {
+  describeBesideRows,
+  type FindingLayout,
+  isSaidByRows,
+  locateFinding,
+  rankFinding,
+} from "../plan/findingLines.ts";
+import { formatProse } from "../plan/layout.ts";
+import { formatRows, noteIndentation } from "../plan/rowLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
-import { wrapAfter } from "../terminal/wrap.ts";
 import type { DisputedField } from "./choices.ts";
 import type { LeftOutField } from "./verdict.ts";
 
-export interface ResolveTextOptions extends Pick<TextOptions, "useColor" | "isVerbose"> {
-  readonly getFileName: (file: string) => string;
-  readonly columns?: number | undefined;
-  /** What stands before a field's heading, such as "(1/3) ". */
-  readonly headingLead?: string;
-}
+export type ResolveTextOptions = FindingLayout;
 
 /**
- * The field with its diff lines, who changed it, and each resolution with what it does to that field. `label` marks a
- * resolution, by its position. The `partners` are decided by the same choice. Like all lines of this file, these are
+ * The field's rows, and those of the `partners` that the same choice decides. Like all lines of this file, these are
  * sanitized and may have colours.
  */
 export function describeDisputedField(
   field: DisputedField,
+  partners: readonly DisputedField[],
   options: ResolveTextOptions,
-  label: (resolution: Resolution, index: number) => string,
-  partners: readonly DisputedField[] = [],
+  position?: string,
 ): readonly string[] {
   const { finding, dispute } = field;
-  const { resolutions, failures } = dispute;
-  const author = describeAuthor(dispute);
-  const wrap = (lead: string, text: string): readonly string[] => wrapAfter(lead, text, options.columns);
+  // The rows name the other manager, so only the user's own part in the change is news.
+  const hasOwnPart = dispute.changedBy !== "them" && dispute.changedBy !== "unknown";
+  const author = hasOwnPart || options.isVerbose ? describeAuthor(dispute) : undefined;
+  const sentences = [
+    ...(author === undefined ? [] : [author]),
+    ...[...dispute.failures].map(([intent, reason]) => `Not possible: ${intent}, since ${reason}`),
+  ];
   // The advice and the suggested roles hold text to copy, which must stay on one line.
-  const lines = [
-    ...(author === undefined ? [] : wrap("  ", author)),
+  const linesToCopy = [
     ...(dispute.adoption === undefined ? [] : [`  ${dispute.adoption.text.advice}`]),
-    ...resolutions.flatMap((resolution, index) => [
-      ...wrap(
-        `  ${label(resolution, index)} `,
-        `${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`,
-      ),
-      ...listRemarks(finding, resolution).flatMap((remark) => wrap("      ", remark)),
-    ]),
-    ...[...failures].flatMap(([intent, reason]) => wrap("  ", `Not possible: ${intent}, since ${reason}`)),
     ...(finding.unknownManagers ?? []).map(suggestRole),
   ];
   return [
-    ...formatFieldHeading(field, options),
+    ...formatFieldHeading(field, options, position),
     ...partners.flatMap((partner) => [
       sanitizeLine(`  Your choice also decides ${partner.dispute.subject}`),
-      ...formatDiffLines(partner.finding.diff, options),
+      ...formatFieldRows(partner, options),
     ]),
-    ...lines.map(sanitizeLine),
+    ...sentences.flatMap((sentence) => formatProse("  ", sentence, options)),
+    ...linesToCopy.map(sanitizeLine),
+  ];
+}
+
+/** One choice after its `lead`, with what it causes. */
+export function describeResolution(
+  { finding }: DisputedField,
+  resolution: Resolution,
+  lead: string,
+  options: ResolveTextOptions,
+): readonly string[] {
+  const title = `${composeResolutionTitle(resolution)}${resolution.isRecommended ? " (recommended)" : ""}`;
+  const remarks = listRemarks(finding, resolution).join("; ");
+  return [
+    ...formatProse(lead, title, options),
+    ...(remarks === "" ? [] : formatProse(noteIndentation, remarks, options, "dim")),
   ];
 }
 
@@ -63,13 +75,24 @@ export function describeLeftOutField(field: LeftOutField, options: ResolveTextOp
 }
 
 export function formatFieldHeading(
-  { plan, finding }: Pick<DisputedField, "plan" | "finding">,
+  field: LeftOutField,
   options: ResolveTextOptions,
+  position?: string,
 ): readonly string[] {
-  const place = `${options.getFileName(finding.file)}:${findLineNumber(plan, finding)}`;
-  const headline = composeShortHeadline({ ...finding, detail: getBriefDetail(finding) });
-  const heading = `${options.headingLead ?? ""}${place}: ${formatObjectKey(finding.object)}: ${headline}`;
-  return [...wrapAfter("", heading, options.columns).map(sanitizeLine), ...formatDiffLines(finding.diff, options)];
+  const heading = [formatObjectKey(field.finding.object), position].filter(Boolean).join(" · ");
+  return [...formatProse("", heading, options, "bold"), ...formatFieldRows(field, options)];
+}
+
+function formatFieldRows(field: LeftOutField, options: ResolveTextOptions): readonly string[] {
+  const { plan, finding } = field;
+  const planned = plan.objects.find(({ findings }) => findings.includes(finding));
+  const rows = (planned === undefined ? [] : listRows(planned)).filter(({ path }) => isAboutField(finding, path));
+  const place = locateFinding(field, options);
+  const sentence = [rows.length === 0 && place, describeBesideRows(finding, rows)].filter(Boolean).join(": ");
+  return [
+    ...formatRows(nameRows(rows.map((row) => ({ ...row, place, rank: rankFinding(finding) }))), options),
+    ...(isSaidByRows(finding, rows) ? [] : formatProse("  ", sentence, options)),
+  ];
 }
 
 export function findLineNumber({ texts }: Plan, { file, range }: PlanFinding): number {

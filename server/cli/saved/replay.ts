@@ -97,7 +97,7 @@ export function createMaskedSecretFilter({ objects }: SavedCluster): (plan: Plan
     nextStep: "Check it against the cluster",
   };
   function filterObject(plannedObject: PlannedObject): PlannedObject {
-    const { states: _, ...objectWithoutStates } = plannedObject;
+    const { states: _, rows: __, ...objectWithoutStates } = plannedObject;
     if (
       plannedObject.live?.state !== "live" ||
       !maskedObjectNames.has(`${plannedObject.object.kind}/${plannedObject.object.name}`)

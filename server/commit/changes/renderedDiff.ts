@@ -7,6 +7,7 @@ import type { ObjectState } from "../../../shared/ownership/consequences/stateAf
 import { convertMaskedStringData } from "../../../shared/ownership/model/stringData.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
 import { deducedType } from "../../../shared/schema/deduced.ts";
+import { listRowsBetween } from "../../checks/rules/public.ts";
 import type { PlannedObject } from "../../unit/types/public.ts";
 import type { ObjectVersion } from "./objectVersions.ts";
 
@@ -15,19 +16,21 @@ export interface DiffRequest {
   readonly hasStates: boolean;
 }
 
-/** Replaces the object's states with its two renderings. */
+/** Replaces the object's rows and states with those of its two renderings. */
 export function withRenderedDiff(
   planned: PlannedObject,
   before: ObjectVersion | undefined,
   after: ObjectVersion | undefined,
   { hasStates }: DiffRequest,
 ): PlannedObject {
-  if (!hasStates) return planned;
+  const rowType = (after && findBundledKind(after.key.apiVersion, after.key.kind)?.type) ?? deducedType;
+  const rows = before && after && listRowsBetween(before.value, after.value, rowType);
+  if (!hasStates) return { ...planned, rows };
   const toState = (version: ObjectVersion | undefined): ObjectState | undefined =>
     version && { object: version.value, managedFields: [] };
   const { type = deducedType, names = { aliases: {}, us: [] }, locate = () => undefined } = planned.states ?? {};
   const sides = { before: toState(before), after: toState(after), areRenderings: true } as const;
-  return { ...planned, states: { ...sides, type, names, isUnknown: () => false, locate } };
+  return { ...planned, rows, states: { ...sides, type, names, isUnknown: () => false, locate } };
 }
 
 export function toUnchanged({ states: _, restartsPods: __, ...planned }: PlannedObject): PlannedObject {

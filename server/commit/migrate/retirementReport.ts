@@ -3,7 +3,7 @@
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { summarizeConsequences } from "../../checks/resolutions/public.ts";
+import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import type { RetiredObject } from "./retirements.ts";
 
 export function formatRetirements(objects: readonly RetiredObject[]): string {
@@ -36,11 +36,8 @@ function describeVerdict(objects: readonly RetiredObject[]): string {
 
 function summarize(objects: readonly RetiredObject[]): readonly (readonly string[])[] {
   const summarizeStage = (stage: "immediate" | "ofNextApply"): readonly string[] =>
-    summarizeConsequences(
-      objects.map(({ object, preview }) => ({
-        objectName: formatObjectKey(object),
-        consequences: preview?.[stage] ?? [],
-      })),
+    listPlainRows(objects.map(({ object, preview }) => toChangedObject(object, preview?.[stage] ?? []))).flatMap(
+      ({ heading, lines }) => (heading === undefined ? lines : [heading, ...lines.map((line) => `  ${line}`)]),
     );
   return [
     groupSentences(objects, ({ preview }) => preview?.firstSteps ?? []),

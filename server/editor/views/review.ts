@@ -1,10 +1,8 @@
 /** Builds the review's content: its heading, its rows, the verdict, and the consequences of the choices. */
 
-import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
-import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { listDistinctConsequences } from "../../checks/resolutions/public.ts";
+import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { describeOpenChoices, describeWhatNewClusterLacks } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
@@ -31,7 +29,7 @@ export function buildReviewContent(removal: UnownedFieldRemoval, fileName: strin
   const openNames = rows.filter(({ needsChoice }) => needsChoice).map((row) => row.name);
   const verdictText =
     openNames.length > 0 && verdict.outcome === "fails" ? describeOpenChoices(openNames) : verdict.text;
-  const consequences = groupConsequences(removal, rows);
+  const consequences = groupConsequences(removal);
   return {
     title: isExportedLiveObject ? "Turn into a manifest" : "Review",
     heading: composeHeading(removal, rows),
@@ -105,30 +103,15 @@ function countConsequences({ preview, fields, verdict }: UnownedFieldRemoval): s
   return parts.join(" · ");
 }
 
-/** Names each object once, above its consequences, and not at all if the review has no other. */
-function groupConsequences(
-  { preview, disputes, fields, problems }: UnownedFieldRemoval,
-  rows: readonly ReviewRow[],
-): readonly ConsequenceGroup[] {
-  const entries = listDistinctConsequences(
-    (preview?.effects ?? []).map(({ object, consequences }) => ({ objectName: formatObjectKey(object), consequences })),
-  );
-  const changes = [...groupBy(entries, ({ objects }) => toSanitizedLine(objects))].map(([objects, group]) => ({
-    objects,
-    lines: group.map(({ text }) => toSanitizedLine(text)),
+/** The rows of the plan after the choices, and what a new cluster would lack. */
+function groupConsequences({ preview, fields, problems }: UnownedFieldRemoval): readonly ConsequenceGroup[] {
+  const objects = preview?.effects.map(({ object, consequences }) => toChangedObject(object, consequences)) ?? [];
+  const changes = listPlainRows(objects).map(({ heading, lines }) => ({
+    ...(heading !== undefined && { objects: toSanitizedLine(heading) }),
+    lines: lines.map(toSanitizedLine),
   }));
-  // A row's object may lack the namespace that the changed one has.
-  const keys = [...(preview?.effects ?? []), ...disputes.map(({ finding }) => finding)].map(({ object }) => object);
-  const isOneObject =
-    disputes.length > 0 &&
-    changes.length === 1 &&
-    new Set(rows.map(({ object }) => object)).size === 1 &&
-    new Set(keys.map(({ kind, name }) => `${kind} ${name}`)).size === 1;
   const remarks = [describeWhatNewClusterLacks(fields), problems[0]].filter((remark) => remark !== undefined);
-  return [
-    ...(isOneObject ? changes.map(({ lines }) => ({ lines })) : changes),
-    ...(remarks.length === 0 ? [] : [{ lines: remarks.map(toSanitizedLine) }]),
-  ];
+  return remarks.length === 0 ? changes : [...changes, { lines: remarks.map(toSanitizedLine) }];
 }
 
 export function explainEmptyReview(removal: UnownedFieldRemoval, hasFocus: boolean): ReviewProblem {

@@ -354,6 +354,7 @@ export interface LastHelmRelease {
    * release.
    */
   readonly method: "server-side" | "helm3" | undefined;
+  readonly chartVersion?: string | undefined;
   readonly objectKeys: readonly ObjectKey[];
   findManifest(key: ObjectKey): Value | undefined;
 }

@@ -1,6 +1,6 @@
 /** What an apply does to one object, in a form small enough to keep for every object after its snapshot is dropped. */
 
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { difference, intersection, isEmpty, iteratePaths } from "../../../shared/fieldpath/set.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import { failsDriftCheck, hasCorrectedDrift } from "../../../shared/ownership/consequences/driftCorrection.ts";
@@ -15,7 +15,11 @@ import { computeAppliedLeafFields, findAppliersManagedFieldsEntry } from "../../
 import { unknownMembershipCaveat } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
-import { measureChangeExtent } from "../../../shared/ownership/prediction/fields/changedFields.ts";
+import {
+  measureChangeExtent,
+  podTemplatePath,
+  rollsOutTemplateChanges,
+} from "../../../shared/ownership/prediction/fields/changedFields.ts";
 import {
   describeRemovals,
   findPossibleHelm3ReplicaResets,
@@ -48,7 +52,10 @@ import {
   doesAnyRuleReportFailure,
   findReleaseAdopter,
   findUndeployedReason,
+  listPlanRows,
   listRefusedRedefinitions,
+  type PlanRow,
+  staysAsLive,
 } from "../../checks/rules/public.ts";
 import { adviseOnOtherCluster, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
@@ -76,6 +83,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
   const readableRelease = findHelmReleaseOfObject(snapshot);
   const adopter = findReleaseAdopter(snapshot);
   const admittedPaths = listLedgerRows(snapshot).flatMap(({ path, admission }) => (admission?.recurs ? [path] : []));
+  const rows = listPlanRows(snapshot);
   const possibleReset =
     release === undefined ? undefined : describeRemovals(snapshot, findPossibleHelm3ReplicaResets(snapshot))[0];
   return {
@@ -96,7 +104,8 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     }),
     ...(action === "update" && snapshot.policy?.pauseReason === "no upgrade" && nameOverwrittenControllers(snapshot)),
     ...(action === "fail" && !isRedefinitionRefused && canBeCreatedAnew(snapshot) && { failsOnlyWhileLive: true }),
-    ...measureExtent(snapshot, action),
+    rows,
+    ...measureExtent(snapshot, action, rows),
     ...(admittedPaths.length > 0 && { admittedPaths }),
     comparison: collectComparisonFacts(snapshot, action),
     ...collectControllerSpecs(snapshot),
@@ -143,11 +152,20 @@ const noExtent: ApplyExtent = { conflicts: 0, errors: 0, fields: 0 };
 function measureExtent(
   snapshot: Snapshot,
   action: PlanAction,
-): Pick<ObjectOutcome, "extent" | "conflictPaths" | "changedPaths" | "restartsPods"> {
+  rows: readonly PlanRow[] = [],
+): Pick<ObjectOutcome, "extent" | "conflictPaths" | "restartsPods"> {
   if (action === "fail") {
     const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
     const conflictPaths = predict(snapshot).conflicts.map(({ path }) => path);
-    return { extent: { ...noExtent, errors, conflicts: conflictPaths.length }, conflictPaths };
+    const changesPods = (row: PlanRow): boolean =>
+      isAtOrBelow(row.path, podTemplatePath) && !staysAsLive(row) && row.effect !== "may-change";
+    const rollsOut =
+      conflictPaths.length > 0 && rollsOutTemplateChanges(snapshot.object.value) && rows.some(changesPods);
+    return {
+      extent: { ...noExtent, errors, conflicts: conflictPaths.length },
+      conflictPaths,
+      ...(rollsOut && { restartsPods: true }),
+    };
   }
   // If the manifest is only part of the object, skip the count: fields declared elsewhere would wrongly count as
   // removed.
@@ -156,7 +174,6 @@ function measureExtent(
     ? { extent: noExtent }
     : {
         extent: { ...noExtent, fields: change.fields },
-        changedPaths: change.paths,
         ...(change.rollsOut && { restartsPods: true }),
       };
 }

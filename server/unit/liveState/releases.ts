@@ -194,7 +194,10 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
         if (revisions?.length === 0) revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions);
         return answer.problem;
       }
-      const parsedRelease = parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3");
+      const parsedRelease = {
+        ...parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3"),
+        chartVersion: answer.chart?.version,
+      };
       // Fall back on the release's manifest, since a live object may have lost Helm's release annotations.
       const findOwner = (object: ClusterObjectKey): TrackingOwner | undefined =>
         readReleaseAnnotations(findLiveObject(object)?.object) ??

@@ -9,7 +9,9 @@ import type { DryRunReport } from "../types/plannedObject.ts";
 import { createSourceTexts } from "./sourceTexts.ts";
 
 export interface PlanFragment
-  extends Partial<Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes">> {
+  extends Partial<
+    Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes" | "chart">
+  > {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }
@@ -28,6 +30,7 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
   return {
     unit,
     objects,
+    chart: fragments.find(({ chart }) => chart !== undefined)?.chart,
     forceDamage: findForceDamage(objects.flatMap(({ findings }) => findings)),
     rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
     findings: fragments.flatMap(({ findings = [] }) => findings),

@@ -1,4 +1,4 @@
-/** Says what a plan lacks of the last Helm release: its record, or the stored values that the upgrade reuses or drops. */
+/** Says what a plan knows of the last Helm release, and what it lacks: its record, or its stored values. */
 
 import { adviseOnLastManifest, formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
@@ -13,6 +13,13 @@ import type { PlanContext } from "./fragment.ts";
 type ReleaseReport = Required<Pick<Plan, "notes" | "gaps">>;
 
 const emptyReport: ReleaseReport = { notes: [], gaps: [] };
+
+export function identifyChart({ sources }: PlanContext, { file, release, rendering }: UnitBuild): Plan["chart"] {
+  const { chart, helmMajor } = rendering;
+  if (chart === undefined || release === undefined || release.operation === "template") return undefined;
+  const lastVersion = sources.releases.findLast(file.target, release)?.chartVersion;
+  return { release: release.name, name: chart.name, version: chart.version, lastVersion, helmMajor };
+}
 
 export function reportLastRelease(
   context: PlanContext,

@@ -24,7 +24,7 @@ import type { Gap, Plan, RuleSettings } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import type { PlanContext, PlanFragment } from "./fragment.ts";
-import { reportLastRelease } from "./lastRelease.ts";
+import { identifyChart, reportLastRelease } from "./lastRelease.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
 
@@ -52,6 +52,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
     ...fragment,
     objects: [...planChartCrds(context, build, members, options), ...plannedObjects],
     findings,
+    chart: identifyChart(context, build),
     notes: [
       ...noteOnlyRelease(build),
       ...(rendering.notes ?? []),

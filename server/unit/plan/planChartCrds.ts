@@ -4,6 +4,7 @@ import { isSatisfiedByLive } from "../../../shared/fieldpath/compare.ts";
 import { isMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { listRowsBetween } from "../../checks/rules/public.ts";
 import { getToolProfile, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import { summarizeOutcome } from "../analysis/objectOutcome.ts";
 import type { UnitBuild } from "../builds/builds.ts";
@@ -44,6 +45,7 @@ export function planChartCrds(
     return {
       object: key,
       action: live === undefined ? "create" : "update",
+      rows: live && listRowsBetween(live.object, object, type),
       findings: [],
       ...unit.declaredAt,
       ...(options.states && { states }),

@@ -21,7 +21,6 @@ import type { PlanOptions } from "../types/planOptions.ts";
 import type { SkippedDocument } from "../types/session.ts";
 import { losesData } from "./dataLoss.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
-import { listHeldFields } from "./heldFields.ts";
 import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
 import { predictBeforeAfterStates } from "./states.ts";
@@ -66,18 +65,16 @@ export function planFile(
     };
     const hasDetails = options.detailsFor?.(plannedObject) !== false;
     const snapshot =
-      options.heldFields || (hasDetails && (options.states || options.snapshots))
+      hasDetails && (options.states || options.snapshots)
         ? analysis.getSnapshots(file, object.yamlDocument)[object.objectIndex]
         : undefined;
     if (snapshot === undefined) return plannedObject;
     return {
       ...plannedObject,
-      ...(options.heldFields && { heldFields: listHeldFields(snapshot) }),
-      ...(hasDetails &&
-        options.states && {
-          states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)),
-        }),
-      ...(hasDetails && options.snapshots && { snapshot }),
+      ...(options.states && {
+        states: predictBeforeAfterStates(snapshot, (path) => sourceMap.locateField(document, snapshot, path)),
+      }),
+      ...(options.snapshots && { snapshot }),
     };
   }
 
@@ -85,7 +82,7 @@ export function planFile(
   const objects: PlannedObject[] = [];
   const isOutline = options.objectFindings === false;
   // A cached outline has none of the details that a later caller may ask for.
-  const usesCache = isOutline && !(options.snapshots || options.states || options.heldFields);
+  const usesCache = isOutline && !(options.snapshots || options.states);
   const skippedDocuments = file.parts.flatMap((yamlDocument, document) => {
     const cachedObjects = usesCache ? recallOutline(context, yamlDocument, analyzedDocuments[document]) : undefined;
     if (cachedObjects !== undefined) {

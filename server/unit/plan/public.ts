@@ -24,6 +24,7 @@ export { describeOtherClusters, isForOtherCluster, setAside } from "./otherClust
 export { createUnrenderedGap, planRenderProblems } from "./planBuild.ts";
 export { estimatedRemovalsNote } from "./planFile.ts";
 export { findOldErrors, markPreexisting, mayBePreexisting, noteOldErrors, splitPreexisting } from "./preexisting.ts";
+export { isAboutField, listRows } from "./rows.ts";
 export { isDecidedByComparison, runUnit } from "./runUnit.ts";
 export { applyScope, describeOutOfScope, listOutOfScope } from "./scope.ts";
 export { createDuplicateCreationCheck } from "./sharedCreations.ts";
@@ -33,7 +34,7 @@ export {
   type ActionCounts,
   actionLabels,
   countActions,
-  countMatching,
+  countHooksToRun,
   countObjects,
   describeDeferredChanges,
   formatActionCounts,

@@ -97,8 +97,19 @@ export function countObjects(plans: readonly Plan[]): number {
   );
 }
 
+/** Counts the hooks that run now, and that no action counts. */
+export function countHooksToRun(plans: readonly Plan[]): number {
+  return countMatching(
+    plans,
+    (object) =>
+      object.hook?.isCounted === false &&
+      !isDeferred(object) &&
+      (object.action !== "unchanged" || object.hook.runsAgain === true),
+  );
+}
+
 /** Counts the objects that pass a test, each once. */
-export function countMatching(plans: readonly Plan[], matches: (planned: PlannedObject) => boolean): number {
+function countMatching(plans: readonly Plan[], matches: (planned: PlannedObject) => boolean): number {
   return (
     plans.reduce((sum, { objects }) => sum + objects.filter(matches).length, 0) -
     listRepeatedObjects(plans).filter(matches).length

@@ -32,7 +32,6 @@ export {
   describeAuthor,
   describeCaveats,
   listRemarks,
-  summarizeEffects,
 } from "./resolutions/resolutionText.ts";
 export { createFailedDryRunReport } from "./sendDryRun.ts";
 export { listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";

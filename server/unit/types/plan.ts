@@ -89,8 +89,19 @@ export interface Plan {
    * anything.
    */
   readonly isUnaffected?: true;
+  /** Set if the unit is a Helm release. */
+  readonly chart?: PlannedChart | undefined;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */
   readonly release?: NonNullable<RenderedUnit["release"]>;
+}
+
+interface PlannedChart {
+  readonly release: string;
+  readonly name: string;
+  readonly version: string;
+  /** The version in the last release, if that was read. */
+  readonly lastVersion: string | undefined;
+  readonly helmMajor: number | undefined;
 }
 
 /**

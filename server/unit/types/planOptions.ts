@@ -12,8 +12,6 @@ export interface PlanOptions {
   readonly objectFindings?: false;
   readonly states?: boolean;
   readonly snapshots?: boolean;
-  /** Lists the fields that other managers hold and the apply leaves. */
-  readonly heldFields?: boolean;
   /** Set if no hint is shown or counted. A chart is then not traced only to locate one. */
   readonly ignoresHints?: boolean;
   readonly rewrite?: RewriteKind;

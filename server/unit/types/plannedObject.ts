@@ -17,7 +17,7 @@ import type {
 import type { DryRunVerification } from "../../../shared/ownership/prediction/verification.ts";
 import type { FinalApplyOutcome } from "../../../shared/ownership/refusals/outcome.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
-import type { ReleaseAdopter } from "../../checks/rules/public.ts";
+import type { PlanRow, ReleaseAdopter } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { ComparisonFacts, Fate, NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
 import type { ObjectFinding, PlanFinding } from "./findings.ts";
@@ -105,10 +105,9 @@ export interface ObjectOutcome {
   readonly extent: ApplyExtent;
   /** The fields on which the apply conflicts, whether or not a finding reports them. */
   readonly conflictPaths?: readonly FieldPath[];
-  /** Where an update changes the object, if that is known. It means nothing once `action` is another one. */
-  readonly changedPaths?: readonly FieldPath[];
-  readonly heldFields?: readonly HeldFields[];
-  /** Whether the update changes the pod template. */
+  /** The predicted rows, if the result is known. Read them through `listRows`, which knows what became of the object. */
+  readonly rows?: readonly PlanRow[] | undefined;
+  /** Whether the apply changes the pod template. An apply that conflicts counts as forced. */
   readonly restartsPods?: true;
   /** The reasons why the real result may differ from the predicted `action`. Each becomes a gap of the plan. */
   readonly caveats: readonly NotCheckedReason[];
@@ -158,13 +157,6 @@ export interface ObjectOutcome {
   readonly storedData?: Value;
   /** Why no live object was looked up: the name is generated or has a placeholder, or the object is a hook. */
   readonly unnamed?: string;
-}
-
-/** The fields that the same other managers hold, and that the apply leaves although the file differs. */
-export interface HeldFields {
-  readonly holderNames: string;
-  readonly paths: readonly FieldPath[];
-  readonly isInPodTemplate: boolean;
 }
 
 /** How much of an object, or of several, an apply changes or fails on. */

@@ -112,6 +112,9 @@ export function deletesClaims(before: Json | undefined, after: Json | undefined)
   return isCut && getAt(after, "spec.persistentVolumeClaimRetentionPolicy.whenScaled") === "Delete";
 }
 
+/** kubectl's own record changes with every apply, and is never announced. */
+const lastAppliedPath = ".metadata.annotations.kubectl.kubernetes.io/last-applied-configuration";
+
 /** `before` and `after` are the contents of one object, and `consequences` all that was announced for it. */
 export function judgeConsequences(
   before: Json | undefined,
@@ -120,7 +123,7 @@ export function judgeConsequences(
 ): readonly Failure[] {
   const kind = String((before ?? after)?.kind);
   const paths = consequences.flatMap(({ path }) => path ?? []);
-  const failures: Failure[] = listChanges(before, after, paths).map((change) => ({
+  const failures: Failure[] = listChanges(before, after, [...paths, lastAppliedPath]).map((change) => ({
     kind: "unannounced-change",
     text: describeChange(change),
   }));
@@ -128,7 +131,7 @@ export function judgeConsequences(
     if (path === undefined) continue;
     const real = { path, before: readPrintedPath(before, path), after: readPrintedPath(after, path) };
     const said = describeChange({ path, before: saidBefore, after: saidAfter });
-    const isHidden = kind === "Secret" || path.endsWith("/last-applied-configuration");
+    const isHidden = kind === "Secret";
     const fits = (saidValue: unknown, value: unknown): boolean =>
       (isHidden && saidValue === undefined) || isDeepStrictEqual(saidValue, value);
     if (isUncertain && isDeepStrictEqual(real.before, real.after)) continue;

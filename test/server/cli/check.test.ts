@@ -70,9 +70,7 @@ describe("the examples", () => {
     expect(stdout).toMatch(
       /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*autoscaler.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the autoscaler came\n {5}\| {3}\^{8}\n/m,
     );
-    expect(stdout).toMatch(
-      /\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n\nTo get this apply through:\n/,
-    );
+    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\nTo choose: /);
     expect(stderr).toMatch(/^applies server-side as team-cd: .*storefront and 4 more/);
   });
 
@@ -96,9 +94,7 @@ describe("the examples", () => {
   test("a saved live object among the inputs is not checked as a manifest", async () => {
     const { code, stdout, stderr } = await cli("check -R -f examples --live examples/live");
     expect(code).toBe(1);
-    expect(stdout).toMatch(
-      /\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\n\nTo get this apply through:\n/,
-    );
+    expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\nTo choose: /);
     expect(stderr).toMatch(/^not compared: examples[\\/]live[\\/]configmap\.yaml:1 and 4 more; .*live object/m);
   });
 });

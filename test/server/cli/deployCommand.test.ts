@@ -303,7 +303,7 @@ describe("a conflict", () => {
 
   test("makes check name resolve with the same command", async () => {
     expect((await run(`check --live live.json -- ${command}`)).stdout).toContain(
-      `"kubectl ownership resolve --live live.json -- ${command}"`,
+      `To choose: kubectl ownership resolve --live live.json -- ${command}\n`,
     );
   });
 

@@ -59,7 +59,8 @@ test("a refused Secret exits 3 until its kind or cause is accepted, and every re
   expect((await cli("check -f a.yaml --out-of-scope ConfigMap,encrypted", world)).code).toBe(3);
   expect(await cli("check -f a.yaml --strict --out-of-scope not-permitted", world)).toEqual({
     code: 0,
-    stdout: "+ ConfigMap default/web\n2 objects in 1 file: 1 to create, 1 out of scope (not-permitted); no findings\n",
+    stdout:
+      "+ ConfigMap default/web: to create\n2 objects in 1 file: 1 to create, 1 out of scope (not-permitted); no findings\n",
     stderr: "",
   });
   for (const output of ["markdown", "github", "gitlab", "sarif"]) {

@@ -86,7 +86,7 @@ describe("on a terminal", () => {
     });
     expect(firstLines.filter((line) => line.endsWith("."))).toEqual([
       "That is not one of the choices.",
-      "No choice is recommended, so type one.",
+      "No choice is recommended, so pick one.",
       "Type y or n.",
     ]);
     expect(read()).toContain("app:2");
@@ -125,13 +125,10 @@ describe("on a terminal", () => {
 });
 
 describe("check", () => {
-  test("ends with the steps that get the apply through, and writes no file", async () => {
+  test("ends with the command that resolves the conflicts, and writes no file", async () => {
     const { run, root } = setUp(manifest, live);
-    expect((await run("check")).stdout.split("\n\n").at(-1)).toBe(`To get this apply through:
-  1. Edit web.yaml: remove replicas
-  2. Choose for containers[app].image
-  3. Apply. If you keep a value of yours, apply once with --force-conflicts. Some choices restart pods
-Run "kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --server-side" to go through these steps.
+    expect((await run("check")).stdout.split("\n\n").at(-1)).toBe(`Apply will fail: 2 errors
+To choose: kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --server-side
 `);
     expect(readdirSync(root).toSorted()).toEqual(["live.json", "web.yaml"]);
   });
@@ -155,7 +152,7 @@ Run "kubectl ownership resolve -f web.yaml --live live.json --field-manager ci -
       `data:\n${Array.from({ length: 26 }, (_, index) => `  k${index}: ${suffix}\n`).join("")}`;
     const { run, runJson } = setUp(`kind: ConfigMap\n${printData("a")}`, printData("b # @tuner"));
     expect(await runJson("check")).toMatchObject({ resolutionsOmitted: true });
-    expect((await run("check")).stdout).toContain("1. Choose for 26 conflicts");
+    expect((await run("check")).stdout).toContain("26 errors\nTo choose: ");
     expect(
       (await runJson("resolve")).fields.map(({ resolutions }: { resolutions: unknown[] }) => resolutions.length),
     ).toEqual(Array(26).fill(3));

@@ -31,9 +31,7 @@ describe("a request that was raised above the file's limit, with that limit", ()
   test("is one question", async () => {
     const { run, read } = setUpResources();
     const { code, stdout } = await run("resolve --write", answering("2"));
-    expect(stdout).toMatch(
-      /\(1\/1\) .*requests\.memory.*\n(?: {2}(?:theirs|mine) .*\n)+ {2}Your choice also decides .*limits\.memory/,
-    );
+    expect(stdout).toMatch(/1 of 1\n.*requests\.memory.*\n {2}Your choice also decides .*limits\.memory/);
     expect(code).toBe(0);
     expect(read()).toContain(printResources("256Mi", "512Mi"));
   });
@@ -73,27 +71,25 @@ describe("a container that was injected into a custom resource, with its volume"
   test("is one question, and take-theirs writes both", async () => {
     const { run, readSpec } = setUpWorker(base);
     const { stdout } = await run("2");
-    expect(stdout).toMatch(
-      /\(1\/1\) .*containers.*\n(?: {2}(?:theirs|mine| {6}) .*\n)+ {2}Your choice also decides volumes/,
-    );
+    expect(stdout).toMatch(/1 of 1\n.*containers.*\n(?: {6}.*\n)+ {2}Your choice also decides volumes/);
     expect(readSpec()).toEqual({ containers: [app, sidecar], volumes: [data, logs] });
   });
 
   test("is merged with the user's new image", async () => {
     const containers = [{ ...app, image: "app:2" }];
     const { run, readSpec } = setUpWorker({ ...base, containers });
-    expect((await run("")).stdout).toContain("(1/1)");
+    expect((await run("")).stdout).toContain("1 of 1");
     expect(readSpec()).toEqual({ containers: [...containers, sidecar], volumes: [data, logs] });
   });
 
   test("is two questions if the user has changed the volumes too", async () => {
     const { run, readSpec } = setUpWorker({ ...base, volumes: [data, cache] });
-    expect((await run("2", "")).stdout).toContain("(2/2)");
+    expect((await run("2", "")).stdout).toContain("2 of 2");
     expect(readSpec().volumes).toEqual([data, cache, logs]);
   });
 
   test("is not coupled with a volume that it does not mount", async () => {
-    expect((await setUpWorker(base, [data, cache]).run("s", "s")).stdout).toContain("(2/2)");
+    expect((await setUpWorker(base, [data, cache]).run("s", "s")).stdout).toContain("2 of 2");
   });
 });
 
@@ -268,8 +264,8 @@ describe("a take-over that deletes the field of another finding", () => {
 
   test("answers that question too", async () => {
     const { code, stdout } = await setUpLeftover().run("resolve --write", answering("2"));
-    expect(stdout).toMatch(/\(1\/2\) .*mode.*\n(?:.*\n)+ +deletes data\.debug/);
-    expect(stdout).not.toContain("(2/2)");
+    expect(stdout).toMatch(/1 of 2\n.*mode.*\n(?:.*\n)+ .*deletes data\.debug/);
+    expect(stdout).not.toContain("2 of 2");
     expect(code).toBe(0);
   });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseFlags } from "../../../server/cli/flags/kubectlSyntax.ts";
-import { composeResolveCommand, resolveInputFlags } from "../../../server/cli/resolve/recipeSteps.ts";
+import { composeResolveCommand, resolveInputFlags } from "../../../server/cli/resolve/resolveStep.ts";
 
 function composeFor(line: string) {
   return composeResolveCommand(parseFlags(line.split(" "), resolveInputFlags.flags, (flag) => flag));

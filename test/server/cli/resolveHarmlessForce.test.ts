@@ -84,7 +84,7 @@ describe("while another object of the apply has an open conflict", () => {
     const [finding] = (await runJson("check")).findings;
     expect(finding.advice).toContain("Don't force yet: that would also overwrite data.mode");
     expect(finding.advice).not.toContain("--force-conflicts");
-    expect((await run("check")).stdout).toContain(`1. ${step}`);
+    expect((await run("check")).stdout).toMatch(/✗ mode +conflicts with "tuner"/);
     const { code, stdout } = await run("resolve --yes");
     expect(stdout).toContain(step);
     expect(stdout).not.toContain("--force-conflicts");
@@ -106,7 +106,7 @@ describe("while another object of the apply has an open conflict", () => {
 
   test("only that conflict is a question, and force follows its answer", async () => {
     const { code, stdout } = await setUpText(merged, "").run("resolve --write", answering("1"));
-    expect(stdout).toMatch(/\(1\/1\) .*data\.mode/);
+    expect(stdout).toMatch(/1 of 1\n {2}✗ mode /);
     expect(stdout).toContain("Apply once with --force-conflicts");
     expect(code).toBe(0);
   });

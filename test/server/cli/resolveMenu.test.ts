@@ -22,13 +22,13 @@ test("leaving one of two fields is not blamed for the other's change, although i
   const { root } = setUp(written, applied + printRequests(150, " # @sizer=Update"));
   const { stdout } = await cli("resolve -f web.yaml --live live.json", { cwd: root });
   expect(stdout).toMatch(/\[leave\].*run a command/);
-  expect(stdout).not.toMatch(/^ {6}changes /m);
+  expect(stdout).not.toMatch(/^ {6}.*changes /m);
   expect(listRestarting(stdout)).toEqual(["keep-mine", "keep-mine"]);
 });
 
 test("force restarts the pods only under the field that is in their template", async () => {
   const { stdout } = await setUp(manifest, live).run("resolve");
-  const [, ...fields] = stdout.split(/^web.yaml:/m);
+  const [, ...fields] = stdout.split(/^Deployment /m);
   expect(fields.map(listRestarting)).toEqual([[], ["keep-mine"]]);
 });
 

@@ -7,22 +7,14 @@
  */
 
 import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { parseJson, sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
+import { sortKeysRecursively } from "../../../../shared/fieldpath/json.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import {
-  equalPaths,
-  field,
-  fieldPath,
-  isAtOrBelow,
-  serializePathElement,
-} from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, field, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import {
   asMap,
   hasChildren,
   isCollection,
-  isList,
   isTruthy,
   mapValues,
   stringAt,
@@ -40,12 +32,13 @@ import {
   rollsOutTemplateChanges,
 } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
-import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import {
+  listReorderedLists,
+  splitDifference,
+} from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { templateGenerationPath } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { mayKeepLiveValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
-import type { SchemaType } from "../../../../shared/schema/model.ts";
-import type { MapFieldOrListItem } from "../../../../shared/typed/atPath.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { readReplicas } from "../advice/dataLoss.ts";
@@ -117,12 +110,9 @@ function withoutServerRecords(object: Value): Value {
 function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): boolean {
   const isEmpty = (value: Value | undefined): boolean =>
     value === undefined || value === null || (isCollection(value) && !hasChildren(value));
-  // The server maintains a DaemonSet's template generation itself, whatever an apply sends.
-  if (equalPaths(path, templateGenerationPath)) return false;
+  // The server maintains a DaemonSet's template generation itself, and kubectl its record of the last apply.
+  if (equalPaths(path, templateGenerationPath) || equalPaths(path, lastAppliedPath)) return false;
   if (!isBuiltInKind(snapshot.object) && !isAtOrBelow(path, fieldPath("metadata"))) return true;
-  // Masking a Secret serializes its last-applied annotation again, so compare the parsed JSON rather than the text.
-  if (equalPaths(path, lastAppliedPath) && typeof before === "string" && typeof after === "string")
-    return !equalValues(parseJson(before).value ?? before, parseJson(after).value ?? after);
   if (before === undefined || after === undefined) return !(isEmpty(before) && isEmpty(after));
   return findNotationDifferences(snapshot, path, before, after) === undefined;
 }
@@ -137,33 +127,6 @@ function toConsequence(snapshot: Snapshot, difference: DifferingField, text: str
     text,
     ...(isDestructive && { isDestructive }),
   };
-}
-
-/**
- * Finds the keyed lists whose common items change their order. The field-by-field difference matches items by key, and
- * so misses a reordering.
- */
-function listReorderedLists(
-  { path, before, after }: DifferingField,
-  type: SchemaType | undefined,
-): readonly DifferingField[] {
-  if (!isCollection(before) || !isCollection(after) || equalValues(before, after)) return [];
-  const indexChildren = (value: Value): ReadonlyMap<string, MapFieldOrListItem> =>
-    new Map(listValueChildren(value, type).map((child) => [serializePathElement(child.element), child]));
-  const childrenBefore = indexChildren(before);
-  const childrenAfter = indexChildren(after);
-  const commonChildren = [...childrenBefore].filter(
-    ([key, { element }]) => element.kind !== "index" && childrenAfter.has(key),
-  );
-  const nestedLists = commonChildren.flatMap(([key, child]) =>
-    listReorderedLists(
-      { path: [...path, child.element], before: child.value, after: childrenAfter.get(key)?.value },
-      child.type,
-    ),
-  );
-  const keysAfter = [...childrenAfter.keys()].filter((key) => childrenBefore.has(key));
-  const isReordered = isList(before) && commonChildren.some(([key], index) => key !== keysAfter[index]);
-  return isReordered ? [{ path, before, after }, ...nestedLists] : nestedLists;
 }
 
 function findWidenedAccess(snapshot: Snapshot, difference: DifferingField): readonly Consequence[] {

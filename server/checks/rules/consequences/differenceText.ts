@@ -3,9 +3,7 @@
  * it lists the hunks.
  */
 
-import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
@@ -18,15 +16,12 @@ import { truncateStart } from "../../../../shared/util/text.ts";
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
 export function describeDifference({ path, before, after }: DifferingField): string {
   const name = nameField(path);
-  // Never show the value of the last-applied annotation, which is a whole manifest.
-  const showsValues = !equalPaths(path, lastAppliedPath);
   const describeValue = (value: Value | undefined): string =>
-    showsValues && value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field"
+    value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field"
       ? ` (${formatShortValue(value, 40)})`
       : "";
   if (before === undefined) return `adds ${name}${describeValue(after)}`;
   if (after === undefined) return `deletes ${name}${describeValue(before)}`;
-  if (!showsValues) return `updates ${name}`;
   const hunks = listHunks({ live: before, file: after });
   if (hunks.every((hunk) => hunk.kind === "value" && hunk.path.length === 0))
     return `changes ${name} ${describeReplacement(before, after)}`;

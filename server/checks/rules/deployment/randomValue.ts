@@ -30,6 +30,7 @@ export const randomValue: Rule = {
     const option = snapshot.formerHook === undefined ? snapshot.policy?.advice?.keepGeneratedValue : undefined;
     report({
       path: firstField.path,
+      ...(fields.length > 1 && { fields: fields.map(({ path }) => path) }),
       verdict: "changesRepeatedly",
       detail: `replace ${formatFieldPaths(fields)} of ${snapshot.object.kind} ${snapshot.object.name} with ${pluralize(fields.length, "a new random value", "new random values")}`,
       advice:

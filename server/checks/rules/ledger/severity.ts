@@ -188,7 +188,7 @@ export function needsWholeFile(snapshot: Snapshot, row: LedgerRow): boolean {
 }
 
 /** Whether the file lacks a field that comes from the rest of a file marked as partial, or from an earlier copy. */
-function isDeclaredElsewhere(snapshot: Snapshot, row: LedgerRow): boolean {
+export function isDeclaredElsewhere(snapshot: Snapshot, row: LedgerRow): boolean {
   if (row.written !== undefined) return false;
   if (readRowValue(snapshot, mergeStringDataIntoData(snapshot.duplicates?.before ?? null), row) !== undefined)
     return true;

@@ -9,11 +9,10 @@ import {
   droppedEditWords,
   type LaterEdit,
   type NextApply,
-  summarizeConsequences,
 } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
-import type { DisputeReport, ObjectEffects, Resolution } from "../../types/resolutions.ts";
+import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 
 /** Such as "Keep mine: apply once with --force-conflicts". */
 export function composeResolutionTitle({ intent, editTexts, commands, options }: Resolution): string {
@@ -102,10 +101,4 @@ export function describeCaveats({
     remarksByLaterEdit[laterEdit],
   ];
   return remarks.filter((remark) => remark !== undefined);
-}
-
-export function summarizeEffects(effects: readonly ObjectEffects[]): readonly string[] {
-  return summarizeConsequences(
-    effects.map(({ object, consequences }) => ({ objectName: formatObjectKey(object), consequences })),
-  );
 }

@@ -5,17 +5,10 @@
 
 import { lastAppliedPath } from "../../../apply/lastApplied.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
-import {
-  equalPaths,
-  type FieldPath,
-  field,
-  fieldPath,
-  isAtOrBelow,
-  type PathElement,
-} from "../../../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
 import { printPath } from "../../../fieldpath/printPath.ts";
-import { type FieldSet, has, hasAtOrBelow, iteratePaths, leaves } from "../../../fieldpath/set.ts";
-import { isCollection, isList, isMap, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
+import { type FieldSet, hasAtOrBelow, iteratePaths, leaves } from "../../../fieldpath/set.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { getFieldType, resolveSchemaType } from "../../../schema/resolve.ts";
 import { compare } from "../../../typed/compare.ts";
@@ -83,8 +76,6 @@ function* walkChangedFields(path: FieldPath, before: Value, after: Value, type: 
 export interface ChangeExtent {
   /** The number of changed fields, excluding those that defaulting restores. */
   readonly fields: number;
-  /** Where the object changes. A list item that is added or removed has one path, however many fields it has. */
-  readonly paths: readonly FieldPath[];
   /** Whether the apply changes the pod template, so that the workload's controller replaces the pods. */
   readonly rollsOut: boolean;
 }
@@ -128,53 +119,8 @@ export const measureChangeExtent: (snapshot: Snapshot) => ChangeExtent | undefin
     );
   // A client-side apply rewrites its annotation with every change, which the user does not count as a field.
   const countedPaths = changedPaths.filter((path) => !isAtOrBelow(path, lastAppliedPath));
-  const atomicChanges = listChangedFields(snapshot).filter(({ isLeaf, after }) => isLeaf && isCollection(after));
-  const atomicChangesByPath = new Map(atomicChanges.map((change) => [printPath(change.path), change]));
-  const places = countedPaths.map((path) => {
-    const change = atomicChangesByPath.get(printPath(path));
-    if (change === undefined) return widenToItem(path, (item) => has(added, item) || has(removed, item));
-    return [...path, ...(locateDifference(change.before, change.after) ?? [])];
-  });
-  return {
-    fields: countedPaths.length,
-    paths: places.filter((path, index) => !equalPaths(path, places[index - 1] ?? [])),
-    rollsOut: triggersRollout,
-  };
+  return { fields: countedPaths.length, rollsOut: triggersRollout };
 });
-
-/** Cuts a path after its outermost list item that passes the test. */
-function widenToItem(path: FieldPath, test: (item: FieldPath) => boolean): FieldPath {
-  const end = path.findIndex(({ kind }, index) => kind !== "field" && test(path.slice(0, index + 1)));
-  return end < 0 ? path : path.slice(0, end + 1);
-}
-
-/** The deepest place in an atomic value that holds all its differences; undefined if there are none. */
-function locateDifference(before: Value | undefined, after: Value | undefined): FieldPath | undefined {
-  if (before === undefined || after === undefined) return [];
-  const children = pairAtomicChildren(before, after);
-  if (children === undefined) return equalValues(before, after) ? undefined : [];
-  let place: FieldPath | undefined;
-  for (const [element, childBefore, childAfter] of children) {
-    const inner = locateDifference(childBefore, childAfter);
-    if (inner !== undefined && place !== undefined) return [];
-    if (inner !== undefined) place = [element, ...inner];
-  }
-  return place;
-}
-
-type ChildPair = readonly [element: PathElement, before: Value | undefined, after: Value | undefined];
-
-/** Undefined unless both values are maps, or lists of the same length. */
-function pairAtomicChildren(before: Value, after: Value): readonly ChildPair[] | undefined {
-  if (isMap(before) && isMap(after))
-    return [...new Set([...before.keys(), ...after.keys()])].map((key) => [
-      field(key),
-      before.get(key),
-      after.get(key),
-    ]);
-  if (!isList(before) || !isList(after) || before.length !== after.length) return undefined;
-  return before.map((item, index) => [{ kind: "index", index }, item, after[index]]);
-}
 
 /** Leaves out the removed fields that the server sets to the same default again, which no diff shows. */
 function selectLostPaths(

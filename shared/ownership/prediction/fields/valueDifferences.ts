@@ -1,7 +1,7 @@
 /** Lists the fields in which two versions of a value differ, at the granularity at which managers own them. */
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { type FieldPath, serializePathElement } from "../../../fieldpath/pathElement.ts";
-import { hasChildren, isList, isMap, type Value } from "../../../fieldpath/value.ts";
+import { hasChildren, isCollection, isList, isMap, type Value } from "../../../fieldpath/value.ts";
 import type { SchemaType } from "../../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem } from "../../../typed/atPath.ts";
 import { describeMergeStrategy, isAtomicCollection } from "../../owners/owners.ts";
@@ -54,4 +54,29 @@ function indexChildren(
   const toKey = ({ element }: MapFieldOrListItem): string =>
     element.kind === "field" ? element.name : serializePathElement(element);
   return new Map(listValueChildren(value, type).map((child) => [toKey(child), child]));
+}
+
+/**
+ * Finds the keyed lists whose common items change their order. The field-by-field difference matches items by key, and
+ * so misses a reordering.
+ */
+export function listReorderedLists(
+  { path, before, after }: DifferingField,
+  type: SchemaType | undefined,
+): readonly DifferingField[] {
+  if (!isCollection(before) || !isCollection(after) || equalValues(before, after)) return [];
+  const childrenBefore = indexChildren(before, type);
+  const childrenAfter = indexChildren(after, type);
+  const commonChildren = [...childrenBefore].filter(
+    ([key, { element }]) => element.kind !== "index" && childrenAfter.has(key),
+  );
+  const nestedLists = commonChildren.flatMap(([key, child]) =>
+    listReorderedLists(
+      { path: [...path, child.element], before: child.value, after: childrenAfter.get(key)?.value },
+      child.type,
+    ),
+  );
+  const keysAfter = [...childrenAfter.keys()].filter((key) => childrenBefore.has(key));
+  const isReordered = isList(before) && commonChildren.some(([key], index) => key !== keysAfter[index]);
+  return isReordered ? [{ path, before, after }, ...nestedLists] : nestedLists;
 }

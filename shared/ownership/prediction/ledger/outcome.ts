@@ -102,6 +102,6 @@ function hasChangeBy(
   return hunks.some(({ changedBy }) => changedBy !== (side === "me" ? "them" : "me"));
 }
 
-function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {
+export function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {
   return readRowValue(snapshot, getStoredManifest(snapshot, manifest), row);
 }

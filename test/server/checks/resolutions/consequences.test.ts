@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { summarizeConsequences } from "../../../../server/checks/resolutions/consequenceText.ts";
+import { listPlainRows, toChangedObject } from "../../../../server/checks/printers/public.ts";
 import { listConsequences } from "../../../../server/checks/rules/consequences/consequences.ts";
 import { readFixture } from "../../../support/fixture.ts";
 
@@ -83,10 +83,11 @@ test("what holds for many objects is said once", () => {
     "metadata:\n  annotations: {meta.helm.sh/release-name: shop}\ndata: {a: x}",
     "data: {a: z}",
   );
-  const objects = Array.from({ length: 15 }, (_, index) => ({ objectName: `ConfigMap c${index}`, consequences }));
-  expect(summarizeConsequences(objects)).toEqual([
-    'Changes data.a from "x" to "z" (all 15 objects)',
-    "Tools' labels and annotations: meta.helm.sh/release-name (all 15 objects)",
+  const objects = Array.from({ length: 15 }, (_, index) =>
+    toChangedObject({ kind: "ConfigMap", namespace: undefined, name: `c${index}` }, consequences),
+  );
+  expect(listPlainRows(objects)).toEqual([
+    { heading: "15 ConfigMaps, such as c0", lines: ["~ a: x → z", "- annotations.meta.helm.sh/release-name: shop"] },
   ]);
 });
 

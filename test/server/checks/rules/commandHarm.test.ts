@@ -20,7 +20,7 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/cli/audit/nextCommands.ts": "it names commands of this tool, which never write to the cluster",
   "server/cli/resolve/finalCommand.ts": "it is the user's deploy command, which resolve has simulated with its options",
   "server/cli/resolve/openFields.ts": "it quotes a flag of resolve",
-  "server/cli/resolve/recipeSteps.ts": "it names resolve, which never writes to the cluster",
+  "server/cli/resolve/resolveStep.ts": "it names resolve, which never writes to the cluster",
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
   "server/commit/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
   "server/commit/migrate/scripts.ts": "it names a script of such files",

@@ -68,7 +68,7 @@ describe("parseCommandLine", () => {
     expect(parse(line.split(" "))).toEqual({
       kind: "run",
       command: expect.objectContaining({ name: "check" }),
-      options: { ...defaults, ...options, resolveCommand },
+      options: { ...defaults, ...options, resolveCommand, isFormatGiven: line.includes(" -o") },
     });
   });
 
@@ -111,7 +111,7 @@ describe("parseCommandLine", () => {
     ["check -f a.yaml --undo=undo.sh", '--undo is a flag of "migrate"'],
     ["migrate -f a.yaml --verify", '--verify is a flag of "check"'],
     ["check -f a.yaml --live=", "flag needs an argument: --live"],
-    ["check -f a.yaml -o yaml", 'invalid value "yaml" for --output: text, json, markdown, github, gitlab, sarif'],
+    ["check -f a.yaml -o yaml", 'invalid value "yaml" for --output: plan, text, json, markdown, github, gitlab, sarif'],
     ["check -f a.yaml --color=red", 'invalid value "red" for --color: auto, always, never'],
     ["check -f a.yaml --force-conflicts=maybe", 'invalid value "maybe" for --force-conflicts: true or false'],
   ])("%s is a usage error: %s", (line, message) => {

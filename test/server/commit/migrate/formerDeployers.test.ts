@@ -152,7 +152,8 @@ describe("migrate --retire", () => {
     const [summary] = (await run("migrate --retire all")).stdout.split("\n\nObjects:");
     expect(summary?.split("\n").slice(2)).toEqual([
       "The next apply then:",
-      '  Deletes data.old ("x") (all 15 objects)',
+      expect.stringMatching(/^ {2}15 ConfigMaps/),
+      "    - old: x",
     ]);
   });
 

@@ -100,7 +100,7 @@ test("an edit by hand starts without a choice, and force waits until every confl
   expect(chosen).toMatchObject({
     verdict: { outcome: "succeeds" },
     consequences: expect.arrayContaining([
-      { objects: "Deployment shop/web", lines: expect.arrayContaining(["Traffic: changes replicas from 5 to 3"]) },
+      { objects: "Deployment shop/web", lines: expect.arrayContaining(["~ replicas: 5 → 3"]) },
     ]),
     steps: [{ line: "--force-conflicts" }],
   });
@@ -158,7 +158,9 @@ test("a take-over ends in a short command, whose patch and undo are written only
   );
   // Other rows' choices change what the apply does, so the changed values stand only below all rows.
   expect(shown.rows[0]?.remarks.join()).not.toContain("next apply");
-  expect(shown.consequences).toEqual([{ lines: expect.arrayContaining([expect.stringContaining("replicas")]) }]);
+  expect(shown.consequences).toEqual([
+    { objects: "Deployment shop/web", lines: expect.arrayContaining([expect.stringContaining("replicas")]) },
+  ]);
   const patchFolder = path.join(path.dirname(fileURLToPath(uri)), "ownership-patches");
   const accept = async (fingerprint: string) =>
     (await request(acceptReviewRequest, {

@@ -1,0 +1,31 @@
+import type { ObjectName } from "../../../../shared/ownership/model/finding.ts";
+import type { Consequence } from "../../rules/consequences/consequences.ts";
+import { createSummaryRow } from "../../rules/ledger/planRows.ts";
+import { type ChangedObject, type RankedRow, ranks } from "./foldRows.ts";
+
+/**
+ * Turns what the chosen resolutions do to an object into the rows of a plan. Their commands change the live object
+ * before the apply, so no single ledger has these rows.
+ */
+export function toChangedObject(
+  { kind, namespace, name }: ObjectName,
+  consequences: readonly Consequence[],
+): ChangedObject {
+  const restart = consequences.find(({ category }) => category === "restart");
+  return {
+    kind,
+    name: namespace === undefined ? name : `${namespace}/${name}`,
+    restartsPods: restart !== undefined && !restart.isUncertain,
+    remark: restart?.isUncertain && "pods may restart",
+    rows: consequences.filter((consequence) => consequence !== restart).map(toRow),
+  };
+}
+
+function toRow({ category, path, change, text, isDestructive, isUncertain }: Consequence): RankedRow {
+  if (change === undefined || (change.before ?? change.after) === undefined)
+    return { ...createSummaryRow(path, text), rank: isDestructive ? ranks.loss : ranks.note };
+  // A command may delete a field that no file has, so a deletion is never only counted.
+  const isSensitive = category !== "bookkeeping" && (category !== "value" || change.after === undefined);
+  const rank = isSensitive ? ranks.note : undefined;
+  return { path, ...change, effect: isUncertain ? "may-change" : "changes", rank: isDestructive ? ranks.loss : rank };
+}

@@ -1,0 +1,44 @@
+/** The kinds of row that a plan puts first or folds. They go by Kubernetes' conventions, and never by a chart. */
+
+import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts";
+import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
+import type { PlanRow } from "../../rules/ledger/planRows.ts";
+
+const versionLabels: readonly string[] = ["helm.sh/chart", "app.kubernetes.io/version", "chart"];
+const podAnnotationsPath = fieldPath("spec", "template", "metadata", "annotations");
+const minLongLength = 1_000;
+
+function getFieldName({ path }: PlanRow, index: number): string {
+  const step = path.at(index);
+  return step?.kind === "field" ? step.name : "";
+}
+
+export function isImage(row: PlanRow): boolean {
+  return ["image", "imageName"].includes(getFieldName(row, -1)) && typeof row.after === "string";
+}
+
+/** Whether a row changes what runs: an image, a whole container, or the number of replicas. */
+export function changesWorkload(row: PlanRow): boolean {
+  return (
+    isImage(row) ||
+    getFieldName(row, -1) === "replicas" ||
+    ["containers", "initContainers"].includes(getFieldName(row, -2))
+  );
+}
+
+export function isVersionLabel(row: PlanRow): boolean {
+  return getFieldName(row, -2) === "labels" && versionLabels.includes(getFieldName(row, -1));
+}
+
+/** Whether the row is a pod annotation whose only purpose is a restart. */
+export function isChecksum(row: PlanRow): boolean {
+  return isAtOrBelow(row.path, podAnnotationsPath) && /checksum|(?<![a-z])hash(?![a-z])/i.test(getFieldName(row, -1));
+}
+
+/** Whether a value is a long text or a large structure, such as a CRD's schema. */
+export function isLong({ before, after }: PlanRow): boolean {
+  const measure = (value: Value | undefined): number =>
+    (isCollection(value) ? printFlowValue(value, minLongLength) : String(value)).length;
+  return measure(after) > minLongLength || measure(before) > minLongLength;
+}

@@ -1,0 +1,174 @@
+/** Words one row of a plan. Invariant: no text has the value of a Secret, or one whose name suggests a secret. */
+
+import type { FieldDiff } from "../../../../shared/fieldDiff.ts";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
+import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
+import { maskLikelySecrets } from "../../../../shared/masking/likelySecrets.ts";
+import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
+import { buildFieldDiff } from "../../../../shared/ownership/wording/buildFieldDiff.ts";
+import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
+import { printFlowValue, splitTextLines } from "../../../../shared/ownership/wording/diffText.ts";
+import { formatHunkPlace } from "../../../../shared/ownership/wording/hunkText.ts";
+import {
+  formatShortFieldPath,
+  formatShortPathElement,
+  shortenFieldPath,
+} from "../../../../shared/ownership/wording/words.ts";
+import { formatCount, truncate, truncateStart } from "../../../../shared/util/text.ts";
+import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
+import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
+import { isImage, isLong } from "./rowKinds.ts";
+
+export interface ValueText {
+  readonly sign: "+" | "-" | "~" | "=";
+  /** Such as "6 → 2". */
+  readonly text: string;
+  /** Set in place of a text, for a list or text that somebody else has changed. */
+  readonly diff?: FieldDiff;
+}
+
+const maxValueLength = 56;
+const maxPlaceLength = 28;
+const maxListedHunks = 3;
+
+/** A field's name within its object, such as `limits.memory` or `env[LOG]`. */
+export function nameRow(path: FieldPath, namesContainer: boolean): string {
+  const containerIndex = findContainerIndex(path);
+  const inner = containerIndex < 0 ? path : path.slice(containerIndex + 1);
+  const name = formatShortFieldPath(withoutObviousSteps(shortenFieldPath(inner)));
+  if (containerIndex >= 0) {
+    const container = path.slice(containerIndex, containerIndex + 1).map(formatShortPathElement);
+    return namesContainer ? `${container.join("")} ${name}` : name;
+  }
+  const isOfTemplate = path.some((step, index) => index > 0 && step.kind === "field" && step.name === "metadata");
+  return isOfTemplate ? `template.${name}` : name;
+}
+
+/** The position of the container that a field is in, or -1. */
+export function findContainerIndex(path: FieldPath): number {
+  const index = path.findIndex((step) => step.kind === "field" && ["containers", "initContainers"].includes(step.name));
+  return index < 0 || index + 2 >= path.length ? -1 : index + 1;
+}
+
+/** Leaves out `data.` and `resources.`, the `.value` of a named item, and a set's item, which is its own value. */
+function withoutObviousSteps(path: FieldPath): FieldPath {
+  const [first, second] = path;
+  const last = path.at(-1);
+  const isValue =
+    last?.kind === "value" || (last?.kind === "field" && last.name === "value" && path.at(-2)?.kind === "key");
+  const hasPrefix = first?.kind === "field" && ["data", "resources"].includes(first.name) && second?.kind === "field";
+  return path.slice(hasPrefix ? 1 : 0, isValue ? -1 : undefined);
+}
+
+/** Says whose change a row is. Empty for the user's own. */
+export function describeEffect({ effect, author }: PlanRow): string {
+  switch (effect) {
+    case "conflicts":
+      return `conflicts with ${author ?? "an earlier write"}`;
+    case "undoes":
+      return `undoes ${author ?? "a change in the cluster"}`;
+    case "overwrites":
+      return `overwrites ${author ?? "the live value"}`;
+    case "not-arriving":
+      return `your edit does not arrive${author === undefined ? "" : `: ${author} holds it`}`;
+    case "stays":
+      return author === undefined ? "stays" : `stays, from ${author}`;
+    case "may-change":
+      return "may change";
+    case "changes":
+      return "";
+  }
+}
+
+export function maskRow(row: PlanRow): PlanRow {
+  const mask = (value: Value | undefined): Value | undefined =>
+    value === undefined ? undefined : maskLikelySecrets(value, row.path, hashWithProcessKey);
+  return { ...row, before: mask(row.before), after: mask(row.after), base: mask(row.base) };
+}
+
+export function hasLikelySecret(value: Value | undefined, path: FieldPath): boolean {
+  return value !== undefined && !equalValues(value, maskLikelySecrets(value, path, hashWithProcessKey));
+}
+
+export function getRowSign(row: PlanRow): ValueText["sign"] {
+  return staysAsLive(row) ? "=" : getSign(row.before, row.after);
+}
+
+function getSign(before: Value | undefined, after: Value | undefined): ValueText["sign"] {
+  if ((before === undefined) === (after === undefined)) return "~";
+  return before === undefined ? "+" : "-";
+}
+
+/** One text for a scalar, and one for each of the few places in which a list or a text differs. */
+export function describeValues(row: PlanRow, isVerbose: boolean): readonly ValueText[] {
+  const sign = getRowSign(row);
+  const isContested = isContestedRow(row);
+  if (row.summary !== undefined) return [{ sign, text: row.summary }];
+  const { path, before, after, base } = maskRow(row);
+  const print = (value: Value | undefined): string =>
+    value === undefined ? "(none)" : printValue(withoutItemKeys(value, path), isVerbose);
+  if (sign === "=") return [{ sign, text: print(before) }];
+  if (before === undefined || after === undefined)
+    return [{ sign, text: isContested ? `${print(before)} → ${print(after)}` : print(before ?? after) }];
+  if (isImage(row) && !isVerbose) return [{ sign, text: describeImages(String(before), String(after)) }];
+  const isCompound = [before, after].some((value) => isCollection(value) || isMultiLineText(value));
+  const hunks = isCompound ? listHunks({ base, live: before, file: after }) : [];
+  if (hunks.length === 0) return [{ sign, text: describeReplacement(before, after, isVerbose) }];
+  if (isContested)
+    return [{ sign, text: "", diff: buildFieldDiff(hunks, [], isVerbose ? Number.POSITIVE_INFINITY : undefined) }];
+  if (hunks.length > (isLong(row) ? 1 : maxListedHunks) && !isVerbose)
+    return [{ sign, text: `changes in ${hunks.length} places` }];
+  return hunks.map((hunk) => describeHunk(hunk, isVerbose));
+}
+
+function describeHunk(hunk: Hunk, isVerbose: boolean): ValueText {
+  const { kind, path, items, live: before, file: after } = hunk;
+  const isItem = path.at(-1)?.kind === "index";
+  const place = formatHunkPlace(isItem ? { path: path.slice(0, -1), items: items.slice(0, -1) } : hunk);
+  const lead = place === "" ? "" : `${isVerbose ? place : truncateStart(place, maxPlaceLength)}: `;
+  if (kind === "order") return { sign: "~", text: `${lead}new order` };
+  const text =
+    before === undefined || after === undefined
+      ? printValue(before ?? after ?? null, isVerbose)
+      : describeReplacement(before, after, isVerbose);
+  return { sign: getSign(before, after), text: lead + text };
+}
+
+/** The row's name already has an item's keys. */
+function withoutItemKeys(value: Value, path: FieldPath): Value {
+  const last = path.at(-1);
+  if (last?.kind !== "key" || !isMap(value)) return value;
+  const rest = new Map([...value].filter(([name]) => last.keys.every((key) => key.name !== name)));
+  return rest.size === 1 ? (rest.get("value") ?? rest) : rest;
+}
+
+function printValue(value: Value, isVerbose: boolean): string {
+  const text =
+    typeof value === "string" && /^\S+$/.test(value) && !containsMaskToken(value) ? value : printFlowValue(value);
+  if (isVerbose || text.length <= maxValueLength) return text;
+  if (isList(value) && value.length > 1) return `(${value.length} items)`;
+  const lineCount = typeof value === "string" ? splitTextLines(value).length : 1;
+  return lineCount > 1 ? `(${formatCount(lineCount, "line")})` : truncate(text, maxValueLength);
+}
+
+function describeReplacement(before: Value, after: Value, isVerbose: boolean): string {
+  const [beforeText = "", afterText = ""] = [before, after].map((value) => printValue(value, isVerbose));
+  if (containsMaskToken([before, after]))
+    return beforeText === afterText ? `${afterText}, changed` : `${beforeText} → ${afterText}`;
+  const fits = beforeText !== afterText && (isVerbose || beforeText.length + afterText.length <= maxValueLength);
+  return (fits ? [beforeText, afterText] : shortenDifferingValues(before, after, maxValueLength / 2)).join(" → ");
+}
+
+/** Shows the tags of one repository, and the digests only if nothing else differs. */
+function describeImages(...images: readonly [string, string]): string {
+  const [before = "", after = ""] = images.map((image) => image.split("@", 1)[0]);
+  if (before === after) return describeReplacement(...images, false);
+  const tagStart = before.lastIndexOf(":") + 1;
+  const isSameRepository = after.startsWith(before.slice(0, tagStart)) && !before.includes("/", tagStart);
+  return [before, after]
+    .map((image) => truncateStart(image.slice(isSameRepository ? tagStart : 0), maxValueLength))
+    .join(" → ");
+}

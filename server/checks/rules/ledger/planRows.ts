@@ -1,0 +1,131 @@
+/** Reduces an object's ledger to the rows that a plan shows, which outlive the snapshot. */
+
+import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { findConflict, listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { joinRows, type RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import {
+  type DifferingField,
+  listReorderedLists,
+  splitDifference,
+} from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { dependsOnUnknownValue, isLeftToLaterCopy } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
+import { judgeRow, readStoredBase } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import {
+  type LedgerRow,
+  listLedgerRows,
+  predictStoredResult,
+} from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
+import { getsNewValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
+import type { SchemaType } from "../../../../shared/schema/model.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import { isDeclaredElsewhere, needsWholeFile, rateRow } from "./severity.ts";
+
+/**
+ * - `conflicts`: the apply fails on this field.
+ * - `undoes`: it reverts a change that was made in the cluster.
+ * - `overwrites`: it replaces another manager's value, and nothing shows which side changed.
+ * - `changes`: it changes the field, and takes nothing from anybody.
+ * - `may-change`: that depends on something unknown.
+ * - `not-arriving`: the user's edit does not reach the cluster.
+ * - `stays`: it leaves a value that is not the file's.
+ */
+export type RowEffect = "conflicts" | "undoes" | "overwrites" | "changes" | "may-change" | "not-arriving" | "stays";
+
+/** One field or list item, from its live value to that after the apply. The values of a Secret are masked. */
+export interface PlanRow extends DifferingField {
+  readonly effect: RowEffect;
+  /** The other field managers that own the live value. */
+  readonly managers?: readonly string[];
+  /** Who set the live value, as a sentence names them. */
+  readonly author?: string | undefined;
+  /** For a contested row: the value that was last applied, if that is known. It tells whose each part of a list is. */
+  readonly base?: Value | undefined;
+  /** Stands in place of the values, which are then undefined. */
+  readonly summary?: string;
+}
+
+/** Undefined if the result of the apply is not known. */
+export function listPlanRows(snapshot: Snapshot): readonly PlanRow[] | undefined {
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  if (liveObject === undefined || predictObjectAfterApply(snapshot) === undefined) return undefined;
+  const rowsByEffect = groupBy(listLedgerRows(snapshot), (row) => findEffect(snapshot, row));
+  const rows = [...rowsByEffect].flatMap(([effect, group]) =>
+    effect === undefined ? [] : joinRows(snapshot, group).flatMap((field) => toPlanRows(snapshot, field, effect)),
+  );
+  const whole = { path: [], before: liveObject, after: predictStoredResult(snapshot) };
+  return [
+    ...rows,
+    ...listReorderedLists(whole, snapshot.kind.type).map(({ path }) => createSummaryRow(path, "new order")),
+  ];
+}
+
+/** The rows of an object that has no ledger, such as one of which only two renderings are known. */
+export function listRowsBetween(before: Value, after: Value, type: SchemaType): readonly PlanRow[] {
+  const differences = splitDifference({ path: [], before, after }, type, () => true);
+  return Array.from(differences, (difference) => ({ ...difference, effect: "changes" }));
+}
+
+export function createSummaryRow(path: FieldPath, summary: string): PlanRow {
+  return { path, effect: "changes", before: undefined, after: undefined, summary };
+}
+
+export function staysAsLive({ effect }: PlanRow): boolean {
+  return effect === "stays" || effect === "not-arriving";
+}
+
+export function isContestedRow({ effect }: Pick<PlanRow, "effect">): boolean {
+  return effect === "conflicts" || effect === "undoes" || effect === "overwrites";
+}
+
+function findEffect(snapshot: Snapshot, row: LedgerRow): RowEffect | undefined {
+  if (row.conflict !== undefined && findConflict(snapshot, row.path) !== undefined) return "conflicts";
+  if (isLeftToLaterCopy(snapshot, row) || isDeclaredElsewhere(snapshot, row)) return undefined;
+  const severity = rateRow(snapshot, row);
+  const outcome = judgeRow(snapshot, row);
+  if (!row.isChanged) {
+    if (outcome === "not-arriving" && severity === "warning") return "not-arriving";
+    const isExplained = severity !== undefined || row.admission?.recurs || listOtherHolders(snapshot, row).length > 0;
+    return row.isUnmet && isExplained ? "stays" : undefined;
+  }
+  if (dependsOnUnknownValue(snapshot, row)) return getsNewValue(snapshot, row.path) ? "changes" : "may-change";
+  if (row.written === undefined && needsWholeFile(snapshot, row)) return "may-change";
+  if (severity !== "warning" || outcome === "not-arriving") return "changes";
+  return outcome === "undone" ? "undoes" : "overwrites";
+}
+
+function toPlanRows(
+  snapshot: Snapshot,
+  { path, rows, managers, live }: RowField,
+  effect: RowEffect,
+): readonly PlanRow[] {
+  const admission = rows.some((row) => row.admission?.recurs) ? "admission, probably" : undefined;
+  const common = {
+    path,
+    effect,
+    managers: [...new Set(managers.map(({ manager }) => manager))],
+    author: managers.length === 0 ? admission : formatOwnerNames(snapshot, managers),
+  };
+  // The live value is left out too, since it may have been filled in from a Secret.
+  if (rows.some((row) => dependsOnUnknownValue(snapshot, row)))
+    return [{ ...createSummaryRow(path, "(known after apply)"), ...common }];
+  if (rows.every((row) => equalPaths(row.path, path)))
+    return rows.map((row) => ({
+      ...common,
+      before: row.theirs,
+      after: row.result,
+      base: isContestedRow(common) ? findLastApplied(snapshot, row) : undefined,
+    }));
+  const after = rows[0].isChanged ? valueAtPath(predictStoredResult(snapshot), path, snapshot.kind.type) : live;
+  return [{ ...common, before: live, after }];
+}
+
+function findLastApplied(snapshot: Snapshot, row: LedgerRow): Value | undefined {
+  const base = findFieldBase(snapshot, row.path);
+  return base.kind === "proven" ? readStoredBase(snapshot, row, base) : undefined;
+}

@@ -1,0 +1,180 @@
+/** Prints what the plans do to their objects, gravest first: rows, findings without a row, and whole objects. */
+
+import { groupBy } from "../../../shared/util/collections.ts";
+import { type ChangedObject, foldRows, type NamedObject, nameObjects, ranks } from "../../checks/printers/public.ts";
+import { removesObject, staysAsLive } from "../../checks/rules/public.ts";
+import {
+  describeUnit,
+  type FindingOccurrence,
+  getSubject,
+  isAboutField,
+  isDeferred,
+  isUncertain,
+  listCountedObjects,
+  listRows,
+} from "../../unit/plan/public.ts";
+import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
+import { groupFindingsByCause } from "../reports/findingGroups.ts";
+import {
+  type FindingLayout,
+  formatFinding,
+  formatRowNotes,
+  isSaidByRows,
+  locateFinding,
+  rankFinding,
+} from "./findingLines.ts";
+import { formatProse } from "./layout.ts";
+import { createObjectNamer } from "./objectNames.ts";
+import { formatSection, type ShownRow } from "./rowLines.ts";
+
+/**
+ * - `whole`: everything.
+ * - `beside-diff`: only what a diff cannot show.
+ * - `beside-findings`: only what the text report's findings do not show. Pipelines log that, so it has no values.
+ */
+export type PlanPart = "whole" | "beside-diff" | "beside-findings";
+
+interface Subject extends NamedObject {
+  readonly plan: Plan;
+  readonly planned: PlannedObject;
+}
+
+interface Block {
+  readonly rank: number;
+  readonly lines: readonly string[];
+}
+
+interface RowWithFinding extends ShownRow {
+  readonly finding?: PlanFinding | undefined;
+}
+
+const maxNamedDeletions = 40;
+
+export function formatChanges(plans: readonly Plan[], part: PlanPart, options: FindingLayout): readonly string[] {
+  const layout = { ...options, printedAdvice: new Set<string>() };
+  const nameObject = createObjectNamer(plans, part === "beside-findings");
+  const subjects = listCountedObjects(plans)
+    .filter(({ planned }) => planned.action !== "unchanged" || planned.findings.length > 0 || layout.isVerbose)
+    .map(({ plan, planned }) => ({ ...nameObject(plan, planned), plan, planned }));
+  const objects = subjects.map((subject) => toChangedObject(subject, part, layout));
+  const { sections, counts } = foldRows(objects, layout.isVerbose === true);
+  const rowLayout = { ...layout, hidesValues: part === "beside-findings" };
+  const findingsWithRows = new Set(objects.flatMap(({ rows }) => rows.flatMap(({ finding }) => finding ?? [])));
+  const blocks: readonly Block[] = [
+    ...sections.map((section) => ({ rank: section.rank, lines: formatSection(section, rowLayout) })),
+    ...(part === "beside-findings" ? [] : listFindingBlocks(plans, subjects, findingsWithRows, layout)),
+    ...(part === "beside-diff" ? [] : listActionBlocks(subjects, layout)),
+  ];
+  return [
+    ...blocks.toSorted((a, b) => a.rank - b.rank).flatMap(({ lines }) => lines),
+    ...counts.flatMap((text) => formatProse("~ ", text, layout)),
+  ];
+}
+
+function toChangedObject(
+  { kind, name, plan, planned }: Subject,
+  part: PlanPart,
+  layout: FindingLayout,
+): ChangedObject<RowWithFinding> {
+  const findings = planned.findings
+    .filter(({ severity }) => severity !== "hint")
+    .sort((a, b) => rankFinding(a) - rankFinding(b));
+  const rowsByFinding = groupBy(listRows(planned), ({ path }) =>
+    findings.find((finding) => isAboutField(finding, path)),
+  );
+  const reportedRows = (part === "beside-findings" ? [] : findings).flatMap((finding) => {
+    const rows = rowsByFinding.get(finding) ?? [];
+    if (rows.length === 0) return [];
+    const formatNotes = (): readonly string[] => formatRowNotes({ plan, finding }, rows, layout);
+    const common = {
+      finding,
+      rank: rankFinding(finding),
+      place: finding.hasNoOwnLine ? undefined : locateFinding({ plan, finding }, layout),
+      identity: [
+        isSaidByRows(finding, rows) || finding.detail,
+        finding.warnings,
+        finding.isDisputed || finding.command?.line,
+      ].join(),
+    };
+    return rows.map((row, index) => ({
+      ...row,
+      ...common,
+      formatNotes: index === rows.length - 1 ? formatNotes : undefined,
+    }));
+  });
+  // A conflict fails the apply even if the user has silenced its finding.
+  const otherRows = (rowsByFinding.get(undefined) ?? [])
+    .filter((row) => row.effect === "conflicts" || (staysAsLive(row) ? layout.isVerbose : part !== "beside-diff"))
+    .map((row) => (row.effect === "conflicts" ? { ...row, rank: ranks.failure } : row));
+  const remark = describeFate(planned);
+  const isApplied = planned.action === "update" || (planned.action === "fail" && part === "whole");
+  const restartsPods = planned.restartsPods === true && isApplied && remark === undefined;
+  return { kind, name, remark, restartsPods, rows: [...reportedRows, ...otherRows] };
+}
+
+function describeFate(planned: PlannedObject): string | undefined {
+  if (isDeferred(planned)) return "waits for a later apply";
+  return isUncertain(planned) || planned.action === "notChecked" ? "not certain" : undefined;
+}
+
+function listFindingBlocks(
+  plans: readonly Plan[],
+  subjects: readonly Subject[],
+  findingsWithRows: ReadonlySet<PlanFinding>,
+  layout: FindingLayout,
+): readonly Block[] {
+  const subjectsByFinding = new Map(
+    subjects.flatMap((subject) =>
+      subject.planned.findings.map((finding): [PlanFinding, Subject] => [finding, subject]),
+    ),
+  );
+  function nameSubjects(group: readonly FindingOccurrence[]): string {
+    // A deletion names its object itself.
+    if (group[0]?.finding.code === removesObject.code) return "";
+    const objects = group.flatMap(({ finding }) => subjectsByFinding.get(finding) ?? getSubject(finding) ?? []);
+    if (objects.length > 0) return nameObjects([...new Set(objects)]);
+    return plans.length > 1 ? [...new Set(group.map(({ plan }) => describeUnit(plan)))].join(", ") : "";
+  }
+  return groupFindingsByCause(plans).flatMap((wholeGroup) => {
+    const group = wholeGroup.filter(
+      ({ finding }) => !findingsWithRows.has(finding) && (layout.isVerbose || !isPlainDeletion(finding)),
+    );
+    const [first] = group;
+    return first === undefined
+      ? []
+      : { rank: rankFinding(first.finding), lines: formatFinding(first, nameSubjects(group), layout) };
+  });
+}
+
+/** Whether a finding says no more than the line of deleted objects. */
+function isPlainDeletion({ code, verdict, dataLoss, severity }: PlanFinding): boolean {
+  return code === removesObject.code && verdict === "changes" && !dataLoss && severity !== "error";
+}
+
+const actionLines = [
+  { action: "delete", sign: "-", rank: ranks.deletion, text: "to delete" },
+  { action: "replace", sign: "±", rank: ranks.deletion, text: "to delete and create again" },
+  { action: "create", sign: "+", rank: ranks.plain, text: "to create" },
+  { action: "update", sign: "~", rank: ranks.plain, text: "to update" },
+] as const;
+
+/** Names the objects that come or go as a whole, and those whose update changes no field that is known. */
+function listActionBlocks(subjects: readonly Subject[], layout: FindingLayout): readonly Block[] {
+  const unlisted = subjects.filter(
+    ({ planned }) => planned.action !== "update" || listRows(planned).every(staysAsLive),
+  );
+  const subjectsByAction = groupBy(unlisted, ({ planned }) => planned.action);
+  return actionLines.flatMap(({ action, sign, rank, text }) => {
+    const describe = ({ planned }: Subject): string =>
+      [text, action === "update" && planned.rows !== undefined && "with the same values", describeFate(planned)]
+        .filter(Boolean)
+        .join(", ");
+    const maxCount = rank === ranks.deletion ? maxNamedDeletions : undefined;
+    return [...groupBy(subjectsByAction.get(action) ?? [], describe)].map(([description, group]) => ({
+      rank,
+      lines: (layout.isVerbose ? group.map((subject) => [subject]) : [group]).flatMap((named) =>
+        formatProse(`${sign} `, `${nameObjects(named, maxCount)}: ${description}`, layout),
+      ),
+    }));
+  });
+}

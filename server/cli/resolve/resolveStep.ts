@@ -1,0 +1,111 @@
+/** What `check` takes from `resolve`: the trials behind its advice, and the command with which it ends. */
+
+import { mayHoldSecret } from "../../../shared/deployCommand/toolFlags.ts";
+import { hideLogin } from "../../../shared/masking/commandValues.ts";
+import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { listFindings } from "../../unit/plan/public.ts";
+import type { Plan, ResolutionRequest } from "../../unit/types/public.ts";
+import type { CheckOptions } from "../flags/arguments.ts";
+import { scopeFlags } from "../flags/ciFlags.ts";
+import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
+import type { FlagGroup } from "../flags/flags.ts";
+import { combineFlags, type ParsedFlags } from "../flags/flags.ts";
+import type { PlanRun } from "../model.ts";
+import { isAdoptedPlan, printAdoptionSteps } from "../reports/adoptedReleases.ts";
+import { sanitizeLine } from "../terminal/printable.ts";
+
+/** `check` tries this many disputed fields, so that a run with hundreds stays quick. `resolve` tries all. */
+const maxTriedDisputes = 25;
+
+/** Creates the request for the resolutions that `check` reports. */
+export function createCheckRequest(tries: ResolutionRequest["tries"]): ResolutionRequest {
+  const countsByUnit = new Map<string, number>();
+  return {
+    tries,
+    choose: ({ severity }) => (severity === "error" ? "recommended" : undefined),
+    admits(unitId, disputeCount) {
+      // Count per unit, so that a unit which is planned again as part of its commit counts once.
+      countsByUnit.set(unitId, disputeCount);
+      return [...countsByUnit.values()].reduce((sum, count) => sum + count, 0) <= maxTriedDisputes;
+    },
+  };
+}
+
+/**
+ * Whether every disputed field was tried. Above the limit, timing decides which units were tried, so reports then show
+ * no resolutions at all.
+ */
+export function areAllDisputesTried(plans: readonly Plan[]): boolean {
+  return listFindings(plans).filter(({ isDisputed }) => isDisputed).length <= maxTriedDisputes;
+}
+
+/** The end of a text report with a conflict. An adopted release should not be upgraded at all, so it has its own steps. */
+export function printNextStep({ plans }: PlanRun, resolveCommand: string | undefined): string {
+  const adoptionSteps = printAdoptionSteps(plans);
+  const hasConflict = listFindings(plans.filter((plan) => !isAdoptedPlan(plan))).some(
+    ({ severity, isDisputed }) => severity === "error" && isDisputed,
+  );
+  return (
+    (adoptionSteps && `\n${adoptionSteps}`) +
+    (hasConflict ? `${sanitizeLine(describeResolveStep(resolveCommand))}\n` : "")
+  );
+}
+
+/** `resolveCommand` is undefined if this run's inputs cannot be repeated. */
+export function describeResolveStep(resolveCommand: string | undefined): string {
+  return `To choose: ${resolveCommand ?? "kubectl ownership resolve, with the same inputs"}`;
+}
+
+/** The flags whose values are safe to print again. Any other, such as `--set`, may hold a secret. */
+const repeatableFlags: readonly string[] = [
+  "filename",
+  "recursive",
+  "kustomize",
+  "helm",
+  "release",
+  "values",
+  "chart-version",
+  "post-renderer",
+  "post-renderer-args",
+  "helmfile",
+  "namespace",
+  "context",
+  "kubeconfig",
+  "use-file-context",
+  "live",
+  "crds",
+  "field-manager",
+  "server-side",
+  "force-conflicts",
+  "apply-with",
+  "released",
+  "read-release",
+  "out-of-scope",
+];
+
+/** The `resolve` command with the inputs of this command line; undefined if they cannot be repeated. */
+export function composeResolveCommand(allFlags: ParsedFlags): string | undefined {
+  const { command, ownFlags: parsedFlags = allFlags } = allFlags.deploy ?? {};
+  const givenFlags = resolveInputFlags.flags.filter(({ name }) => parsedFlags.list(name).length > 0);
+  const words = givenFlags.flatMap(({ name, short, value }) => {
+    const flag = short === undefined ? `--${name}` : `-${short}`;
+    if (value !== undefined) return parsedFlags.list(name).flatMap((text) => [flag, text]);
+    return parsedFlags.getBoolean(name) ? flag : `--${name}=false`;
+  });
+  const commandWords = command === undefined ? [] : ["--", ...command.words.map(({ text }) => text)];
+  const allWords = [...words, ...parsedFlags.positionals, ...commandWords];
+  // The address of a chart may hold a login.
+  const isRepeatable =
+    givenFlags.every(({ name }) => repeatableFlags.includes(name)) &&
+    !command?.flags.some(({ flag, value }) => mayHoldSecret(flag) || value.text === "-") &&
+    !allWords.some((word) => word === "-" || hideLogin(word) !== word);
+  return isRepeatable ? composeCommandLine(["kubectl", "ownership", "resolve", ...allWords]) : undefined;
+}
+
+export const resolveInputFlags: FlagGroup<Omit<CheckOptions, "output" | "color" | "verify" | "strict">> = combineFlags(
+  inputFlags,
+  clusterFlags,
+  managerFlags,
+  applyMethodFlags,
+  scopeFlags,
+);
