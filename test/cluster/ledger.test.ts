@@ -2,7 +2,7 @@
  * Whatever anybody wrote, under whatever name: if the real apply undoes it, or an edit of the user's does not arrive, a
  * finding names that field. If nobody wrote and nothing is lost, no finding says so. Both must also hold without the
  * specific rules, so that a case which no rule foresees is still reported. No field has two findings, in `check` or in
- * the language server.
+ * the language server. The plan's rows are those of the real apply.
  *
  * `PROPERTY_SEED` selects other histories, and `LEDGER_CASES` sets their number.
  */
@@ -17,7 +17,7 @@ import { randomFrom } from "../world/disturbances.ts";
 import { createUndeclaredDeployer, type Deployer, deployers } from "./ledger/deployers.ts";
 import type { FindingSummary } from "./ledger/findings.ts";
 import { type History, type HistoryCase, playHistory } from "./ledger/history.ts";
-import { listRepeatedFields, listSurprises, listViolations } from "./ledger/oracle.ts";
+import { listRepeatedFields, listSurprises, listViolations, listWrongRows } from "./ledger/oracle.ts";
 import { drawManagerName } from "./ledger/writes.ts";
 import { define } from "./play.ts";
 import { startServer, type TestServer } from "./server.ts";
@@ -72,6 +72,7 @@ for (const historyCase of cases) {
     const history = await play(historyCase);
     const { withRules, withoutRules } = history.findings;
     const violations = [
+      ...listWrongRows(history),
       ...listViolations(history, withRules).map((violation) => `with rules: ${violation}`),
       ...listViolations(history, withoutRules).map((violation) => `without rules: ${violation}`),
       ...listRepeatedFields(withRules).map((field) => `with rules: two findings for ${field}`),
@@ -89,6 +90,12 @@ test("the sample has surprises", async () => {
   let surpriseCount = 0;
   for (const historyCase of cases) surpriseCount += listSurprises(await play(historyCase)).length;
   expect(surpriseCount).toBeGreaterThan(0);
+});
+
+test("most histories of the sample have rows", async () => {
+  let withRows = 0;
+  for (const historyCase of cases) if ((await play(historyCase)).findings.rows?.length) withRows++;
+  expect(withRows).toBeGreaterThan(cases.length / 2);
 });
 
 test("the language server reports fields of the sample", async () => {

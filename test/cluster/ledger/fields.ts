@@ -23,7 +23,7 @@ const mergeKeys: Readonly<Record<string, string>> = {
 };
 
 /** What the server and kubectl maintain by themselves. `serviceAccount` mirrors `serviceAccountName`. */
-const derivedPaths = [
+export const derivedPaths: readonly RegExp[] = [
   /^\.status$/,
   /^\.metadata\.(?:creationTimestamp|generation|managedFields|resourceVersion|uid)$/,
   /\/last-applied-configuration$/,

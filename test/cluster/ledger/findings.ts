@@ -1,10 +1,13 @@
 /** Plans a `check` in this process, where the object's snapshot can also be judged without the specific rules. */
+
 import { listDraftsOfRules } from "../../../server/checks/rules/check.ts";
 import { checkCommand } from "../../../server/cli/commands/check.ts";
 import type { CheckOptions } from "../../../server/cli/flags/arguments.ts";
 import { parseCommandLine } from "../../../server/cli/flags/program.ts";
 import { planInputs } from "../../../server/cli/inputs/planInputs.ts";
 import type { CliEnvironment } from "../../../server/cli/model.ts";
+import { buildJsonReport } from "../../../server/cli/reports/jsonReport.ts";
+import type { JsonRow } from "../../../server/cli/reports/jsonRows.ts";
 import { listFindings } from "../../../server/unit/plan/public.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
@@ -16,6 +19,8 @@ export interface FindingSummary extends Pick<Finding, "code" | "severity"> {
 export interface Findings {
   readonly withRules: readonly FindingSummary[];
   readonly withoutRules: readonly FindingSummary[];
+  /** The rows of the JSON report. Undefined if the object was not checked, or is created anew. */
+  readonly rows: readonly JsonRow[] | undefined;
 }
 
 export async function collectFindings(
@@ -49,7 +54,10 @@ export async function collectFindings(
   );
   if (run === undefined || findingsPerObject.length !== 1)
     throw new Error(`check compared ${findingsPerObject.length} objects instead of one:\n${output.join("")}`);
-  return { withRules: listFindings(run.plans).map(summarize), withoutRules: findingsPerObject.flat() };
+  const objects = buildJsonReport(run).units.flatMap((unit) => unit.objects);
+  const isMerged = objects.every(({ action }) => action === "update" || action === "unchanged");
+  const rows = isMerged ? objects.flatMap((object) => object.rows ?? []) : undefined;
+  return { rows, withRules: listFindings(run.plans).map(summarize), withoutRules: findingsPerObject.flat() };
 }
 
 function summarize({

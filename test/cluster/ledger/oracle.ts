@@ -1,5 +1,8 @@
 /** Judges findings by what the real apply did. It knows no managers, no rules' conditions and no kinds of history. */
-import { diffScalars, type Field, listFields, toStoredPath } from "./fields.ts";
+
+import { isDeepStrictEqual } from "node:util";
+import { describeChange, listChanges, readPrintedPath } from "../../resolutions/judge/differences.ts";
+import { derivedPaths, diffScalars, type Field, listFields, toStoredPath } from "./fields.ts";
 import type { FindingSummary } from "./findings.ts";
 import type { History } from "./history.ts";
 
@@ -24,7 +27,15 @@ export function listSurprises({
   );
   // A default that follows from an edit is not part of it. Removing `replicas` is how they are left to an autoscaler.
   const editedPaths = new Set([...pathsBefore.filter((path) => path !== ".spec.replicas"), ...pathsAfter]);
-  const lostEdits = listLostChanges(base, mine, result).filter(({ path }) => editedPaths.has(path));
+  // To remove a scalar that somebody else has changed hands it over, whether or not the field has a default.
+  const isHandedOver = ({ path, innerPath }: Field): boolean =>
+    innerPath === "" &&
+    !pathsAfter.includes(path) &&
+    readPrintedPath(deployed, path) !== readPrintedPath(theirs, path) &&
+    readPrintedPath(result, path) === readPrintedPath(theirs, path);
+  const lostEdits = listLostChanges(base, mine, result).filter(
+    (field) => editedPaths.has(field.path) && !isHandedOver(field),
+  );
   return [
     ...listLostChanges(deployed, theirs, result).map((field): Surprise => ({ ...field, outcome: "undone" })),
     ...lostEdits.map((field): Surprise => ({ ...field, outcome: "not arriving" })),
@@ -64,4 +75,30 @@ function namesField(path: string, field: Field, { deployed, mine, theirs, result
 export function listRepeatedFields(findings: readonly Pick<FindingSummary, "paths">[]): readonly string[] {
   const fields = findings.flatMap(({ paths }) => [...new Set(paths.map(toStoredPath))]);
   return fields.filter((field, index) => field !== ".kind" && fields.indexOf(field) !== index);
+}
+
+/** Each field that the real apply changed is in a row of the plan, and each row has the real values. */
+export function listWrongRows({ theirs, result, refusal, findings: { rows } }: History): readonly string[] {
+  if (rows === undefined || refusal !== undefined) return [];
+  const changing = rows.filter(({ effect }) => effect !== "stays" && effect !== "not-arriving");
+  const toContent = (object: History["theirs"]) => ({
+    ...object,
+    metadata: { ...object.metadata, managedFields: undefined },
+  });
+  const missed = listChanges(
+    toContent(theirs),
+    toContent(result),
+    changing.map(({ path }) => path),
+  ).filter(({ path }) => !derivedPaths.some((pattern) => pattern.test(path)));
+  const invented = rows.filter((row) => {
+    const real = [theirs, result].map((object) => readPrintedPath(object, row.path));
+    if (row.effect === "may-change") return false;
+    if (changing.includes(row) === isDeepStrictEqual(real[0], real[1])) return true;
+    const said = [row.before, row.after];
+    return row.summary === undefined && !JSON.stringify(said).includes("(hidden") && !isDeepStrictEqual(said, real);
+  });
+  return [
+    ...missed.map((change) => `no row for ${describeChange(change)}`),
+    ...invented.map((row) => `wrong row ${JSON.stringify(row)}`),
+  ];
 }
