@@ -1,5 +1,6 @@
 /** Measures how much of a manifest each managedFields entry, and the last-applied annotation, covers. */
 
+import { kubectlManager } from "../../../apply/lastApplied.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { type FieldPath, field, fieldPath } from "../../../fieldpath/pathElement.ts";
@@ -89,6 +90,13 @@ export function gatherApplierEvidence(
   const lastAppliedLeaves =
     lastApplied === undefined ? undefined : normalizeSecretPaths(computeAppliedLeafFields([lastApplied], kind));
   const lastAppliedEntry = entries.find(ownsLastAppliedAnnotation);
+  // `kubectl apply set-last-applied` writes as plain "kubectl", which is not the name of the apply before and after it.
+  const isRecordOfApplier =
+    lastAppliedEntry !== undefined &&
+    mayBeApplier(names, lastAppliedEntry) &&
+    !(
+      lastAppliedEntry.manager === kubectlManager && entries.some(({ manager }) => manager === kubectlClientSideManager)
+    );
 
   const overlaps = entries.map((entry): EntryOverlap => {
     const fields = leaves(entry.fields);
@@ -118,8 +126,7 @@ export function gatherApplierEvidence(
     candidates,
     ownedFraction: divideOrZero(size(unionSharedFields(overlaps)), manifestLeafCount),
     lastAppliedOverlap: lastAppliedLeaves && measureOverlap(lastAppliedLeaves),
-    lastAppliedOwner:
-      lastAppliedEntry && mayBeApplier(names, lastAppliedEntry) ? lastAppliedEntry.manager : kubectlClientSideManager,
+    lastAppliedOwner: isRecordOfApplier ? lastAppliedEntry.manager : kubectlClientSideManager,
     creatorEntry: lastApplied === undefined ? findCreatorEntry(overlaps, possibleAppliers) : undefined,
     backupToolManager: overlaps.find(({ entry }) => isRestore(entry))?.entry.manager,
     platformManager: overlaps.find(

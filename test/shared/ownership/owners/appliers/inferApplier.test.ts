@@ -235,3 +235,10 @@ ${all("@kubectl-client-side-apply=Update")}`;
     evidence: "because it set 3 of this file's 3 fields in the cluster",
   });
 });
+
+test("set-last-applied does not change who applies the file", () => {
+  const record = JSON.stringify({ data: { a: "one", b: "two", c: "three" } });
+  const annotation = `kubectl.kubernetes.io/last-applied-configuration: '${record}' # @kubectl=Update`;
+  const live = `metadata:\n  annotations:\n    ${annotation}\n${all("@kubectl-client-side-apply=Update")}`;
+  expect(inferFromLive(live)).toMatchObject({ manager: "kubectl-client-side-apply", with: "client-side" });
+});
