@@ -4,6 +4,7 @@
  *
  * @module-tag cpu-ratio
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parseSync } from "vite";
@@ -12,6 +13,7 @@ import { escapeMarkdown, formatCode } from "../server/checks/printers/markdown.t
 import { countColumns, sanitizeLine } from "../server/cli/terminal/printable.ts";
 import { findUnparsableValues } from "../shared/apply/goValues.ts";
 import { matchesSelectorRequirement } from "../shared/manifest/labelSelector.ts";
+import { maskLikelySecrets } from "../shared/masking/likelySecrets.ts";
 import { maskSecret } from "../shared/masking/maskSecret.ts";
 import { findMostSimilarName } from "../shared/ownership/wording/nearestName.ts";
 import { findBundledType } from "../shared/schema/bundled.ts";
@@ -26,6 +28,7 @@ const quantity = findBundledType("io.k8s.apimachinery.pkg.api.resource.Quantity"
 /** Further readers: those of the server, and those with parameters other than strings, numbers and booleans. */
 const others: Readonly<Record<string, Reader>> = {
   columns: countColumns,
+  maskLikelySecrets: (text) => maskLikelySecrets(text, [], () => ""),
   printable: sanitizeLine,
   code: formatCode,
   escaped: escapeMarkdown,

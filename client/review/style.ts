@@ -61,7 +61,7 @@ footer { display: flex; flex: none; flex-direction: column; box-sizing: border-b
 .notice { display: block; font-weight: normal; }
 .outlook { overflow-y: auto; }
 .consequences, footer .steps { margin-top: 3px; }
-.consequences ul { color: var(--vscode-foreground); }
+.consequences ul { color: var(--vscode-foreground); list-style: none; }
 footer .steps { font-size: 0.92em; }
 footer pre { border: 1px solid var(--rule); font-size: 0.95em; background: var(--vscode-editor-background); }
 .steps:has(> :only-child) { padding-left: 0; list-style: none; }

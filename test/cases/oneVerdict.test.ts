@@ -99,7 +99,7 @@ describe("all recorded cases", () => {
   afterAll(() => expect([...icons]).toEqual(expect.arrayContaining(["unchanged", "changes", "fails", "information"])));
 
   test.each(inputs)("%s has the same verdict in the editor and the command line", async (_, input) => {
-    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json } =
+    const { plans, status, lenses, hovers, diagnostics, tree, preview, text, stderr, json, check } =
       await showEverywhere(input);
     icons.add(status?.icon);
     const objects = plans.flatMap((plan) => plan.objects);
@@ -111,6 +111,10 @@ describe("all recorded cases", () => {
     expect(/: \d+ unchanged(;|$)/m.test(text.trimEnd().split("\n").at(-1) ?? "") && !text.includes("will fail")).toBe(
       isAllClear,
     );
+    const verdict = (await check("plan")).split("\n\n").at(-1) ?? "";
+    if (!isAllClear) expect(verdict).not.toContain("Nothing changes");
+    expect(verdict.includes("will fail")).toBe(objects.some(({ action }) => action === "fail"));
+    if (hasGap || objects.some(({ action }) => action === "notChecked")) expect(verdict).toMatch(/Not known|will fail/);
     if (!isAllClear)
       expect([status?.text, ...lenses, ...hovers, preview].join("\n")).not.toMatch(/no change|would change nothing/i);
     if (text.includes("no findings"))

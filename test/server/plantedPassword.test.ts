@@ -24,6 +24,7 @@ const routes = [
   "fix --write",
   "fix --keep-live --write",
   "check -o json",
+  "check -o plan --verbose",
 ];
 
 /** Commits the case's files in the folder, with its live object in an ignored file, and makes the user's edits. */

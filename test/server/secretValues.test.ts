@@ -321,7 +321,13 @@ test.each(Object.entries(manifests))("%s: no value in any output format of the c
     "live/e.json": JSON.stringify(liveExternalSecret),
   });
   const server = await startServer();
-  const ways = ["", "--field-manager ci", "--field-manager other", "--field-manager ci -o json"];
+  const ways = [
+    "",
+    "--field-manager ci",
+    "--field-manager other",
+    "--field-manager ci -o json",
+    "--field-manager other -o plan",
+  ];
   for (const [from, some] of [
     ["--live live", ways] as const,
     [`--kubeconfig ${server.kubeconfig()}`, ways.slice(-1)] as const,
@@ -421,7 +427,7 @@ test("no value from a Helm release Secret is shown or logged", async () => {
   server.answer("/api/v1/namespaces/shop/secrets?labelSelector=owner%3Dhelm%2Cname%3Dweb%2Cstatus%3Ddeployed", {
     body: { items: [{ metadata: { labels: { version: "1" } }, data: { release: packed } }] },
   });
-  for (const more of ["", "-o json"]) {
+  for (const more of ["", "-o json", "-o plan"]) {
     const line = `check -f - --kubeconfig ${server.kubeconfig()} --read-release ${more}`;
     const printed = await printedBy(line, folderWith({}).root, manifests.plain ?? "");
     expect(printed).toMatch(/delete data.other.*left over from a failed upgrade/);

@@ -1,4 +1,4 @@
-import { composeShortHeadline, type FindingVerdict } from "../../../shared/ownership/model/finding.ts";
+import { composeFindingHeadline, type FindingVerdict } from "../../../shared/ownership/model/finding.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import { hasLikelySecret, ranks } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
@@ -35,7 +35,7 @@ export function locateFinding(
   return `${getFileName(file)}:${plan.texts.positionAt(file, range.start).line + 1}`;
 }
 
-const verdictsOfRows: readonly FindingVerdict[] = ["fails", "changes", "keeps", "note"];
+const verdictsOfRows: readonly FindingVerdict[] = ["fails", "failsServerSide", "changes", "keeps", "note"];
 
 /** Whether the rows say what the finding says, and `resolve` has its advice. */
 export function isSaidByRows(finding: PlanFinding, rows: readonly PlanRow[]): boolean {
@@ -53,7 +53,14 @@ export function isSaidByRows(finding: PlanFinding, rows: readonly PlanRow[]): bo
 export function describeBesideRows(finding: PlanFinding, rows: readonly PlanRow[]): string {
   if (finding.briefDetail === undefined && hidesValue(rows))
     return `${finding.code}: -o text has the details, which may quote a secret`;
-  return composeShortHeadline({ ...finding, detail: finding.briefDetail ?? finding.detail });
+  return composeSentence({ ...finding, detail: finding.briefDetail ?? finding.detail });
+}
+
+/** The sign of an error already says that the apply fails. */
+function composeSentence(finding: PlanFinding): string {
+  if (finding.severity === "error" && finding.verdict === "fails") return finding.detail;
+  const { unitName: _, notes: __, ...statement } = finding;
+  return composeFindingHeadline(statement);
 }
 
 function hidesValue(rows: readonly PlanRow[]): boolean {
@@ -71,7 +78,9 @@ export function formatRowNotes(
     ...(isSaid
       ? []
       : formatProse(noteIndentation, describeBesideRows(finding, rows) + formatCode(finding, layout), layout)),
-    ...(hidesValue(rows) ? [] : formatAdvice(occurrence, noteIndentation, layout)),
+    ...(hidesValue(rows)
+      ? (finding.warnings ?? []).flatMap((text) => formatProse(noteIndentation, text, layout))
+      : formatAdvice(occurrence, noteIndentation, layout)),
   ];
 }
 
@@ -84,7 +93,7 @@ export function formatFinding(
   const { finding } = occurrence;
   const indentation = "    ";
   const place = finding.hasNoOwnLine ? undefined : locateFinding(occurrence, layout);
-  const headline = composeShortHeadline(finding);
+  const headline = composeSentence(finding);
   const text = subject === "" ? capitalize(headline) : `${subject}: ${headline}`;
   return [
     ...formatProse(`${getSignOfRank(rankFinding(finding)) ?? "i"} `, text + formatCode(finding, layout), layout),

@@ -1,6 +1,6 @@
 /** Prints rows as a table: sign, field, values, whose change it is, and the line that sets it. */
 
-import { basename } from "node:path";
+import { sep } from "node:path";
 import type { FieldDiff } from "../../../shared/fieldDiff.ts";
 import { truncate, truncateStart } from "../../../shared/util/text.ts";
 import {
@@ -58,7 +58,7 @@ export function formatRows(rows: readonly NamedRow<ShownRow>[], layout: RowLayou
     leadWidth - gap.length,
   );
   const isTight = !layout.isVerbose && wholeWidth > (layout.columns ?? Number.POSITIVE_INFINITY);
-  const lines = isTight ? wholeLines.map(withoutFolder) : wholeLines;
+  const lines = isTight ? wholeLines.map(shortenPlace) : wholeLines;
   const widths = measureColumns(lines, maxAlignedWidth);
   return lines.flatMap((line) => [
     ...formatTableLine(line, widths, layout).map((text) => paint(stylesBySign[line.sign], text, layout)),
@@ -83,8 +83,9 @@ function formatSides(diff: FieldDiff | undefined, layout: Layout): readonly stri
   });
 }
 
-function withoutFolder(line: TableLine): TableLine {
-  return { ...line, cells: line.cells.with(-1, basename(line.cells.at(-1) ?? "")) };
+/** Keeps the last folder, since many have a kustomization.yaml or a values.yaml. */
+function shortenPlace(line: TableLine): TableLine {
+  return { ...line, cells: line.cells.with(-1, (line.cells.at(-1) ?? "").split(sep).slice(-2).join(sep)) };
 }
 
 export function getSignOfRank(rank: number | undefined): string | undefined {

@@ -102,7 +102,7 @@ async function askUntilValid(
   const { resolutions } = field.dispute;
   const recommendedIndex = resolutions.findIndex(({ isRecommended }) => isRecommended);
   const numbers = resolutions.length === 1 ? "1" : `1-${resolutions.length}`;
-  const allHint = canCoverManager ? ` (add a for all fields of ${sanitizeLine(nameManagers(field))})` : "";
+  const allHint = canCoverManager ? ` (add "a" for all fields of ${sanitizeLine(nameManagers(field))})` : "";
   const question = `Choose ${numbers}${allHint}, ${canGoBack ? "b to go back, " : ""}q to quit: `;
   for (let correction = ""; ; ) {
     const answer = (await ask(correction + question))?.trim().toLowerCase();

@@ -3,7 +3,6 @@
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
-import type { Consequence } from "../../checks/rules/public.ts";
 import { describeOpenChoices, describeWhatNewClusterLacks } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { buildApplierQuestion } from "./applierQuestion.ts";
@@ -81,22 +80,14 @@ function describeOmittedSiblings({ siblings }: UnownedFieldRemoval): string | un
   return toSanitizedLine(`If you apply the whole folder, it still fails on ${formatList(siblings.names)}`);
 }
 
-/** Sums up the consequences, gravest first: "1 traffic change · pods restart · 2 other changes". */
+/** Stands for the rows while they are folded: "The apply makes 3 changes · pods restart". */
 function countConsequences({ preview, fields, verdict }: UnownedFieldRemoval): string {
   const consequences = preview?.effects.flatMap((effects) => effects.consequences) ?? [];
-  const count = (...categories: readonly Consequence["category"][]): number =>
-    consequences.filter(({ category }) => categories.includes(category)).length;
-  const parts = (["data", "permissions", "traffic"] as const)
-    .filter((category) => count(category) > 0)
-    .map((category) => formatCount(count(category), `${category} change`));
-  if (count("restart") > 0) parts.push("pods restart");
-  const otherCount = count("value", "bookkeeping");
-  if (otherCount > 0)
-    parts.push(
-      parts.length === 0
-        ? `The apply changes ${formatCount(otherCount, "field")}`
-        : formatCount(otherCount, "other change"),
-    );
+  const restarts = consequences.filter(({ category }) => category === "restart");
+  const changeCount = consequences.length - restarts.length;
+  const parts = changeCount === 0 ? [] : [`The apply makes ${formatCount(changeCount, "change")}`];
+  if (restarts.length > 0)
+    parts.push(restarts.every(({ isUncertain }) => isUncertain) ? "pods may restart" : "pods restart");
   if (parts.length === 0) parts.push(verdict?.outcome === "succeeds" ? "No live value changes" : "no known change");
   const lackCount = fields.filter(({ state, lack }) => state === "ticked" && lack !== undefined).length;
   if (lackCount > 0 && parts.length === 1) parts.push(`${formatCount(lackCount, "field")} left to others`);

@@ -45,7 +45,7 @@ test.each([
   ]);
 });
 
-test.each(["text", "json", "markdown", "github", "gitlab", "sarif"])(
+test.each(["plan", "text", "json", "markdown", "github", "gitlab", "sarif"])(
   "%s names an object without a dry run",
   async (format) => {
     const { stdout } = await verify(async () => ({ state: "denied", message: "no right" }), `-o ${format}`);
@@ -53,7 +53,7 @@ test.each(["text", "json", "markdown", "github", "gitlab", "sarif"])(
   },
 );
 
-test.each(["text", "markdown", "github"])("a webhook's message stays text in %s", async (format) => {
+test.each(["plan", "text", "markdown", "github"])("a webhook's message stays text in %s", async (format) => {
   const message = 'admission webhook "a" denied the request: \u001b[2J\n::stop-commands::x\n# [a](b)';
   const { stdout } = await verify(refuse(400, message), `-o ${format}`);
   expect(stdout).toContain("[a](b)");

@@ -207,7 +207,7 @@ function toSections<Row extends RankedRow>(
 function countVersionLabels(objects: readonly ChangedObject[], otherwiseChanged: ReadonlySet<ChangedObject>): string {
   const otherCount = objects.filter((object) => object.restartsPods || otherwiseChanged.has(object)).length;
   if (otherCount === objects.length) return `version labels of ${formatCount(otherCount, "object")} above`;
-  const rest = otherCount === 0 ? "" : `, which also change in ${otherCount} above`;
+  const rest = otherCount === 0 ? "" : ` (new in ${otherCount} of the above too)`;
   return `${formatCount(objects.length - otherCount, "object")}: only version labels${rest}`;
 }
 

@@ -2,6 +2,7 @@
 
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts";
+import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 
@@ -15,7 +16,12 @@ function getFieldName({ path }: PlanRow, index: number): string {
 }
 
 export function isImage(row: PlanRow): boolean {
-  return ["image", "imageName"].includes(getFieldName(row, -1)) && typeof row.after === "string";
+  return (
+    ["image", "imageName"].includes(getFieldName(row, -1)) &&
+    typeof row.after === "string" &&
+    !isCollection(row.before) &&
+    !containsMaskToken(row.after)
+  );
 }
 
 /** Whether a row changes what runs: an image, a whole container, or the number of replicas. */

@@ -106,7 +106,8 @@ describe("on a terminal", () => {
   test("a finding without a row keeps its excerpt", async () => {
     const workspace = setUp("kind: ConfigMap\ndta:\n  HOST: a\n", "data:\n  HOST: a # @ci\n");
     expect((await onTerminal("check", {}, workspace)).stdout).toMatchInlineSnapshot(`
-      "! ConfigMap web: dta is not a field of ConfigMap (by Kubernetes 1.37)
+      "! ConfigMap web: Apply will fail: dta is not a field of ConfigMap (by Kubernetes
+        1.37)
           web.yaml:4
             3 | kind: ConfigMap
           > 4 | dta:
@@ -220,7 +221,7 @@ describe("folding", () => {
         ~ image  1 → 2
       ~ Deployment proxy: pods restart
       ~ 4 ConfigMaps: contents change
-      ~ 20 objects: only version labels, which also change in 3 above
+      ~ 20 objects: only version labels (new in 3 of the above too)
 
       Compared with HEAD, not with a cluster: other managers' fields were not seen
       The apply to shop: 28 to update.
@@ -248,7 +249,7 @@ test.each(["-o plan", "-o plan --verbose", "-o json"])(
   "%s hides Secrets, and values whose name suggests one",
   async (flags) => {
     const objects = (value: string) => [
-      createObject("v1", "Secret", "login", { stringData: { word: value } }),
+      createObject("v1", "Secret", "login", { stringData: { word: value, image: value } }),
       deployment({
         args: [`--token=${value}`, "--password", value],
         env: [
@@ -267,7 +268,7 @@ test.each(["-o plan", "-o plan --verbose", "-o json"])(
     const text = await printChange(objects("planted1"), objects("planted2"), flags);
     for (const name of ["word", "args", "DB_PASSWORD", "API_KEY_2", "apiToken", "url", "app.ini", "app.yaml", "pem"])
       expect(text).toContain(name);
-    expect(text).not.toContain("planted");
+    expect(text).not.toMatch(/planted|[\da-f]{22}/);
   },
 );
 

@@ -315,7 +315,7 @@ test("Helm deletes what its last release had", async () => {
   ]);
 });
 
-test.each(["text", "json", "markdown", "github", "gitlab", "sarif"])(
+test.each(["plan", "text", "json", "markdown", "github", "gitlab", "sarif"])(
   "-o %s has the caveat and no Secret value",
   async (format) => {
     const secrets = (value: string): Record<string, string> => ({

@@ -103,7 +103,7 @@ test("a request that needs its limit is one row with it, and one choice decides 
   const mine = await choose({ "containers[api].resources": "keep-mine" });
   expect(mine).toMatchObject({ verdict: { outcome: "succeeds" }, files: [], steps: [{ line: "--force-conflicts" }] });
   expect(mine.rows[0]?.count).toBe("2 conflicts");
-  expect(mine.consequenceSummary).toMatch(/pods restart · \d+ other changes$/);
+  expect(mine.consequenceSummary).toMatch(/^The apply makes \d+ changes · pods restart$/);
 });
 
 test("a choice in the lens of either field is that of the row, and contrary choices part it", async () => {
