@@ -1,8 +1,16 @@
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { includesAutoscaler } from "../../../../shared/ownership/consequences/controllers.ts";
-import { listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import {
+  type LedgerRow,
+  listLedgerRows,
+  predictStoredResult,
+} from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { isLeftUnpatched } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { findExistingPathPrefix, identifyPath } from "../../../../shared/typed/atPath.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -21,19 +29,26 @@ export const unpatchedField: Rule = {
   check(snapshot, _prediction, report) {
     const { live, kind, released } = snapshot;
     if (live.state !== "live" || kind.schemaSource === "deduced") return;
-    for (const row of listLedgerRows(snapshot).filter((candidate) => isLeftUnpatched(snapshot, candidate))) {
-      const { path, holders } = row;
-      const field = { path, live: row.result, sent: row.written };
+    const unpatchedRows = listLedgerRows(snapshot).filter((row) => isLeftUnpatched(snapshot, row));
+    for (const rows of groupBy(unpatchedRows, (row) => identifyPath(getDriftedPath(snapshot, row))).values()) {
+      const [{ holders, result, written }] = rows;
+      const path = getDriftedPath(snapshot, rows[0]);
+      const field = { path, live: result, sent: written };
       const driftText = field.live === undefined ? "removed in the cluster" : describeValueChange(snapshot, field);
       const unlessValueIsNewClause = released === undefined ? " unless the chart's value is new" : "";
       report({
         path,
         verdict: "keeps",
         detail: `restore ${formatShortFieldPath(path)} (${driftText})${unlessValueIsNewClause}: Helm 3 ignores drift in custom resources`,
-        rows: [row],
+        rows,
         managers: holders,
         ...(includesAutoscaler(snapshot, holders) && { severity: "hint" }),
       });
     }
   },
 };
+
+/** The row's field, or the item or map around it that is missing as a whole. */
+function getDriftedPath(snapshot: Snapshot, { path }: LedgerRow): FieldPath {
+  return path.slice(0, findExistingPathPrefix(predictStoredResult(snapshot), path, snapshot.kind.type).length + 1);
+}

@@ -63,7 +63,11 @@ const listLostItems = memoize((snapshot: Snapshot): readonly FieldPath[] => {
     const isWholeListLost = path[existingDepth]?.kind === "field" && path[existingDepth + 1]?.kind === "key";
     const itemPath = path.slice(0, existingDepth + (isWholeListLost ? 2 : 1));
     const isListed = [...duplicatePaths, ...itemPaths].some((other) => equalPaths(other, itemPath));
-    if (itemPath.at(-1)?.kind === "key" && !isListed && !hasPlaceholderAtOrBelow(object, itemPath, kind.type))
+    if (
+      findPatchMergeKey(snapshot, itemPath) !== undefined &&
+      !isListed &&
+      !hasPlaceholderAtOrBelow(object, itemPath, kind.type)
+    )
       itemPaths.push(itemPath);
   }
   return itemPaths;
@@ -87,11 +91,18 @@ export function countLiveCopies({ live, kind }: Snapshot, itemPath: FieldPath): 
   return items.filter(({ element }) => equalPaths([...listPath, element], itemPath)).length;
 }
 
-/** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
-function describeMergeKey({ kind, applier, names }: Snapshot, itemPath: FieldPath): string {
-  const listPathElement = itemPath.at(-2);
+/** The field by which a strategic merge patch identifies this list item. Any other patch sends a list as a whole. */
+function findPatchMergeKey({ kind }: Snapshot, itemPath: FieldPath): string | undefined {
+  const listElement = itemPath.at(-2);
+  if (itemPath.at(-1)?.kind !== "key" || listElement?.kind !== "field") return undefined;
   const parentType = typeAtPath(kind.type, itemPath.slice(0, -2));
-  const listName = listPathElement?.kind === "field" ? listPathElement.name : "";
-  const mergeKey = (parentType && resolveSchemaType(parentType)?.map?.fields.get(listName)?.patch?.mergeKey) ?? "";
-  return `${getClientSideToolName(applier, names)} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;
+  return parentType && resolveSchemaType(parentType)?.map?.fields.get(listElement.name)?.patch?.mergeKey;
+}
+
+/** Explains the patch merge key, such as "kubectl apply tells ports apart by number alone". */
+function describeMergeKey(snapshot: Snapshot, itemPath: FieldPath): string {
+  const tool = getClientSideToolName(snapshot.applier, snapshot.names);
+  const listName = formatShortFieldPath(itemPath.slice(-2, -1));
+  const mergeKey = findPatchMergeKey(snapshot, itemPath) ?? "";
+  return `${tool} tells ${listName} apart by ${/port$/i.test(mergeKey) ? "number" : mergeKey} alone`;
 }

@@ -99,3 +99,42 @@ test.each([
     checkSnapshot(snapshot).flatMap((finding) => findDispute(snapshot, finding) ?? [])[0] ?? expect.unreachable();
   expect(listProposals(dispute, "leave")).toHaveLength(count);
 });
+
+test("an item that was removed from a custom resource is drift that Helm 3 ignores, and is reported once", () => {
+  const [written] = readFixture(`
+//- manifest manager=helm with=helm3
+apiVersion: example.dev/v1
+kind: Widget
+spec:
+  backends:
+    - name: blue
+    - name: green
+      weight: 4
+//- definition
+type: object
+properties:
+  spec:
+    type: object
+    properties:
+      backends:
+        type: array
+        x-kubernetes-list-type: map
+        x-kubernetes-list-map-keys: [name]
+        items:
+          type: object
+          properties:
+            name: { type: string }
+            weight: { type: integer }
+//- live
+spec:
+  backends:
+    - name: blue   # @helm=Update
+`).snapshots;
+  const findings = checkSnapshot({ ...written, released: written.object.value, isInLastRelease: true });
+  expect(findings).toMatchObject([
+    {
+      code: "unpatched-field",
+      message: expect.stringContaining("won't restore backends[green] (removed in the cluster)"),
+    },
+  ]);
+});
