@@ -1,4 +1,10 @@
-import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+/**
+ * Follows a review after it was accepted. Its verdict and its commands hold only for the files and the live objects
+ * that the user has seen: a forced apply would also overwrite a change that was made since.
+ */
+
+import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
+import { equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { getCommandContext } from "../../../shared/ownership/wording/kubectlCommands.ts";
@@ -72,7 +78,10 @@ function undoesUnseenChange(reviewed: Snapshot, current: Snapshot): boolean {
   const liveObject = getUpToDateLiveObject(current.live);
   if (liveObject === undefined) return getUpToDateLiveObject(reviewed.live) !== undefined;
   if (getUpToDateLiveObject(reviewed.live) === undefined) return predict(current).verdict !== "unchanged";
-  const writes = listConsequences(reviewed, liveObject).filter(({ change }) => change !== undefined);
+  // The review's own commands edit the last-applied annotation, which every client-side apply then writes again.
+  const writes = listConsequences(reviewed, liveObject).filter(
+    ({ change, path }) => change !== undefined && !equalPaths(path, lastAppliedPath),
+  );
   if (writes.length === 0) return false;
   const forced = predict(current).conflicts.length > 0 ? withApplyOptions(current, [{ kind: "force" }]) : current;
   return listConsequencesOfApply(current, forced).some(

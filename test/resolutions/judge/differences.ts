@@ -112,7 +112,7 @@ export function deletesClaims(before: Json | undefined, after: Json | undefined)
   return isCut && getAt(after, "spec.persistentVolumeClaimRetentionPolicy.whenScaled") === "Delete";
 }
 
-/** kubectl's own record changes with every apply, and is never announced. */
+/** kubectl's own record changes with every apply, so only its deletion is announced. */
 const lastAppliedPath = ".metadata.annotations.kubectl.kubernetes.io/last-applied-configuration";
 
 /** `before` and `after` are the contents of one object, and `consequences` all that was announced for it. */
@@ -123,7 +123,8 @@ export function judgeConsequences(
 ): readonly Failure[] {
   const kind = String((before ?? after)?.kind);
   const paths = consequences.flatMap(({ path }) => path ?? []);
-  const failures: Failure[] = listChanges(before, after, [...paths, lastAppliedPath]).map((change) => ({
+  if (readPrintedPath(after, lastAppliedPath) !== undefined) paths.push(lastAppliedPath);
+  const failures: Failure[] = listChanges(before, after, paths).map((change) => ({
     kind: "unannounced-change",
     text: describeChange(change),
   }));
@@ -131,7 +132,7 @@ export function judgeConsequences(
     if (path === undefined) continue;
     const real = { path, before: readPrintedPath(before, path), after: readPrintedPath(after, path) };
     const said = describeChange({ path, before: saidBefore, after: saidAfter });
-    const isHidden = kind === "Secret";
+    const isHidden = kind === "Secret" || path === lastAppliedPath;
     const fits = (saidValue: unknown, value: unknown): boolean =>
       (isHidden && saidValue === undefined) || isDeepStrictEqual(saidValue, value);
     if (isUncertain && isDeepStrictEqual(real.before, real.after)) continue;

@@ -1,3 +1,5 @@
+import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
+import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { ObjectName } from "../../../../shared/ownership/model/finding.ts";
 import type { Consequence } from "../../rules/consequences/consequences.ts";
 import { createSummaryRow } from "../../rules/ledger/planRows.ts";
@@ -22,6 +24,8 @@ export function toChangedObject(
 }
 
 function toRow({ category, path, change, text, isDestructive, isUncertain }: Consequence): RankedRow {
+  // The last-applied annotation is a whole manifest.
+  if (equalPaths(path, lastAppliedPath)) return createSummaryRow(path, "deleted");
   if (change === undefined || (change.before ?? change.after) === undefined)
     return { ...createSummaryRow(path, text), rank: isDestructive ? ranks.loss : ranks.note };
   // A command may delete a field that no file has, so a deletion is never only counted.

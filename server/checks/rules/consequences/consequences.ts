@@ -110,8 +110,10 @@ function withoutServerRecords(object: Value): Value {
 function isStored(snapshot: Snapshot, { path, before, after }: DifferingField): boolean {
   const isEmpty = (value: Value | undefined): boolean =>
     value === undefined || value === null || (isCollection(value) && !hasChildren(value));
-  // The server maintains a DaemonSet's template generation itself, and kubectl its record of the last apply.
-  if (equalPaths(path, templateGenerationPath) || equalPaths(path, lastAppliedPath)) return false;
+  // The server maintains a DaemonSet's template generation itself, whatever an apply sends.
+  if (equalPaths(path, templateGenerationPath)) return false;
+  // kubectl rewrites its record with every apply, so only the record's loss is news.
+  if (equalPaths(path, lastAppliedPath)) return after === undefined;
   if (!isBuiltInKind(snapshot.object) && !isAtOrBelow(path, fieldPath("metadata"))) return true;
   if (before === undefined || after === undefined) return !(isEmpty(before) && isEmpty(after));
   return findNotationDifferences(snapshot, path, before, after) === undefined;

@@ -3,7 +3,9 @@
  * it lists the hunks.
  */
 
+import { lastAppliedPath } from "../../../../shared/apply/lastApplied.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
@@ -16,8 +18,10 @@ import { truncateStart } from "../../../../shared/util/text.ts";
 /** Such as "changes replicas from 5 to 3", or "changes backends: removes canary; stable.weight from 90 to 100". */
 export function describeDifference({ path, before, after }: DifferingField): string {
   const name = nameField(path);
+  // Never show the value of the last-applied annotation, which is a whole manifest.
+  const showsValues = !equalPaths(path, lastAppliedPath);
   const describeValue = (value: Value | undefined): string =>
-    value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field"
+    showsValues && value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field"
       ? ` (${formatShortValue(value, 40)})`
       : "";
   if (before === undefined) return `adds ${name}${describeValue(after)}`;

@@ -43,6 +43,7 @@ import {
   toStoredObject,
   withoutDiscardedFields,
 } from "./storedForm.ts";
+
 /** A scalar, an atomic list or map, or an item of a set. Its values are in stored form, and undefined where absent. */
 export interface LedgerRow {
   readonly path: FieldPath;
