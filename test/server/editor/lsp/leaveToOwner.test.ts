@@ -259,5 +259,5 @@ test("if removing the line would take another field with it, that is not offered
   expect(shown.rows[0]?.obstacles.join()).toContain("no value of the chart is known to remove it");
   const forced = await review({ [shown.rows[0]?.id ?? ""]: "keep-mine" });
   expect(forced.steps).toMatchObject([{ kind: "option", line: expect.stringContaining("--force-conflicts") }]);
-  expect(forced.consequences[0]?.lines).toContainEqual(expect.stringContaining("replicas from 5 to 2"));
+  expect(forced.consequences[0]?.lines).toContain("~ replicas: 5 → 2");
 });

@@ -30,6 +30,12 @@ const chart: Files = {
 const apiTemplate = manifest
   .replace("name: web", "name: api")
   .replace("replicas: 3", "replicas: {{ .Values.replicas }}");
+/** It names its values, since an upgrade without any reuses the stored ones, which cannot be read here. */
+const conflictingChart: Files = {
+  ...chart,
+  ".field-ownership.yaml": `${chart[".field-ownership.yaml"]}  values: [${values}]\n`,
+  [template]: apiTemplate,
+};
 const claimText = `apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -192,7 +198,7 @@ async function expectModel(workspace: EditedRepository, model: Model): Promise<v
 test.each([1, 2])(
   "all surfaces have the newest answer after random syntax errors, outages, contexts and lost tools: %i",
   async (seed) => {
-    const workspace = await startConnected({ ...chart, [template]: apiTemplate, "web.yaml": printWeb(committedWeb) });
+    const workspace = await startConnected({ ...conflictingChart, "web.yaml": printWeb(committedWeb) });
     const { open, close, save, type, setClusterUp, setHelm, useContext } = workspace;
     const model: Model = {
       saved: committedWeb,
@@ -391,7 +397,7 @@ test.each([
 });
 
 test("a template's lens points to another file only while the conflict's squiggle is there", async () => {
-  const workspace = await startConnected({ ...chart, [template]: apiTemplate });
+  const workspace = await startConnected(conflictingChart);
   const expectConflict = (isInTemplate: boolean): Promise<unknown> =>
     settle(workspace, async () => {
       const lenses = (await workspace.getLenses(template)).join();
