@@ -108,7 +108,7 @@ export const run: () => Promise<void> = suite({
     await clickLens("Keep mine");
     await showsChosen("replicas", "Keep mine");
     await showsVerdict("will succeed if you apply once with --force-conflicts");
-    await showsInReview("replicas from 5 to 4");
+    await showsInReview("replicas: 5 → 4");
     await picture("force-review");
     const copied = await acceptReviewAndCopy("Copy the command");
     await picture("force-steps");

@@ -101,7 +101,7 @@ test.each([
 });
 
 test("an item that was removed from a custom resource is drift that Helm 3 ignores, and is reported once", () => {
-  const [written] = readFixture(`
+  const [written = expect.unreachable()] = readFixture(`
 //- manifest manager=helm with=helm3
 apiVersion: example.dev/v1
 kind: Widget
