@@ -43,7 +43,6 @@ export {
   selectIncidentalConsequences,
 } from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
-
 export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";

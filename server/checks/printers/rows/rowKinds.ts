@@ -3,11 +3,13 @@
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
+import { podTemplatePath } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 
+export const containerListNames: readonly string[] = ["containers", "initContainers"];
 const versionLabels: readonly string[] = ["helm.sh/chart", "app.kubernetes.io/version", "chart"];
-const podAnnotationsPath = fieldPath("spec", "template", "metadata", "annotations");
+const podAnnotationsPath = [...podTemplatePath, ...fieldPath("metadata", "annotations")];
 const minLongLength = 1_000;
 
 function getFieldName({ path }: PlanRow, index: number): string {
@@ -26,11 +28,7 @@ export function isImage(row: PlanRow): boolean {
 
 /** Whether a row changes what runs: an image, a whole container, or the number of replicas. */
 export function changesWorkload(row: PlanRow): boolean {
-  return (
-    isImage(row) ||
-    getFieldName(row, -1) === "replicas" ||
-    ["containers", "initContainers"].includes(getFieldName(row, -2))
-  );
+  return isImage(row) || getFieldName(row, -1) === "replicas" || containerListNames.includes(getFieldName(row, -2));
 }
 
 export function isVersionLabel(row: PlanRow): boolean {

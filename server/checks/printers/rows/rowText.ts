@@ -20,7 +20,7 @@ import {
 import { formatCount, truncate, truncateStart } from "../../../../shared/util/text.ts";
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
-import { isImage, isLong } from "./rowKinds.ts";
+import { containerListNames, isImage, isLong } from "./rowKinds.ts";
 
 export interface ValueText {
   readonly sign: "+" | "-" | "~" | "=";
@@ -49,7 +49,7 @@ export function nameRow(path: FieldPath, namesContainer: boolean): string {
 
 /** The position of the container that a field is in, or -1. */
 export function findContainerIndex(path: FieldPath): number {
-  const index = path.findIndex((step) => step.kind === "field" && ["containers", "initContainers"].includes(step.name));
+  const index = path.findIndex((step) => step.kind === "field" && containerListNames.includes(step.name));
   return index < 0 || index + 2 >= path.length ? -1 : index + 1;
 }
 

@@ -46,7 +46,7 @@ export interface PlanRow extends DifferingField {
   readonly author?: string | undefined;
   /** For a contested row: the value that was last applied, if that is known. It tells whose each part of a list is. */
   readonly base?: Value | undefined;
-  /** Stands in place of the values, which are then undefined. */
+  /** Shown instead of the values, which are then undefined. */
   readonly summary?: string;
 }
 
