@@ -1,7 +1,6 @@
 /**
  * Reads one field of `findBase`'s result, and holds it against the field's owners. A value that the deployer still
- * shares, or still owns as the file had it, was applied whatever the commits say. A colleague's apply rewrites the
- * tool's record, so Git overrules a recorded value that no commit had, if it has every version since the last write.
+ * shares, or still owns as the file had it, was applied whatever the commits say.
  *
  * Invariant: a field's base is proven only if every version that may have been applied agrees on it.
  */
@@ -64,7 +63,7 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
     return findOwnedBase(snapshot, path) ?? findUnappliedBase(snapshot, path) ?? findCommittedBase(snapshot, path);
   if (snapshot.failedRevision !== undefined && isOnlyAppliers(snapshot, path))
     return findOwnedBase(snapshot, path) ?? { kind: "unproven", candidates: [proven.value] };
-  return findBaseBehindRecord(snapshot, path, proven) ?? proven;
+  return proven;
 });
 
 /** The field's base, or else its values in the files at the last write. Empty if neither is known. */
@@ -144,26 +143,6 @@ function findRecordedBase(snapshot: Snapshot, path: FieldPath): ProvenBase | und
   if (manifest === undefined) return undefined;
   const evidence = snapshot.isInLastRelease ? "Helm's release" : "the last-applied annotation";
   return { kind: "proven", value: readStoredValue(snapshot, manifest, path), manifest, evidence };
-}
-
-/**
- * Takes the file for the base if the record and the live object have a value that is in no version of the file, and the
- * user has not touched the field since before the last write. That write then came from other files.
- */
-function findBaseBehindRecord(snapshot: Snapshot, path: FieldPath, recorded: ProvenBase): ProvenBase | undefined {
-  const manifest = snapshot.object.value;
-  const value = readStoredValue(snapshot, manifest, path);
-  const isRecorded = (other: Value): boolean => isSameValue(snapshot, path, recorded.value, other);
-  if (isRecorded(value) || !isRecorded(readLiveValue(snapshot, path))) return undefined;
-  if (!isSentAsWritten(snapshot, path)) return undefined;
-  if (listKnownValues(snapshot, path).some(isRecorded)) return undefined;
-  const { sinceLastWrite } = findBase(snapshot).files;
-  const [last] = sinceLastWrite;
-  const isUntouched = sinceLastWrite.every((version) =>
-    isSameValue(snapshot, path, readStoredValue(snapshot, version.manifest, path), value),
-  );
-  if (last === undefined || !isUntouched) return undefined;
-  return { kind: "proven", value, manifest, evidence: last.name, mayBeUnapplied: true };
 }
 
 /** Uses the live value if only the applier or `kubectl create` owns it, and a version of the file had it. */

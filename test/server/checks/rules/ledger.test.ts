@@ -31,10 +31,10 @@ describe("a change that the apply undoes", () => {
     expect(check({ ...changed(""), ignores: [{ code: "takes-over", field: ".data.a" }] })).toEqual([]);
   });
 
-  test("is found by Git where a colleague's apply has rewritten the record", () => {
+  test("is a note if the record has a value of no commit, which the user may have applied", () => {
     const live = `${record({ data: { a: "z" } })}data:\n  a: z # @ci=Update`;
     const snapshot = read("with=client-side", settings("a: x"), live);
-    expect(check(withCommits(snapshot, settings("a: x")))).toEqual(["warning takes-over .data.a"]);
+    expect(check(withCommits(snapshot, settings("a: x")))).toEqual(["information takes-over .data.a"]);
     expect(check(withCommits(snapshot, settings("a: x"), settings("a: z")))).toEqual([]);
     expect(check({ ...snapshot, committed: shallowHistoryOf([snapshot.object.value]) })).toEqual([]);
     expect(check(snapshot)).toEqual([]);
