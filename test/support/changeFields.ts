@@ -5,7 +5,7 @@ import { findNamedPaths } from "../../server/checks/fixes/keepLive/namedPaths.ts
 import type { FieldChange } from "../../server/checks/resolutions/public.ts";
 import { openWorkspace } from "../../server/commit/planner/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
-import { type KeepResult, keepLiveValues } from "../../server/unit/builds/fixes/keep/keepLiveValues.ts";
+import { type KeepResult, keepLiveValues } from "../../server/unit/edits/goals/setFields.ts";
 import { createUnitSession } from "../../server/unit/session/session.ts";
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/model/snapshot.ts";

@@ -1,6 +1,6 @@
 /**
  * The gate that refuses to put a value into a file if it came from a secret or from admission, or is unknown. Every
- * choice passes it in `unit/queries/resolutions/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`.
+ * choice passes it in `unit/edits/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`.
  * Proposals that it would refuse are not offered. Each refusal is phrased to end a sentence.
  *
  * It judges an edit twice. `findWriteRefusal` looks at the values, before any file is chosen. `findTextRefusal` looks

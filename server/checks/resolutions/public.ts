@@ -16,9 +16,9 @@
  * 2. Who changed the field? `shared/ownership/prediction/history/authorship.ts`.
  * 3. Which steps carry out each intent? `proposals.ts`.
  * 4. Does the evidence decide? `recommendation.ts`.
- * 5. Which edits of the user's files make those steps? `unit/queries/resolutions/writeChoices.ts`, which renders
+ * 5. Which edits of the user's files make those steps? `unit/edits/writeChoices.ts`, which renders
  *    overlays and charts. `editGate.ts` refuses those that would write a secret or unknown value.
- * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `unit/queries/resolutions/trial.ts`
+ * 6. Does the apply succeed, and the next one? `simulation.ts` for one object, and `unit/edits/judge/trial.ts`
  *    for a whole apply.
  * 7. What differs afterwards? `checks/rules/consequences`.
  *

@@ -33,10 +33,10 @@ import {
 } from "../../checks/rules/public.ts";
 import { findDeployer, getToolProfile } from "../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
+import { canPatchAfterRendering, namePatchesFile } from "../edits/strategies/postRendererEdits.ts";
+import { toTargetObject } from "../edits/strategies/targets.ts";
 import type { UnitBuild } from "./builds.ts";
-import { canPatchAfterRendering, namePatchesFile } from "./fixes/postRendererEdits.ts";
-import { findSameValue } from "./fixes/sameObject.ts";
-import { toTargetObject } from "./fixes/targets.ts";
+import { findSameValue } from "./sameObject.ts";
 
 /** A finding of a rendered object, with the source of its field. */
 export interface TracedFinding {

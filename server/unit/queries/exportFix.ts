@@ -8,9 +8,9 @@ import { exportFixLink, removeServerSetFields } from "../../checks/fixes/public.
 import { maxTitleLength } from "../../checks/resolutions/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
-import type { UnownedFieldRemoval } from "../types/unowned.ts";
+import type { UnownedFieldRemoval } from "../types/review.ts";
 import type { QueryContext } from "./context.ts";
-import { planRemovalInOpenFile } from "./unowned.ts";
+import { planRemovalInOpenFile } from "./review/openFile.ts";
 
 /**
  * The longest export that gets this quick fix, which editors request whenever the cursor moves. A longer one has only

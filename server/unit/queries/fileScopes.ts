@@ -3,10 +3,10 @@
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { isOwnUnit, listBuilds } from "../builds/fileUnits.ts";
+import { fetchPendingLiveObjects } from "../edits/liveReads.ts";
+import { collectUnrenderedTexts, type FixScope } from "../edits/scope.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { QueryContext } from "./context.ts";
-import { collectUnrenderedTexts, type FixScope } from "./leaveFields.ts";
-import { fetchPendingLiveObjects } from "./unowned/liveReads.ts";
 
 /**
  * Lists the scopes in which a file can be fixed. First come the units that apply the file or, if there are none, the

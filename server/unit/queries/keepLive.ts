@@ -23,18 +23,18 @@ import {
 } from "../../checks/fixes/public.ts";
 import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
-import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
-import { type FixScope, isEditedInPlace } from "./leaveFields.ts";
-import { tryAndKeepChoices } from "./resolutions/chooseMany.ts";
-import { listScopeObjects } from "./resolutions/scopePlan.ts";
-import type { TriedChoice } from "./resolutions/trial.ts";
+import type { TriedChoice } from "../edits/judge/trial.ts";
+import { type FixScope, isEditedInPlace } from "../edits/scope.ts";
+import { listScopeObjects } from "../edits/scopePlan.ts";
 import {
   type Choice,
   findUndecidedConflict,
   getSnapshot,
   listDisputes,
   type UnitObject,
-} from "./resolutions/unitObjects.ts";
+} from "../edits/unitObjects.ts";
+import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
+import { tryAndKeepChoices } from "./resolutions/chooseMany.ts";
 
 /** Limits the choices for a rendered unit in one run, since each one renders the unit at least once. */
 const maxRenderedChoices = 50;

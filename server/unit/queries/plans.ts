@@ -7,6 +7,8 @@ import type { ApplyUnit, SourceLocation } from "../../repository/deployers/publi
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { createSingleFileUnit, type FileUnit, isOwnUnit } from "../builds/fileUnits.ts";
+import { findSourceFile } from "../edits/sourceFiles.ts";
+import type { PlannedScope } from "../edits/unitObjects.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { assemblePlan, getPlanFileName, type PlanContext, type PlanFragment } from "../plan/fragment.ts";
 import { type LinkedObject, linkObjects } from "../plan/linkedObjects.ts";
@@ -30,9 +32,7 @@ import type { QueryContext } from "./context.ts";
 import { listNamespaceGaps } from "./otherNamespaces.ts";
 import { placeAndDecide } from "./placeAndDecide.ts";
 import { resolveUnit } from "./resolutions/resolveUnit.ts";
-import type { PlannedScope } from "./resolutions/unitObjects.ts";
 import { planFileRewrites } from "./rewrites.ts";
-import { findSourceFile } from "./sourceFiles.ts";
 
 /** See `UnitPlanner.planUnit`. */
 export async function planUnit(

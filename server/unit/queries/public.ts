@@ -33,11 +33,11 @@ export {
   describeCaveats,
   listRemarks,
 } from "./resolutions/resolutionText.ts";
+export { needsDecision } from "./review/disputeChoices.ts";
+export { describeNewCluster, describeWhatNewClusterLacks } from "./review/newCluster.ts";
+export { getUnownedFields } from "./review/openFile.ts";
+export { describeOpenChoices } from "./review/unitRemoval.ts";
 export { createFailedDryRunReport } from "./sendDryRun.ts";
 export { listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
-export { needsDecision } from "./unowned/disputeChoices.ts";
-export { describeNewCluster, describeWhatNewClusterLacks } from "./unowned/newCluster.ts";
-export { describeOpenChoices } from "./unowned/unitRemoval.ts";
-export { getUnownedFields } from "./unowned.ts";
 export { parseRequestBody } from "./writes.ts";
 export { listWrittenLinks, mayBeSameTarget, type WrittenLink } from "./writtenLinks.ts";

@@ -9,22 +9,18 @@ import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts"
 import { hasFieldSetInFile } from "../../repository/render/public.ts";
 import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import type { UnitBuild } from "../builds/builds.ts";
-import { toRenderedObjectFix } from "../builds/fixes/renderedFix.ts";
-import { listControllerFixes } from "../builds/fixes/settle.ts";
-import {
-  buildOverlayOrValuesEdit,
-  isClusterSpecificFix,
-  listSafeFixesForSourceFile,
-} from "../builds/fixes/sourceFixes.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
+import { listControllerFixes } from "../edits/goals/settle.ts";
+import { toRenderedObjectFix } from "../edits/renderedFix.ts";
+import type { FixScope } from "../edits/scope.ts";
+import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import type { FileRewrite, RewriteKind } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
 import { planKeepLiveRewrites } from "./keepLive.ts";
-import type { FixScope } from "./leaveFields.ts";
 import { type FixRewrite, withdrawHarmfulRewrites } from "./resolutions/fixGate.ts";
-import { planUnitRemoval } from "./unowned/unitRemoval.ts";
+import { planUnitRemoval } from "./review/unitRemoval.ts";
 
 /**
  * Computes the edits of one `kind` for a unit's source files. `appliedFile` is a plain manifest, or the rendered text

@@ -11,10 +11,16 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findDispute, listProposals } from "../../checks/resolutions/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
 import { listObjectFindings } from "../analysis/fileObjects.ts";
-import { type ControllerFix, listControllerFixes } from "../builds/fixes/settle.ts";
 import { listFindingsFromFile } from "../builds/sourceLocations.ts";
+import { type ControllerFix, listControllerFixes } from "../edits/goals/settle.ts";
+import {
+  collectUnrenderedTexts,
+  type FixScope,
+  findUnitToEdit,
+  maxFieldSearches,
+  toFileEdits,
+} from "../edits/scope.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
-import { collectUnrenderedTexts, type FixScope, findUnitToEdit, maxFieldSearches, toFileEdits } from "./leaveFields.ts";
 
 interface UnsettledFinding {
   readonly finding: ObjectFinding<FileFinding>;

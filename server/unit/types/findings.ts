@@ -10,7 +10,7 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Fix } from "../../checks/fixes/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { DisablingChartValue } from "../../repository/render/public.ts";
-import type { FileEdits } from "./fileEdits.ts";
+import type { FileEdits } from "./change.ts";
 import type { LossFixes } from "./lossFixes.ts";
 import type { DisputeReport } from "./resolutions.ts";
 

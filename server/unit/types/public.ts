@@ -1,7 +1,7 @@
 /** What other groups may use of this folder: the types of plans, findings and sessions. */
 
+export type { FileEdits } from "./change.ts";
 export type { ChangedFile } from "./changedFiles.ts";
-export type { FileEdits } from "./fileEdits.ts";
 export type {
   FileFinding,
   FileFix,
@@ -25,6 +25,14 @@ export type {
 } from "./plannedObject.ts";
 export type { PlanOptions } from "./planOptions.ts";
 export type { DisputeReport, Preview, Resolution, ResolutionRequest } from "./resolutions.ts";
+export type {
+  LocatedUnownedField,
+  RemoveUnownedFieldsOptions,
+  ReviewedDispute,
+  ReviewNotice,
+  UnknownApplier,
+  UnownedFieldRemoval,
+} from "./review.ts";
 export type { FileRewrite, KeepLiveOutcome } from "./rewrites.ts";
 export type {
   BaseOfChange,
@@ -50,11 +58,3 @@ export type {
   SharedDryRuns,
   SourceFile,
 } from "./session.ts";
-export type {
-  LocatedUnownedField,
-  RemoveUnownedFieldsOptions,
-  ReviewedDispute,
-  ReviewNotice,
-  UnknownApplier,
-  UnownedFieldRemoval,
-} from "./unowned.ts";

@@ -11,7 +11,7 @@ import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/fi
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { Adoption, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import type { FileEdits } from "./fileEdits.ts";
+import type { FileEdits } from "./change.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */
 export interface ResolutionRequest {

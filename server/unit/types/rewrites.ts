@@ -2,7 +2,7 @@
 
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import type { LocatedUnownedField, UnitRemoval } from "./unowned.ts";
+import type { LocatedUnownedField, UnitRemoval } from "./review.ts";
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;

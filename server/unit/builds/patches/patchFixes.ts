@@ -21,7 +21,7 @@ import {
   toTextFix,
 } from "../../../repository/deployers/public.ts";
 import type { OverriddenField, PatchEntry, PatchedChartObject } from "../../../repository/render/public.ts";
-import { rewritePatch } from "../fixes/overlayPatch.ts";
+import { rewritePatch } from "../../edits/strategies/overlayPatch.ts";
 
 /** An entry with the text of its patches.yaml. */
 export interface WrittenEntry {

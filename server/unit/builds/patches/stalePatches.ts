@@ -22,7 +22,7 @@ import type {
 } from "../../../repository/render/public.ts";
 import type { SnapshotDependencies } from "../../analysis/snapshots.ts";
 import type { UnitBuild } from "../builds.ts";
-import { findSameValue } from "../fixes/sameObject.ts";
+import { findSameValue } from "../sameObject.ts";
 import { describeMove, findLiveObject, findMovedItem, nameKeys } from "./movedItems.ts";
 import { dropPatch, findTestedItems, keepPatch, repointPatch, type WrittenEntry } from "./patchFixes.ts";
 

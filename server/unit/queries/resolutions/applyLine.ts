@@ -4,7 +4,7 @@ import path from "node:path";
 import { composeForcedKubectlApply, type SavedFile } from "../../../checks/fixes/public.ts";
 import type { ApplyOption } from "../../../checks/resolutions/public.ts";
 import { describeFileForCommand } from "../../analysis/fileFixes.ts";
-import type { FixScope } from "../leaveFields.ts";
+import type { FixScope } from "../../edits/scope.ts";
 import { toCommandPath } from "./commandPaths.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** Makes as many of a command's choices as pass their trial, so that one that fails does not hold up the others. */
 
 import type { Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import { noSteps, type Steps, type TriedChoice, tryChoices } from "./trial.ts";
-import type { Choice, UnitObject } from "./unitObjects.ts";
+import { noSteps, type Steps, type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
+import type { Choice, UnitObject } from "../../edits/unitObjects.ts";
 
 export interface ChoiceResults {
   readonly steps: Steps;

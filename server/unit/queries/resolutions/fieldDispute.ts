@@ -2,14 +2,14 @@
 
 import type { ReviewFocus } from "../../../../shared/protocol/review.ts";
 import type { Dispute } from "../../../checks/resolutions/public.ts";
+import { fetchPendingLiveObjects } from "../../edits/liveReads.ts";
+import type { FixScope } from "../../edits/scope.ts";
+import { listScopeObjects } from "../../edits/scopePlan.ts";
+import { listDisputes, type UnitDispute, type UnitObject } from "../../edits/unitObjects.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { QueryContext } from "../context.ts";
 import { listScopes, withWholeApply } from "../fileScopes.ts";
-import type { FixScope } from "../leaveFields.ts";
-import { fetchPendingLiveObjects } from "../unowned/liveReads.ts";
-import { checkSiblings } from "../unowned/siblings.ts";
-import { listScopeObjects } from "./scopePlan.ts";
-import { listDisputes, type UnitDispute, type UnitObject } from "./unitObjects.ts";
+import { checkSiblings } from "../review/siblings.ts";
 
 export interface FieldDispute {
   readonly target: UnitDispute;

@@ -2,8 +2,8 @@
 
 import type { FieldDiff } from "../../../../shared/fieldDiff.ts";
 import { buildDisputeDiff } from "../../../checks/resolutions/public.ts";
+import { listDisputes, type UnitObject } from "../../edits/unitObjects.ts";
 import type { PlanFinding } from "../../types/findings.ts";
-import { listDisputes, type UnitObject } from "./unitObjects.ts";
 
 /** Leaves out the values that differ only in notation or by defaults, since those have no line. */
 export function buildDiffsByFinding(objects: readonly UnitObject[]): ReadonlyMap<PlanFinding, FieldDiff> {

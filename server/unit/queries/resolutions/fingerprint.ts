@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
-import type { FileEdits } from "../../types/fileEdits.ts";
+import type { FileEdits } from "../../types/change.ts";
 import type { DisputeReport, ObjectEffects } from "../../types/resolutions.ts";
 
 interface ShownChoices {

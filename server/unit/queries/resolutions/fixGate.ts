@@ -7,15 +7,15 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { causesNewFailure } from "../../../checks/resolutions/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
-import { explainNeededFlags } from "../../builds/fixes/neededFlags.ts";
+import { readEditedObjects } from "../../edits/judge/objects.ts";
+import { explainNeededFlags } from "../../edits/neededFlags.ts";
+import { type FixScope, maxFieldSearches } from "../../edits/scope.ts";
+import { listScopeObjects } from "../../edits/scopePlan.ts";
+import { getSnapshot } from "../../edits/unitObjects.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { FileEdits } from "../../types/fileEdits.ts";
+import type { FileEdits } from "../../types/change.ts";
 import type { FileFix, FixRefusalHandler } from "../../types/findings.ts";
 import type { FileRewrite } from "../../types/rewrites.ts";
-import { type FixScope, maxFieldSearches } from "../leaveFields.ts";
-import { readEditedObjects } from "./editedObjects.ts";
-import { listScopeObjects } from "./scopePlan.ts";
-import { getSnapshot } from "./unitObjects.ts";
 
 /** Caches verdicts, since editors ask for quick fixes whenever the cursor moves. */
 const getVerdictCache = memoize((_rendering: Rendering) => new Map<string, Promise<string | undefined>>());

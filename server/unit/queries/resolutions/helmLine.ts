@@ -7,7 +7,7 @@ import { getPostRendererFiles } from "../../../io/files/public.ts";
 import { getToolProfile } from "../../../repository/deployers/public.ts";
 import type { Release } from "../../../repository/render/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
-import type { FixScope } from "../leaveFields.ts";
+import type { FixScope } from "../../edits/scope.ts";
 import { toChartPath, toCommandPath } from "./commandPaths.ts";
 
 /**

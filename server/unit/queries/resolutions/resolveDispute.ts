@@ -28,15 +28,15 @@ import {
   simulateOnObject,
 } from "../../../checks/resolutions/public.ts";
 import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
-import { canAdviseValuesUntried } from "../../builds/fixes/valuesAdvice.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
+import type { Steps, Trial, TriedChoice } from "../../edits/judge/trial.ts";
+import { tryChoices } from "../../edits/judge/trial.ts";
+import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
+import { canAdviseValuesUntried } from "../../edits/strategies/valuesAdvice.ts";
+import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
+import { deletesToo, findUndecidedConflict, listDisputes } from "../../edits/unitObjects.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
-import { hasUnitToEdit, isEditedInPlace } from "../leaveFields.ts";
-import type { Steps, Trial, TriedChoice } from "./trial.ts";
-import { tryChoices } from "./trial.ts";
-import type { Choice, UnitDispute, UnitObject } from "./unitObjects.ts";
-import { deletesToo, findUndecidedConflict, listDisputes } from "./unitObjects.ts";
 
 interface TriedResolution {
   readonly choice: TriedChoice;

@@ -3,13 +3,8 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { applyFails } from "../../../checks/rules/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
-import type { PlannedObject } from "../../types/plannedObject.ts";
-import type { PlanOptions } from "../../types/planOptions.ts";
-import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
-import { buildDiffsByFinding } from "./findingDiffs.ts";
-import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
-import { noSteps, type Trial, tryChoices } from "./trial.ts";
-import type { Choice, PlannedScope, UnitDispute, UnitObject } from "./unitObjects.ts";
+import { noSteps, type Trial, tryChoices } from "../../edits/judge/trial.ts";
+import type { Choice, PlannedScope, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
 import {
   decidesToo,
   deletesToo,
@@ -17,7 +12,12 @@ import {
   getCoupledIntent,
   listDisputes,
   listUnitObjects,
-} from "./unitObjects.ts";
+} from "../../edits/unitObjects.ts";
+import type { PlannedObject } from "../../types/plannedObject.ts";
+import type { PlanOptions } from "../../types/planOptions.ts";
+import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
+import { buildDiffsByFinding } from "./findingDiffs.ts";
+import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 
 export interface ResolvedUnit {
   /** Returns an object of the unit with the reports of its disputes. */

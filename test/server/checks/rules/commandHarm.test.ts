@@ -24,7 +24,7 @@ const modelsByFile: Readonly<Record<string, string>> = {
   "server/commit/migrate/commands.ts": "findMigrationHarm, in plan.ts",
   "server/commit/migrate/patchFiles.ts": "it names the file of a patch that has been judged",
   "server/commit/migrate/scripts.ts": "it names a script of such files",
-  "server/unit/builds/fixes/neededFlags.ts": "it quotes flags with which the upgrade was simulated",
+  "server/unit/edits/neededFlags.ts": "it quotes flags with which the upgrade was simulated",
   "server/unit/queries/resolutions/helmLine.ts": "it is the upgrade whose consequences the review has simulated",
   "shared/deployCommand/printCommand.ts": "it only quotes the words of the user's own command",
 };

@@ -1,0 +1,227 @@
+/**
+ * "Leave it to its owner" for a field of a rendered unit. The resolutions and the removal of unowned fields both use
+ * this.
+ */
+
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { areControllers } from "../../../../shared/ownership/consequences/controllers.ts";
+import { compareLiveValueWithDefault, findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { includesKnownInjector } from "../../../../shared/ownership/owners/managers.ts";
+import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
+import { isRequiredField } from "../../../../shared/ownership/prediction/withoutField.ts";
+import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
+import { formatCount, formatList } from "../../../../shared/util/text.ts";
+import {
+  breaksObjectCreation,
+  type FieldToLeave,
+  findResetPrevention,
+  getInitialReplicas,
+  keepsLiveValue,
+  listSameFields,
+  needsIgnoreRule,
+  toWrittenPath,
+  withoutManifestFields,
+} from "../../../checks/resolutions/public.ts";
+import { describeRemovalHarm, isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { Rendering } from "../../../repository/render/public.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { explainNeededFlags } from "../neededFlags.ts";
+import { searchLookupEdit } from "../strategies/lookupEdits.ts";
+import { type PlaceholderRequest, searchDisablingValue, searchInstallOnlyEdit } from "./leaveRequiredField.ts";
+import {
+  type FoundEdit,
+  findSameObject,
+  type SearchRequest,
+  type SearchResult,
+  searchLeavingEdit,
+} from "./omitField.ts";
+
+export interface FieldLeaving extends FoundEdit {
+  /** The command to run before the next apply. */
+  readonly command: AdvisedCommand | undefined;
+  /** What the user must accept: another unit changes, or the value is reset once. */
+  readonly drawback: string | undefined;
+  /** Set if the next apply takes the live value away, and its owner is not known to write it again at once. */
+  readonly mayLoseValue?: boolean;
+}
+
+/** `reason` says why no file is changed, phrased to end a sentence. */
+export type LeavingResult = FieldLeaving | { readonly reason: string };
+
+/**
+ * Caches searches: editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times.
+ */
+const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
+
+/**
+ * Finds the source edit that leaves a field to its owner. The edit is made on top of `earlierTexts`, the file texts
+ * that earlier edits produced. `unitSnapshots` are those of the unit's objects.
+ */
+export async function leaveFieldToOwner(
+  unit: RenderedUnit,
+  snapshot: Snapshot,
+  field: FieldToLeave,
+  earlierTexts: CandidateTexts,
+  unitSnapshots: readonly Snapshot[],
+  { mayPostRender = false }: Pick<SearchRequest, "mayPostRender"> = {},
+): Promise<LeavingResult> {
+  const { path, managers } = field;
+  const { command, reset, mayLoseValue, reasonToKeep } = predictRemoval(snapshot, field);
+  const samePaths = listSameFields(snapshot, field).filter(
+    (other) => command === undefined && predictRemoval(snapshot, { path: other, managers }).reasonToKeep === undefined,
+  );
+  const request = {
+    snapshot,
+    path: toWrittenPath(snapshot, path),
+    samePaths,
+    reasonToKeep,
+    unitSnapshots,
+    mayPostRender,
+    isLeftToo: (other: Snapshot, otherPath: FieldPath) => isLeftToo(snapshot, field, other, otherPath),
+  };
+  const { kind, namespace, name } = snapshot.object;
+  const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
+  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, mayPostRender]);
+  const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
+  if ("reason" in edit) return { reason: mentionGeneratedFiles(unit, snapshot, edit.reason) };
+  const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
+  if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
+  if (edit.neededFlags !== undefined && !mayPostRender) return { reason: explainNeededFlags(edit.neededFlags) };
+
+  const { keepsField } = edit;
+  const conflict = findContestedField(snapshot, path)?.conflict;
+  const installsStrictly =
+    conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
+  const drawbacks = [
+    !keepsField && reset,
+    installsStrictly && "a new install starts with Fail, before the webhook's server runs",
+    describeOtherChanges(edit),
+  ].filter((text) => typeof text === "string");
+  return {
+    ...edit,
+    command,
+    drawback: drawbacks.join(", and ") || undefined,
+    mayLoseValue: mayLoseValue === true && !keepsField,
+  };
+}
+
+/** Like `leaveFieldToOwner`, for a field that an install needs: the user's template reads it from the cluster. */
+export async function leaveFieldByLookup(
+  unit: RenderedUnit,
+  snapshot: Snapshot,
+  { path }: FieldToLeave,
+  earlierTexts: CandidateTexts,
+  unitSnapshots: readonly Snapshot[],
+): Promise<LeavingResult> {
+  const edit = await searchLookupEdit(unit, { snapshot, path, unitSnapshots }, earlierTexts);
+  if ("reason" in edit) return edit;
+  const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
+  if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
+  return { ...edit, command: undefined, drawback: describeOtherChanges(edit) };
+}
+
+/** Like `leaveFieldToOwner`, for placeholders that an install needs: the user's template omits them from upgrades. */
+export async function leaveKeysAfterInstall(
+  unit: RenderedUnit,
+  request: PlaceholderRequest,
+  earlierTexts: CandidateTexts,
+): Promise<LeavingResult> {
+  const edit = await searchInstallOnlyEdit(unit, request, earlierTexts);
+  return "reason" in edit ? edit : { ...edit, command: undefined, drawback: describeOtherChanges(edit) };
+}
+
+/** Like `leaveKeysAfterInstall`, but switches the object off. The caller must protect the live one from deletion. */
+export async function leaveWholeObject(
+  unit: RenderedUnit,
+  request: PlaceholderRequest,
+  earlierTexts: CandidateTexts,
+): Promise<LeavingResult> {
+  const edit = await searchDisablingValue(unit, request, earlierTexts);
+  if ("reason" in edit) return edit;
+  const drawbacks = [
+    `a new install then lacks the ${request.snapshot.object.kind}, unless its operator creates it`,
+    describeOtherChanges(edit),
+  ];
+  return { ...edit, command: undefined, drawback: drawbacks.filter(Boolean).join(", and "), mayLoseValue: true };
+}
+
+function describeOtherChanges({ otherUnitNames, sideEffects }: FoundEdit): string | undefined {
+  const otherUnits = otherUnitNames.length > 1 ? [formatCount(otherUnitNames.length, "other")] : otherUnitNames;
+  const names = [...otherUnits, ...sideEffects];
+  return names.length === 0 ? undefined : `the edit also changes ${formatList(names)}`;
+}
+
+/** Whether the same managers contest a field of another object, and that field can be left out like this one. */
+function isLeftToo(snapshot: Snapshot, field: FieldToLeave, other: Snapshot, path: FieldPath): boolean {
+  const conflict = findContestedField(other, path)?.conflict;
+  const names = field.managers.map(({ manager }) => manager);
+  if (conflict === undefined || !conflict.managers.every(({ manager }) => names.includes(manager))) return false;
+  const { command, reasonToKeep, reset } = predictRemoval(other, conflict);
+  return (command ?? reasonToKeep) === undefined && reset === predictRemoval(snapshot, field).reset;
+}
+
+/** Adds to the reason for a missing edit that the files which would usually get it are generated. */
+function mentionGeneratedFiles(unit: RenderedUnit, snapshot: Snapshot, reason: string): string {
+  const origin = findSameObject(unit, snapshot.object.value)?.sources.get("")?.file;
+  const valuesFiles = unit.release?.values.filter((values) => typeof values === "string") ?? [];
+  const generatedFiles = [
+    ...new Set([origin ?? unit.path, unit.path, unit.unit.declaredAt.file, ...valuesFiles]),
+  ].filter((file) => isGeneratedFile(unit.rendering.files.get(file)));
+  return generatedFiles.length === 0
+    ? reason
+    : `${reason}, and ${formatList(generatedFiles.map(explainGeneratedFile))}`;
+}
+
+interface RemovalPrediction extends Pick<FieldLeaving, "mayLoseValue"> {
+  readonly command?: AdvisedCommand;
+  /** Says what the first apply without the field does to its live value. */
+  readonly reset?: string;
+  readonly reasonToKeep?: string;
+}
+
+function predictRemoval(snapshot: Snapshot, field: FieldToLeave): RemovalPrediction {
+  const { applier, object } = snapshot;
+  const withoutField = withoutManifestFields(snapshot, [toWrittenPath(snapshot, field.path)]);
+  if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
+    return { reasonToKeep: "the object cannot be created without it" };
+  // The field was removed in the cluster, so there is no live value to lose.
+  if (valueAtPath(getUpToDateLiveObject(snapshot.live), field.path, snapshot.kind.type) === undefined) return {};
+  if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
+  if (applier.decided && applier.with === "helm3") return predictRemovalByHelm3(snapshot, field);
+  if (keepsLiveValue(withoutField, field.path)) return {};
+  const command = findResetPrevention(snapshot, field.path)?.command;
+  return command === undefined
+    ? { reasonToKeep: "without it the next apply deletes it from the cluster" }
+    : { command };
+}
+
+/**
+ * Helm 3 deletes what its last manifest had and the new one lacks, whoever holds it, and no option prevents that. So a
+ * field can be left only to a manager that will set it again, or if the chart's null deletes it anyway.
+ */
+function predictRemovalByHelm3(snapshot: Snapshot, field: FieldToLeave): RemovalPrediction {
+  const { path, managers } = field;
+  // Helm 3 deletes the policy, and the API server's default puts the same value back.
+  if (compareLiveValueWithDefault(snapshot, path) === "default" && isWebhookFailurePolicy(snapshot, path)) return {};
+  // An injector writes its field again at once, as it does after each upgrade that sends the placeholder.
+  const resetValue =
+    includesKnownInjector(managers) && isFilledByClusterIfOmitted(snapshot, path, managers)
+      ? "empty"
+      : getInitialReplicas(snapshot, field);
+  if (resetValue !== undefined) return { reset: `Helm 3 resets it to ${resetValue} once` };
+  const isDeletedAnyway = valueAtPath(snapshot.object.value, path, snapshot.kind.type) === null;
+  if (!(isDeletedAnyway || areControllers(snapshot, managers)) || describeRemovalHarm(snapshot, path) !== undefined)
+    return { reasonToKeep: "Helm 3 would delete it from the cluster" };
+  const fieldDefault = findDefaultOfLiveField(snapshot, path);
+  const change =
+    typeof fieldDefault === "string" ? "deletes it" : `resets it to ${formatShortValue(fieldDefault.value)}`;
+  return { reset: `Helm 3 ${change} once, until its owner sets it again`, mayLoseValue: true };
+}

@@ -1,0 +1,183 @@
+/** Simulates a unit's objects as they would be after edits that are not written yet. */
+
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import type { ObjectKey } from "../../../../shared/manifest/model.ts";
+import { listIgnoredPaths } from "../../../../shared/ownership/model/ignoredFields.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
+import type { Consequence } from "../../../checks/rules/public.ts";
+import { doesAnyRuleReportFailure } from "../../../checks/rules/public.ts";
+import { isSameJson } from "../../../io/caching/graph.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { NeededFlags } from "../../../repository/render/public.ts";
+import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
+import type { LocatedObject } from "../../openFiles/openFile.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { FileEdits } from "../../types/change.ts";
+import type { ObjectEffects } from "../../types/resolutions.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { listEditedTexts, renderScope, simulateEditedFile } from "../editedScope.ts";
+import { findSameObject, readIgnorePolicy } from "../goals/omitField.ts";
+import { fetchPendingLiveObjects } from "../liveReads.ts";
+import { type FixScope, hasUnitToEdit } from "../scope.ts";
+import type { UnitObject } from "../unitObjects.ts";
+import { getSnapshot } from "../unitObjects.ts";
+
+/**
+ * "renamed": the object has a generated name that changed with its content. "given-up": a choice takes the object out of
+ * its release, and leaves it in the cluster.
+ */
+export type EditedSnapshot = Snapshot | "renamed" | "given-up";
+
+export interface EditedObjects {
+  /** The snapshot after the edits, for each object that the edits affect. */
+  readonly snapshots: ReadonlyMap<UnitObject, EditedSnapshot>;
+  /** The objects that only the edited unit has. */
+  readonly created: readonly ObjectEffects[];
+  readonly neededFlags?: NeededFlags | undefined;
+}
+
+export async function readEditedObjects(
+  objects: readonly UnitObject[],
+  files: readonly FileEdits[],
+  givenUp: ReadonlySet<UnitObject> = new Set(),
+): Promise<EditedObjects | SimulationFailure> {
+  const snapshots = new Map<UnitObject, EditedSnapshot>();
+  const created: ObjectEffects[] = [];
+  let neededFlags: NeededFlags | undefined;
+  const texts = listEditedTexts(files);
+  const objectsByScope = texts.size === 0 ? [] : [...groupBy(objects, ({ scope }) => scope)];
+  const plainPaths = new Set(
+    objectsByScope.flatMap(([{ build, file }]) => (build === undefined ? getPlanFileName(file) : [])),
+  );
+  // An edited file that is not one of the plain manifests requires a new rendering. Such a file is either a source of
+  // the rendering, or declares the deployer, whose policy also applies to plain manifests.
+  const editsOtherFiles = [...texts.keys()].some((path) => !plainPaths.has(path));
+  for (const [scope, scopeObjects] of objectsByScope) {
+    const isRendered = editsOtherFiles && hasUnitToEdit(scope);
+    const edited = isRendered
+      ? await readRenderedScope(scope, scopeObjects, texts, givenUp)
+      : readPlainScope(scope, scopeObjects, texts);
+    if ("failure" in edited) return edited;
+    for (const [object, snapshot] of edited.snapshots) snapshots.set(object, snapshot);
+    created.push(...edited.created);
+    neededFlags ??= edited.neededFlags;
+  }
+  return { snapshots, created, neededFlags };
+}
+
+function readPlainScope(
+  { context, file, build }: FixScope,
+  objects: readonly UnitObject[],
+  texts: CandidateTexts,
+): EditedObjects {
+  const text = build === undefined ? texts.get(getPlanFileName(file)) : undefined;
+  const snapshots = new Map<UnitObject, Snapshot>();
+  if (text === undefined) return { snapshots, created: [] };
+  const unchangedTexts = new Set(splitDocuments(text).map((document) => document.text));
+  const findEdited = simulateEditedFile(context.analysis, file, text);
+  for (const object of objects.filter(({ located }) => !unchangedTexts.has(located.yamlDocument.text))) {
+    const snapshot = findEdited(object.located)?.snapshot;
+    if (snapshot !== undefined) snapshots.set(object, snapshot);
+  }
+  return { snapshots, created: [] };
+}
+
+async function readRenderedScope(
+  scope: FixScope,
+  objects: readonly UnitObject[],
+  texts: CandidateTexts,
+  givenUp: ReadonlySet<UnitObject>,
+): Promise<EditedObjects | SimulationFailure> {
+  const { analysis, builds } = scope.context;
+  const unit = await renderScope(scope, texts);
+  if (unit === undefined || unit.rendering.refusal !== undefined)
+    return { failure: "the edited files could not be rendered" };
+  return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects | SimulationFailure> => {
+    const unmatched = new Set(listObjectsOfFile(analysis, file));
+    const isDeployedAlike = scope.build && createDeployerComparison(scope.build, unit);
+    // An edit leaves most objects of a unit as they are, and analyzing those again would take longer than rendering.
+    const changed = objects
+      .map((object) => ({ object, counterpart: takeCounterpart(unmatched, object.planned.object) }))
+      .filter(
+        ({ object, counterpart }) =>
+          counterpart?.yamlDocument.text !== object.located.yamlDocument.text || !isDeployedAlike?.(object),
+      );
+    await fetchPendingLiveObjects(scope.context, file, [
+      ...changed.flatMap(({ counterpart }) => counterpart ?? []),
+      ...unmatched,
+    ]);
+    const snapshots = new Map<UnitObject, EditedSnapshot>();
+    for (const { object, counterpart } of changed) {
+      const before = getSnapshot(object);
+      const after = counterpart && analysis.getSnapshot(counterpart);
+      if (counterpart === undefined) snapshots.set(object, givenUp.has(object) ? "given-up" : "renamed");
+      else if (before !== undefined && after !== undefined && !isAppliedAlike(before, after))
+        snapshots.set(object, after);
+    }
+    const dropped = objects.find(
+      (object) => snapshots.get(object) === "renamed" && !hasGeneratedSuccessor(object.planned.object, unmatched),
+    );
+    if (dropped !== undefined)
+      return { failure: `its edit would also remove ${formatObjectKey(dropped.planned.object)}` };
+    const refused = [...unmatched].find((located) => isRefusedAddition(scope, analysis.getSnapshot(located)));
+    if (refused !== undefined)
+      return { failure: `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail` };
+    const newObjects = [...unmatched].filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
+    const created = newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] }));
+    return { snapshots, created, neededFlags: unit.rendering.neededFlags };
+  });
+}
+
+/** Returns a test for whether the deployers of two renderings ignore the same fields of an object. */
+function createDeployerComparison(before: RenderedUnit, after: RenderedUnit): (object: UnitObject) => boolean {
+  if (equalValues(before.deployer?.value ?? null, after.deployer?.value ?? null)) return () => true;
+  return (object) => {
+    const snapshot = getSnapshot(object);
+    return snapshot !== undefined && isSameJson(readIgnorePolicy(before, snapshot), readIgnorePolicy(after, snapshot));
+  };
+}
+
+/** Whether the object is one that only the edited chart renders, and that cannot be applied. */
+function isRefusedAddition({ build }: FixScope, snapshot: Snapshot | undefined): boolean {
+  if (build?.release === undefined || snapshot === undefined || findSameObject(build, snapshot.object.value))
+    return false;
+  return doesAnyRuleReportFailure(snapshot);
+}
+
+const creation: Consequence = { category: "value", path: [], text: "creates the object" };
+
+/**
+ * Finds the candidate with this kind and name, and removes it from the set. The namespace only breaks ties, since a
+ * plain manifest may lack the one that its deployer's rendering has.
+ */
+function takeCounterpart(
+  candidates: Set<LocatedObject>,
+  { kind, name, namespace }: ObjectKey,
+): LocatedObject | undefined {
+  const namesakes = [...candidates].filter(({ summary: { key } }) => key.kind === kind && key.name === name);
+  const counterpart = namesakes.find(({ summary: { key } }) => key.namespace === namespace) ?? namesakes[0];
+  if (counterpart !== undefined) candidates.delete(counterpart);
+  return counterpart;
+}
+
+/** Whether a new object has this name with another hash suffix, as a kustomize generator gives it after a change. */
+function hasGeneratedSuccessor({ kind, name }: ObjectKey, newObjects: ReadonlySet<LocatedObject>): boolean {
+  const withoutHash = (text: string): string => text.slice(0, text.lastIndexOf("-") + 1);
+  return (
+    name.includes("-") &&
+    [...newObjects].some(({ summary: { key } }) => key.kind === kind && withoutHash(key.name) === withoutHash(name))
+  );
+}
+
+function isAppliedAlike(before: Snapshot, after: Snapshot): boolean {
+  const printIgnoredPaths = (snapshot: Snapshot): string =>
+    listIgnoredPaths(snapshot)
+      .map((path) => `${printPath(path)} ${snapshot.policy?.ignore?.liveValuePatchType}`)
+      .join();
+  return equalValues(before.object.value, after.object.value) && printIgnoredPaths(before) === printIgnoredPaths(after);
+}

@@ -1,0 +1,127 @@
+/**
+ * Finds the other objects that a resolution's edits reach, by rendering each unit that uses an edited file before and
+ * after them. An object is reached if it renders differently, or if its deployer ignores other fields of it.
+ */
+
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
+import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
+import { deducedType } from "../../../../shared/schema/deduced.ts";
+import { formatList } from "../../../../shared/util/text.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { findDeployer, readIdentity, readIgnoring } from "../../../repository/deployers/public.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { FileEdits } from "../../types/change.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { listEditedTexts } from "../editedScope.ts";
+import { findSameObject } from "../goals/omitField.ts";
+import { collectUnrenderedTexts, findUnitToEdit } from "../scope.ts";
+import type { WrittenChoice, WrittenChoices } from "../writeChoices.ts";
+import { isDerivedField } from "./rendering.ts";
+
+/** Limits the other units that are rendered. Those beyond the limit are named as a whole. */
+const maxOtherUnits = 6;
+
+interface TextsAround {
+  readonly before: CandidateTexts;
+  readonly after: CandidateTexts;
+  readonly editedPaths: readonly string[];
+}
+
+interface Reach {
+  readonly objectNames: readonly string[];
+  /** The other units that use an edited file, and were not rendered. */
+  readonly untriedUnitNames: readonly string[];
+}
+
+/** Adds the reached objects to the description of a single choice, and marks it as having side effects. */
+export async function nameReachedObjects(
+  written: WrittenChoices,
+  earlierFiles: readonly FileEdits[],
+): Promise<WrittenChoices> {
+  const [choice] = written.choices;
+  const before = listEditedTexts(earlierFiles);
+  const after = listEditedTexts(written.files);
+  const editedPaths = [...after.keys()].filter((path) => after.get(path) !== before.get(path));
+  if (choice?.editText === undefined || editedPaths.length === 0) return written;
+  const { objectNames, untriedUnitNames } = await findReach(choice, { before, after, editedPaths });
+  const clauses = [
+    ...(objectNames.length > 0 ? [`also affects ${formatList(objectNames)}`] : []),
+    ...(untriedUnitNames.length > 0 ? [`may affect ${formatList(untriedUnitNames)}`] : []),
+  ];
+  if (clauses.length === 0) return written;
+  const editText = `${choice.editText}, which ${clauses.join(", and ")}`;
+  return { ...written, choices: [{ ...choice, editText, hasSideEffects: true }] };
+}
+
+async function findReach(choice: WrittenChoice, texts: TextsAround): Promise<Reach> {
+  const { scope } = choice.object;
+  const { snapshot } = choice.dispute;
+  const unit = await findUnitToEdit(scope, snapshot);
+  if (unit === undefined) return { objectNames: [], untriedUnitNames: [] };
+  const unsaved = collectUnrenderedTexts(scope.context, unit);
+  const allTexts: TextsAround = {
+    ...texts,
+    before: new Map([...unsaved, ...texts.before]),
+    after: new Map([...unsaved, ...texts.after]),
+  };
+  // An edit of a plain manifest stays in its document, and a value or chart edit has named its side effects already.
+  const isOwnUnitKnown =
+    (scope.build === undefined && texts.editedPaths.every((path) => path === getPlanFileName(scope.file))) ||
+    ((choice.proposal.writes ?? unit.release) !== undefined && choice.hasSideEffects);
+  const objectNames = isOwnUnitKnown
+    ? []
+    : [...((await listChangedObjects(unit, allTexts, snapshot.object.value)) ?? [])];
+  const untriedUnitNames: string[] = [];
+  const users = texts.editedPaths.flatMap((path) => unit.listOtherUnitsUsing(path));
+  for (const [index, other] of [...new Map(users.map((user) => [user.name, user])).values()].entries()) {
+    const changed = index < maxOtherUnits ? await listChangedObjects(other, allTexts) : undefined;
+    if (changed === undefined) untriedUnitNames.push(other.name);
+    else objectNames.push(...changed.map((name) => `${name} of ${other.name}`));
+  }
+  return { objectNames, untriedUnitNames };
+}
+
+/** Names the objects that the edits reach in one unit, except `ownObject`. Undefined if the unit does not render. */
+async function listChangedObjects(
+  unit: Pick<RenderedUnit, "renderEdited">,
+  texts: TextsAround,
+  ownObject?: Value,
+): Promise<readonly string[] | undefined> {
+  const before = await unit.renderEdited({ texts: texts.before, trace: "objects" });
+  const after = await unit.renderEdited({ texts: texts.after, trace: "objects" });
+  if (before.rendering.refusal !== undefined || after.rendering.refusal !== undefined) return undefined;
+  const own = ownObject === undefined ? undefined : findSameObject(before, ownObject);
+  const candidates = before.rendering.objects.filter((object) => object !== own).map(({ value }) => value);
+  const changed = candidates.filter((value) => isChanged(value, before, after));
+  if (changed.length === 0 || before.release === undefined) return changed.map(nameObject);
+  // An object that also changes when only a blank line is added has random values. The line bypasses the render cache.
+  const [path = ""] = texts.editedPaths;
+  const padded = new Map(texts.before).set(path, `${before.rendering.files.get(path) ?? ""}\n`);
+  const again = await unit.renderEdited({ texts: padded, trace: "objects" });
+  return changed.filter((value) => !isChanged(value, before, again)).map(nameObject);
+}
+
+function isChanged(object: Value, before: RenderedUnit, after: RenderedUnit): boolean {
+  const edited = findSameObject(after, object)?.value;
+  if (edited === undefined) return true;
+  if (!equalValues(readIgnoringOf(before, object), readIgnoringOf(after, edited))) return true;
+  if (equalValues(object, edited) || isOwnDeployer(before, object)) return false;
+  const differences = splitDifference({ path: [], before: object, after: edited }, deducedType, () => true);
+  return [...differences].some(({ path }) => !isDerivedField(path));
+}
+
+function readIgnoringOf({ deployer: controller }: RenderedUnit, object: Value): Value {
+  const list = findDeployer({ controller })?.ignoreList;
+  return controller === undefined || list === undefined ? [] : readIgnoring(list, controller, object);
+}
+
+/** Whether the object is the unit's own deployer, as after a bootstrap. Editing that one is the resolution's step. */
+function isOwnDeployer({ deployer }: RenderedUnit, object: Value): boolean {
+  return deployer !== undefined && nameObject(deployer.value) === nameObject(object);
+}
+
+function nameObject(object: Value): string {
+  return formatObjectKey(readIdentity(object));
+}

@@ -1,0 +1,339 @@
+/**
+ * Tries one resolution, or all chosen ones of an apply together: writes their edits, renders the unit from them, and
+ * simulates the apply. Invariant: the effects cover every object that an edit, a command or an option reaches, and not
+ * only the disputed ones.
+ */
+
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
+import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
+import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
+import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
+import { getPatchOriginal } from "../../../../shared/ownership/prediction/clientSideApply.ts";
+import { isCurrentEntry } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
+import { predict } from "../../../../shared/ownership/prediction/predict.ts";
+import { holdsPrivateValue } from "../../../../shared/ownership/prediction/valueMarks.ts";
+import { getFinalApplyOutcome } from "../../../../shared/ownership/refusals/outcome.ts";
+import { formatObjectKey, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
+import type { ApplyOption, Dispute, Outcome, SimulationFailure } from "../../../checks/resolutions/public.ts";
+import {
+  causesNewFailure,
+  describeOption,
+  hasError,
+  listConsequencesOfApply,
+  listPossibleConsequences,
+  planCommands,
+  selectIncidentalConsequences,
+  setConflictsAside,
+  simulateResolution,
+  withApplyOptions,
+  withCommands,
+  withLiveValues,
+} from "../../../checks/resolutions/public.ts";
+import { findCommandHarm } from "../../../checks/rules/public.ts";
+import { flagValuesName } from "../../../repository/render/public.ts";
+import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
+import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
+import type { FileEdits } from "../../types/change.ts";
+import type { DryRunReport, PlannedObject } from "../../types/plannedObject.ts";
+import type { PlanOptions } from "../../types/planOptions.ts";
+import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
+import { describeNeededFlags, explainNeededFlags } from "../neededFlags.ts";
+import { addPostRendererSteps } from "../postRendererSteps.ts";
+import type { Choice, UnitDispute, UnitObject } from "../unitObjects.ts";
+import { decidesToo, getCoupledIntent, getSnapshot, listDisputes } from "../unitObjects.ts";
+import type { WrittenChoice } from "../writeChoices.ts";
+import { writeChoices } from "../writeChoices.ts";
+import type { EditedObjects, EditedSnapshot } from "./objects.ts";
+import { readEditedObjects } from "./objects.ts";
+import { nameReachedObjects } from "./reach.ts";
+
+export interface Trial {
+  readonly preview: Preview;
+  readonly choices: readonly TriedChoice[];
+  /** Whether the server is known to accept each object that was simulated, and no rule has an error for it. */
+  readonly isAccepted: boolean;
+  /** Whether it destroys something that another manager holds. */
+  readonly destroysOthersData: boolean;
+  /** Whether some conflict has no chosen resolution. A forced apply would take over that field too. */
+  readonly hasOpenConflict: boolean;
+  readonly steps: Steps;
+  /** If dry runs were asked for, their reports for the objects that the choices change. */
+  readonly dryRuns: ReadonlyMap<PlannedObject, DryRunReport>;
+}
+
+/** What is done before an apply, and its options. */
+export interface Steps {
+  readonly files: readonly FileEdits[];
+  /** The commands to run before the apply, keyed by the ID of the object that they change. */
+  readonly commands: ReadonlyMap<string, readonly AdvisedCommand[]>;
+  readonly options: readonly ApplyOption[];
+}
+
+export const noSteps: Steps = { files: [], commands: new Map(), options: [] };
+
+export interface TriedChoice extends WrittenChoice, Outcome {}
+
+/**
+ * Simulates the apply with the chosen resolutions, on top of the `earlier` steps.
+ *
+ * With `coversWholeApply`, the effects include the objects that the apply changes anyway, and a conflict without a
+ * chosen resolution stays unresolved. Without it, a forced apply takes over every conflicting field, as it would if
+ * only these choices were carried out.
+ */
+export async function tryChoices(
+  unitObjects: readonly UnitObject[],
+  choices: readonly Choice[],
+  coversWholeApply: boolean,
+  earlier: Steps = noSteps,
+  onDryRun: PlanOptions["onDryRun"] = undefined,
+): Promise<Trial | SimulationFailure> {
+  const contradiction = findContradiction(choices);
+  if (contradiction !== undefined) return { failure: contradiction };
+  const edits = await writeChoices(choices, earlier.files);
+  if ("failure" in edits) return edits;
+  const written = coversWholeApply ? edits : await nameReachedObjects(edits, earlier.files);
+  const objects = coversWholeApply || !choices.every(staysInObject) ? unitObjects : choices.map(({ object }) => object);
+  const givenUp = new Set(
+    written.choices.flatMap(({ object, proposal }) => (proposal.leaving === "object" ? object : [])),
+  );
+  const edited = await readEditedObjects(objects, written.files, givenUp);
+  if ("failure" in edited) return edited;
+  const { neededFlags } = edited;
+  if (neededFlags !== undefined && choices.some(({ isUnasked }) => isUnasked))
+    return { failure: explainNeededFlags(neededFlags) };
+  const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);
+  const options = [...new Map(allOptions.map((option) => [option.kind, option])).values()];
+  const choicesByObject = groupBy(written.choices, ({ object }) => object);
+  const isReached = (object: UnitObject): boolean => {
+    const { action } = object.planned;
+    if (choicesByObject.has(object) || edited.snapshots.has(object) || options.some(({ kind }) => kind !== "force"))
+      return true;
+    // A hook is deleted and created again, which a simulated apply does not describe.
+    if (object.planned.hook !== undefined && action !== "fail") return false;
+    return action === "fail"
+      ? coversWholeApply || options.length > 0
+      : coversWholeApply && (action === "update" || action === "replace");
+  };
+  const predicted: ObjectTrial[] = [];
+  const commands = new Map(earlier.commands);
+  for (const object of objects.filter(isReached)) {
+    const result = tryObject(object, { edited, earlier, options }, choicesByObject.get(object) ?? [], coversWholeApply);
+    if (result === undefined) continue;
+    if ("failure" in result) return result;
+    predicted.push(result);
+    commands.set(object.located.summary.id, result.commands);
+  }
+  const results = onDryRun ? await Promise.all(predicted.map((result) => verifyTrial(result, onDryRun))) : predicted;
+  const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
+  const possibleEffects = coversWholeApply
+    ? objects.filter((object) => !isReached(object)).flatMap(listPossibleEffects)
+    : [];
+  const preview: Preview = {
+    files: written.files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0),
+    editTexts: [...new Set(written.choices.flatMap(({ editText }) => editText ?? []))],
+    lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
+    publicTexts: written.choices.flatMap((choice) => [...listPublicTexts(choice), ...(choice.addedTexts ?? [])]),
+    commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
+    options: [
+      ...(snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options))),
+      ...(neededFlags === undefined ? [] : [describeNeededFlags(neededFlags)]),
+    ],
+    effects: [...results.map(({ effects }) => effects), ...possibleEffects, ...edited.created].filter(
+      ({ consequences }) => consequences.length > 0,
+    ),
+  };
+  return {
+    preview: addPostRendererSteps(preview, written.files, unitObjects),
+    choices: results.flatMap((result) => result.choices),
+    isAccepted: results.every(({ isAccepted }) => isAccepted),
+    destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),
+    hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
+    steps: { files: written.files, commands, options },
+    dryRuns: new Map(results.flatMap(({ object, verified }) => (verified ? [[object.planned, verified]] : []))),
+  };
+}
+
+function listPossibleEffects(object: UnitObject): readonly ObjectEffects[] {
+  const { action, hook } = object.planned;
+  const snapshot = action === "notChecked" && hook === undefined ? getSnapshot(object) : undefined;
+  if (snapshot === undefined) return [];
+  return [{ object: readLiveKey(object, snapshot), consequences: listPossibleConsequences(snapshot) }];
+}
+
+function findContradiction(choices: readonly Choice[]): string | undefined {
+  for (const choice of choices.filter(({ proposal }) => proposal.coupled !== undefined)) {
+    const other = choices.find(
+      (one) => decidesToo(choice, one) && one.proposal.intent !== getCoupledIntent(choice.proposal),
+    );
+    // A removal or an ignore rule covers only its own field, so the others can have another choice.
+    if (other === undefined || ["removal", "ignore-rule"].includes(choice.proposal.leaving ?? "")) continue;
+    const [name, otherName] = [choice, other].map(({ dispute }) => formatShortFieldPath(dispute.field.path));
+    return choice.proposal.intent === "leave"
+      ? `${name} can be left only together with ${otherName}`
+      : `the live ${name} is valid only with the live ${otherName}`;
+  }
+  return undefined;
+}
+
+/**
+ * Whether a choice can reach no other object: it edits a plain manifest that no deployer renders, and has no option of
+ * the apply.
+ */
+function staysInObject({ object: { scope }, proposal }: Choice): boolean {
+  return scope.build === undefined && scope.file.deployers.length === 0 && proposal.options === undefined;
+}
+
+interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOthersData" | "hasOpenConflict"> {
+  readonly commands: readonly AdvisedCommand[];
+  readonly effects: ObjectEffects;
+  readonly object: UnitObject;
+  /** The object before and after the steps. Absent if it is no longer applied under its name. */
+  readonly snapshots?: { readonly before: Snapshot; readonly after: Snapshot };
+  readonly verified?: DryRunReport;
+}
+
+/** Replaces the simulated result with the server's answer to the object as the steps leave it. */
+async function verifyTrial(trial: ObjectTrial, onDryRun: NonNullable<PlanOptions["onDryRun"]>): Promise<ObjectTrial> {
+  const { object, snapshots, commands, effects } = trial;
+  const skip = (reason: string): ObjectTrial => ({ ...trial, verified: createFailedDryRunReport(reason) });
+  if (snapshots === undefined) return skip("It is no longer applied under this name");
+  const { before, after } = snapshots;
+  if (trial.hasOpenConflict || after === before) return trial;
+  if (commands.length > 0) return skip("A command changes the live object first");
+  const { report, facts } = await object.scope.context.verifications.verifySimulated(object.located, after, onDryRun);
+  const answered = withDryRunFacts(after, facts);
+  return {
+    ...trial,
+    verified: report,
+    isAccepted: isAcceptedWithoutError(answered),
+    ...(report.accepted && { effects: { ...effects, consequences: listConsequencesOfApply(before, answered) } }),
+  };
+}
+
+function isAcceptedWithoutError(snapshot: Snapshot): boolean {
+  return ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict) && !hasError(snapshot);
+}
+
+/** An edit leaves an undecided applier undecided, so it is tried with the candidate that its dispute was made for. */
+function keepCandidateApplier(edited: EditedSnapshot, dispute: Dispute | undefined): EditedSnapshot {
+  if (!dispute?.isApplierOpen || typeof edited === "string" || edited.applier.decided) return edited;
+  return { ...edited, applier: dispute.snapshot.applier, policy: dispute.snapshot.policy };
+}
+
+/** Undefined for an object that is not compared with a live one, such as a hook. */
+function tryObject(
+  object: UnitObject,
+  {
+    edited,
+    earlier,
+    options,
+  }: { readonly edited: EditedObjects; readonly earlier: Steps; readonly options: readonly ApplyOption[] },
+  choices: readonly WrittenChoice[],
+  keepsConflictsOpen: boolean,
+): ObjectTrial | SimulationFailure | undefined {
+  const snapshot = choices[0]?.dispute.snapshot ?? getSnapshot(object);
+  if (snapshot === undefined) return undefined;
+  const key = readLiveKey(object, snapshot);
+  const editedSnapshot = keepCandidateApplier(edited.snapshots.get(object) ?? snapshot, choices[0]?.dispute);
+  const ownCommands = planCommands(
+    snapshot,
+    choices.flatMap(({ proposal }) => proposal.liveChange ?? []),
+  );
+  // If the edit changes the content of a generated object, and so its name, the apply creates a new object, whose
+  // fields no other manager owns. An object that is given up is not applied at all.
+  if (editedSnapshot === "renamed" || editedSnapshot === "given-up") {
+    const isGivenUp = editedSnapshot === "given-up";
+    const keepingCommands = isGivenUp ? ownCommands : [];
+    if (keepingCommands === undefined) return { failure: "no command was found that keeps the live object" };
+    const laterEdit = isGivenUp ? "notInFile" : "arrives";
+    const triedChoices = choices.map((choice): TriedChoice => ({ ...choice, nextApply: "holds", laterEdit }));
+    return {
+      choices: triedChoices,
+      object,
+      commands: keepingCommands,
+      effects: { object: key, consequences: [] },
+      isAccepted: true,
+      destroysOthersData: false,
+      hasOpenConflict: false,
+    };
+  }
+  const commands = ownCommands && [...(earlier.commands.get(object.located.summary.id) ?? []), ...ownCommands];
+  const likelyReleased = getPatchOriginal(snapshot);
+  const commanded =
+    commands && withCommands(editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased }, commands);
+  if (ownCommands === undefined || commands === undefined || commanded === undefined)
+    return { failure: "no command was found that the API server accepts" };
+  const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
+  const conflictPaths = keepsConflictsOpen ? predict(commanded).conflicts.map(({ path }) => path) : [];
+  const openPaths = conflictPaths.filter((path) => !isChosen(path));
+  const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
+  const [harm] = ownCommands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
+  if (harm !== undefined) return { failure: `its command would ${harm}` };
+  const triedChoices: TriedChoice[] = [];
+  for (const choice of choices) {
+    const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
+    if ("failure" in outcome) return outcome;
+    triedChoices.push({ ...choice, ...outcome, ...(choice.pinsValue && { laterEdit: "ignored" }) });
+  }
+  const applied = setConflictsAside(prepared);
+  // A simulation has no answer of the server, so a failure is new only if the prediction lacks it too.
+  if (choices.length === 0 && causesNewFailure(snapshot, applied))
+    return { failure: `the apply of ${formatObjectKey(key)} would fail` };
+  const { verdict } = getFinalApplyOutcome(prepared);
+  const consequences = verdict === "refused" && choices.length === 0 ? [] : listConsequencesOfApply(snapshot, applied);
+  const destroyedPaths = consequences
+    .filter(({ isDestructive, path }) => isDestructive && isHeldByOthers(snapshot, path))
+    .map(({ path }) => path);
+  return {
+    choices: triedChoices,
+    object,
+    snapshots: { before: snapshot, after: prepared },
+    commands,
+    effects: {
+      object: key,
+      consequences,
+      ...(!keepsConflictsOpen && { incidental: selectIncidentalConsequences(snapshot, consequences) }),
+    },
+    hasOpenConflict: openPaths.length > 0,
+    isAccepted: openPaths.length === 0 && isAcceptedWithoutError(prepared),
+    destroysOthersData: destroyedPaths.some((path) => !isDecidedElsewhere(object, choices, path)),
+  };
+}
+
+/**
+ * Whether another finding asks the user about overwriting this field, and none of `choices` resolves that finding. The
+ * apply then overwrites the field with or without the choices.
+ */
+function isDecidedElsewhere(object: UnitObject, choices: readonly Choice[], path: FieldPath): boolean {
+  const disputes = listDisputes(object).filter(({ dispute }) => pathsOverlap(dispute.field.path, path));
+  const isChosen = ({ dispute }: UnitDispute): boolean => choices.some((choice) => choice.dispute === dispute);
+  return disputes.length > 0 && disputes.every((other) => other.dispute.kind === "overwrite" && !isChosen(other));
+}
+
+function readLiveKey({ planned }: UnitObject, { live }: Snapshot): ObjectEffects["object"] {
+  const namespace = stringAt(getUpToDateLiveObject(live), "metadata", "namespace");
+  return { ...planned.object, namespace: namespace ?? planned.object.namespace };
+}
+
+/**
+ * Whether another manager owns the field. One that only this deployer owns changes with any apply of the file, so its
+ * loss is not an effect of a resolution.
+ */
+function isHeldByOthers({ live, applier }: Snapshot, path: FieldPath): boolean {
+  const entries = live.state === "live" ? live.live.managedFields : [];
+  return entries.some(
+    (entry) => hasAtOrBelow(entry.fields, path) && !(applier.decided && isCurrentEntry(applier, entry)),
+  );
+}
+
+function listPublicTexts({ dispute: { snapshot, field }, proposal: { writes = [] } }: Choice): readonly string[] {
+  if (hasSecretValues(snapshot.object)) return [];
+  return [field.sent, ...writes.map(({ value }) => value)]
+    .flatMap(listScalarTexts)
+    .filter((text) => !holdsPrivateValue(snapshot, text));
+}

@@ -1,0 +1,203 @@
+/**
+ * Translates the fixes for a rendered unit into edits of the user's files: the file that sets the field, an overlay's
+ * patch, or the chart's values.
+ */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
+import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
+import { formatCount } from "../../../shared/util/text.ts";
+import { addDrawbackToTitle, leaveFieldId } from "../../checks/fixes/public.ts";
+import { findTextRefusal, fitFieldIntoTitle, maxTitleLength } from "../../checks/resolutions/public.ts";
+import type { FileAnalyzer } from "../analysis/analysis.ts";
+import { findSafeFix, listFixesInRange } from "../analysis/fileFixes.ts";
+import type { UnitBuild } from "../builds/builds.ts";
+import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
+import type { OpenFile } from "../openFiles/openFile.ts";
+import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
+import { computeSourceFileEdits } from "./strategies/inPlace.ts";
+import { writeFixAsOverlayPatch } from "./strategies/overlayPatch.ts";
+import { writeFixAsChartValues } from "./strategies/valuesOverride.ts";
+
+/**
+ * The maximum number of findings in one range that get fixes. A range can have many findings, because all findings of a
+ * remote chart are shown on the line that sets the chart's version.
+ */
+const maxFindingsPerRange = 20;
+
+/** One of the files that a build is made from. */
+interface BuildSource {
+  readonly analysis: FileAnalyzer;
+  readonly build: UnitBuild;
+  readonly file: OpenFile;
+}
+
+/** Lists the fixes for the findings in a range of a source file. */
+export function listFixesForSourceFile(source: BuildSource, range: Range): readonly FileFix[] {
+  const { analysis, build, file } = source;
+  const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
+    rangesTouch(sourceFinding.range, range),
+  );
+  return findingsInRange.slice(0, maxFindingsPerRange).flatMap(({ renderedFinding, sourceFinding }) => {
+    const fixes = listFixesInRange(analysis, build.file, renderedFinding.range).flatMap((fix) =>
+      fix.edits.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
+    );
+    // List edits of a shared file last, because they were simulated for this unit only.
+    const editsSharedFile = ({ edits, otherFile }: FileFix): boolean =>
+      edits.length > 0 && !otherFile && listOtherUnitsUsing(build, file).length > 0;
+    const sortedEditFixes = fixes
+      .filter((fix) => fix.edits.length > 0)
+      .sort((a, b) => Number(editsSharedFile(a)) - Number(editsSharedFile(b)));
+    return fixes.map((fix) => ({
+      ...((fix.edits.length > 0 && sortedEditFixes.shift()) || fix),
+      findings: [sourceFinding],
+      version: file.version,
+    }));
+  });
+}
+
+/** The names of the other units that are made from this file. */
+export function listOtherUnitsUsing(build: UnitBuild, file: OpenFile): readonly string[] {
+  return build.listOtherUnitNamesUsing(file.path ?? "");
+}
+
+function translateFixToSource(
+  { analysis, build, file }: BuildSource,
+  finding: ObjectFinding<FileFinding>,
+  fix: FileFix,
+): readonly FileFix[] {
+  const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
+  if (renderedFix === undefined) return [];
+  const otherUnitNames = listOtherUnitsUsing(build, file);
+  const inPlaceFix = buildSourceFileFix(renderedFix, file, finding.path, fix);
+  const isChartDefault = renderedFix.changes.some(
+    ({ jsonPointer }) => renderedFix.object.sources.get(jsonPointer)?.chartValue?.isChartDefault,
+  );
+  const needsOverride = inPlaceFix === undefined || otherUnitNames.length > 0 || isChartDefault;
+  const override =
+    needsOverride && isClusterSpecificFix(fix)
+      ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files)
+      : undefined;
+  const overrideFixes =
+    override === undefined ||
+    isGeneratedFile(build.rendering.files.get(override.file)) ||
+    (inPlaceFix && override.file === file.path)
+      ? []
+      : [overlayOrValuesEditToFix(build, file, fix, override)];
+  if (inPlaceFix === undefined) return overrideFixes;
+  const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
+  const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
+  return [...overrideFixes, { ...inPlaceFix, title, preferred }];
+}
+
+function buildSourceFileFix(
+  renderedFix: RenderedObjectFix,
+  file: OpenFile,
+  path: FieldPath,
+  fix: FileFix,
+): FileFix | undefined {
+  const edits = isGeneratedFile(file.text) ? undefined : computeAllowedEdits(renderedFix, file);
+  if (edits === undefined) return undefined;
+  const writesNull = renderedFix.changes.some(
+    ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
+  );
+  if (!writesNull) return { ...fix, edits };
+  // Removing the field here means writing `null` in a patch. Offer that only for the preferred fix, which is for a
+  // field that another manager sets on every cluster.
+  if (!fix.preferred) return undefined;
+  return { ...fix, edits, link: "Write null", title: fitFieldIntoTitle(path, (name) => `Write null for ${name}`) };
+}
+
+/** The edits of the source file, unless the gate refuses them. */
+function computeAllowedEdits(fix: RenderedObjectFix, file: OpenFile): readonly TextEdit[] | undefined {
+  const edits = computeSourceFileEdits(fix, file);
+  if (edits === undefined) return undefined;
+  const edited = { file: file.path ?? "", before: file.text, after: applyEdits(file.text, edits) };
+  return findTextRefusal(fix.build.rendering, [edited]) === undefined ? edits : undefined;
+}
+
+/**
+ * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs
+ * in the file that sets the field.
+ */
+export function isClusterSpecificFix({ id }: FileFix): boolean {
+  return ["use-live-value", "keep-field", leaveFieldId].includes(id);
+}
+
+/**
+ * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Returns undefined for
+ * a Secret, whose rendered values an override would repeat, and if the gate refuses the edit. `texts` holds the unit's
+ * files, including the overrides that earlier fixes wrote.
+ */
+export function buildOverlayOrValuesEdit(
+  fix: RenderedObjectFix,
+  texts: ReadonlyMap<string, string>,
+): OverlayOrValuesEdit | undefined {
+  if (fix.snapshot.object.hasMaskedValues) return undefined;
+  const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
+  const override = isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
+  if (override === undefined) return undefined;
+  const edited = { file: override.file, before: texts.get(override.file) ?? "", after: override.text };
+  return findTextRefusal(fix.build.rendering, [edited]) === undefined ? override : undefined;
+}
+
+function overlayOrValuesEditToFix(
+  { rendering, findOpenFileUri }: UnitBuild,
+  file: OpenFile,
+  fix: FileFix,
+  override: OverlayOrValuesEdit,
+): FileFix {
+  const { file: path, text, otherAffectedUnits = [] } = override;
+  const title = addOtherUnitsToTitle({ title: addDrawbackToTitle(override, fix.drawback) }, otherAffectedUnits);
+  const oldText = rendering.files.get(path) ?? "";
+  const otherFile = path === file.path ? undefined : { path, uri: findOpenFileUri(path), text: oldText };
+  return {
+    ...fix,
+    title,
+    link: title,
+    preferred: fix.preferred && otherAffectedUnits.length === 0,
+    edits: [computeSpanningEdit(oldText, text)],
+    ...(otherFile && { otherFile }),
+  };
+}
+
+function addOtherUnitsToTitle(
+  { title, shortTitle = title }: Pick<FileFix, "title" | "shortTitle">,
+  otherUnitNames: readonly string[],
+): string {
+  if (otherUnitNames.length === 0) return title;
+  const suffix = `, also for ${otherUnitNames.length === 1 ? otherUnitNames.join() : formatCount(otherUnitNames.length, "other")}`;
+  return (title.length + suffix.length <= maxTitleLength ? title : shortTitle) + suffix;
+}
+
+/**
+ * Lists the safe fixes that can be made by editing this file, one per object. Empty if the file is generated, or
+ * if other units use it too.
+ */
+export function listSafeFixesForSourceFile(
+  { analysis, build, file }: BuildSource,
+  isExplicitRequest: boolean,
+): readonly FileFix[] {
+  if (isGeneratedFile(file.text) || listOtherUnitsUsing(build, file).length > 0) return [];
+  const mappedFindings = pairFindingsWithSources(analysis, build, file);
+  const seenEdits = new Set<string>();
+  return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(
+    ([document, documentFindings]) => {
+      const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
+      const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
+      const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
+      const edits = (renderedFix && computeAllowedEdits(renderedFix, file))?.filter(
+        (edit) => !seenEdits.has(JSON.stringify(edit)),
+      );
+      if (fix === undefined || edits === undefined) return [];
+      for (const edit of edits) seenEdits.add(JSON.stringify(edit));
+      const findings = documentFindings.flatMap(({ renderedFinding, sourceFinding }) =>
+        fix.findings.includes(renderedFinding) ? [sourceFinding] : [],
+      );
+      return [{ ...fix, edits, findings, version: file.version }];
+    },
+  );
+}

@@ -1,0 +1,129 @@
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { isList, isMap, stringAt, type Value, type ValueList } from "../../../../shared/fieldpath/value.ts";
+import { pairItems } from "../../../../shared/hunks/pairItems.ts";
+import { splitDocuments } from "../../../../shared/manifest/documents.ts";
+import { parseYamlDocumentAt, setValueInYamlText } from "../../../../shared/manifest/setValue.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { type FieldChange, withLiveValue } from "../../../checks/resolutions/public.ts";
+import { isWithin } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { RenderedObject } from "../../../repository/render/public.ts";
+import type { EditedText } from "../renderedFix.ts";
+
+/** Limits the YAML documents in which an edit is tried, since verifying each edit renders the unit. */
+const maxDocuments = 4;
+
+export function listDeclaringFileEdits(
+  { release, rendering }: RenderedUnit,
+  object: RenderedObject,
+  snapshot: Snapshot,
+  change: FieldChange,
+): readonly EditedText[] {
+  const { type } = snapshot.kind;
+  const origin = object.sources.get("");
+  const fileText = origin && rendering.files.get(origin.file);
+  if (origin === undefined || fileText === undefined || origin.isDeclaration || object.chartEntry !== undefined)
+    return [];
+  if (release !== undefined && (release.remote !== undefined || !isWithin(origin.file, release.chart))) return [];
+  const rendered = valueAtPath(object.value, change.path, type);
+  // Do not add a field to the template if the release has its own values: other releases may share the chart.
+  if (rendered === undefined && (release?.values.length ?? 0) > 0) return [];
+
+  const { text, restoreActions } =
+    release === undefined ? { text: fileText, restoreActions: String } : hideTemplateActions(fileText);
+  const starts = release === undefined ? [origin.value.start] : splitDocuments(text).map(({ start }) => start);
+  const edits = starts.flatMap((start) => {
+    const document = parseYamlDocumentAt(text, start)?.value;
+    if (document === undefined || stringAt(document, "kind") !== snapshot.object.kind) return [];
+    const written = valueAtPath(document, change.path, type);
+    const live = change.live === undefined ? undefined : transferChange(written, rendered, change.live);
+    if (change.live === undefined ? written === undefined : live === undefined) return [];
+    const editedDocument = withLiveValue(
+      document,
+      { path: change.path, live },
+      type,
+      getUpToDateLiveObject(snapshot.live),
+    );
+    const editedText = setValueInYamlText(text, start, [], editedDocument);
+    const restoredText = editedText && restoreActions(editedText);
+    return restoredText ? [{ file: origin.file, text: restoredText }] : [];
+  });
+  return edits.slice(0, maxDocuments);
+}
+
+/**
+ * Applies the change from `rendered` to `wanted` to the value as the source file has it (`written`). Undefined if the
+ * change touches a part that differs between source and rendering, such as a template's output.
+ */
+function transferChange(written: Value | undefined, rendered: Value | undefined, wanted: Value): Value | undefined {
+  if (written === undefined || rendered === undefined) return written === rendered ? wanted : undefined;
+  if (equalValues(written, rendered)) return wanted;
+  if (equalValues(rendered, wanted)) return written;
+  if (isList(written) && isList(rendered) && isList(wanted)) return transferItemChanges(written, rendered, wanted);
+  if (!isMap(written) || !isMap(rendered) || !isMap(wanted)) return undefined;
+  const result = new Map([...written].filter(([key]) => wanted.has(key) || !rendered.has(key)));
+  for (const [key, value] of wanted) {
+    if (rendered.has(key) && equalValues(rendered.get(key) ?? null, value)) continue;
+    const child = transferChange(written.get(key), rendered.get(key), value);
+    if (child === undefined) return undefined;
+    result.set(key, child);
+  }
+  return result;
+}
+
+function transferItemChanges(written: ValueList, rendered: ValueList, wanted: ValueList): Value | undefined {
+  if (written.length !== rendered.length) return undefined;
+  const pairs = pairItems(wanted, rendered, { fallsBackToPosition: true });
+  const items = wanted.map((item, wantedIndex) => {
+    const index = pairs.get(wantedIndex) ?? -1;
+    return transferChange(written[index], rendered[index], item);
+  });
+  return items.every((item) => item !== undefined) ? items : undefined;
+}
+
+interface PlainTemplate {
+  readonly text: string;
+  /**
+   * Puts the template actions back into the edited text. Returns undefined if the edit moved or removed a line that
+   * consists of actions, since that line may hold the `if` or `end` for other lines.
+   */
+  readonly restoreActions: (editedText: string) => string | undefined;
+}
+
+/** Makes a template readable as YAML: a line of actions becomes a comment, and any other action a word. */
+function hideTemplateActions(template: string): PlainTemplate {
+  const actions: string[] = [];
+  let textWithWords = "";
+  let offset = 0;
+  for (let start = template.indexOf("{{"); start >= 0; start = template.indexOf("{{", offset)) {
+    const end = template.indexOf("}}", start);
+    if (end < 0) break;
+    textWithWords += `${template.slice(offset, start)}__action${actions.length}__`;
+    offset = end + 2;
+    actions.push(template.slice(start, offset));
+  }
+  const lines = (textWithWords + template.slice(offset)).split("\n");
+  const isActionLine = (line: string): boolean =>
+    line.trim() !== "" && line.replace(actionWordPattern, "").trim() === "";
+  const text = lines
+    .map((line) => (isActionLine(line) ? line.replace("__action", `${commentMark}__action`) : line))
+    .join("\n");
+  const listActionLines = (candidate: string): string =>
+    candidate
+      .split("\n")
+      .filter((line) => line.includes(commentMark))
+      .join();
+  return {
+    text,
+    restoreActions: (editedText) =>
+      listActionLines(editedText) === listActionLines(text)
+        ? editedText
+            .replaceAll(commentMark, "")
+            .replace(actionWordPattern, (word, index: string) => actions[Number(index)] ?? word)
+        : undefined,
+  };
+}
+
+const actionWordPattern = /__action(\d{1,9})__/g;
+const commentMark = "#__line";

@@ -1,0 +1,185 @@
+/**
+ * Leaves a field that an install needs to its owner: the user's template reads it from the live object with `lookup`.
+ * Invariant: the template's own line stays, and is printed whenever the cluster has no such value.
+ */
+import path from "node:path";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { type FieldPath, field, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { isMap, stringAt } from "../../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { findNextLineStart } from "../../../../shared/manifest/lineIndex.ts";
+import type { TextEdit } from "../../../../shared/manifest/model.ts";
+import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { formatList } from "../../../../shared/util/text.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { findFieldSource, type RenderedObject } from "../../../repository/render/public.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { findSameObject, hasNewProblem, type SearchRequest, type SearchResult } from "../goals/omitField.ts";
+import { findChartSideEffects, nameNotableEffects } from "../judge/rendering.ts";
+import { locateEntryLines } from "./chartEdits.ts";
+import { findOwnTemplateLine, type OwnTemplateLine, readTemplateValue } from "./templateLine.ts";
+
+type LookupRequest = Pick<SearchRequest, "snapshot" | "path" | "unitSnapshots">;
+
+interface LookupTarget {
+  readonly unit: RenderedUnit;
+  readonly object: RenderedObject;
+  readonly snapshot: Snapshot;
+}
+
+export async function searchLookupEdit(
+  knownUnit: RenderedUnit,
+  { snapshot, path: fieldPath, unitSnapshots }: LookupRequest,
+  earlierTexts: CandidateTexts,
+): Promise<SearchResult> {
+  const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" });
+  const object = findSameObject(unit, snapshot.object.value);
+  if (object === undefined) return { reason: unit.rendering.refusal?.message ?? "the text has changed" };
+  const target = { unit, object, snapshot };
+  const found = { textsBefore: unit.rendering.files, sideEffects: [], isKeptOnInstall: true } as const;
+  const paths = listDifferingScalars(target, fieldPath);
+  // One line may print the field for several objects, so an earlier edit may have made this change too.
+  if (paths.length === 0)
+    return { ...found, instruction: "read it with the same lookup", texts: new Map(), otherUnitNames: [] };
+  const candidates = listLookupEdits(target, paths);
+  let reason = candidates.length === 0 ? "no line of your own template was found that can take a lookup" : undefined;
+  for (const [file, text] of candidates) {
+    const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, [file, text]]), trace: "objects" });
+    const editedObject = findSameObject(edited, object.value);
+    if (hasNewProblem(unit, edited) || editedObject === undefined) continue;
+    if (listDifferingScalars({ ...target, object: editedObject }, fieldPath).length > 0) continue;
+    const { sideEffects, obstacle } = findChartSideEffects(
+      unit,
+      edited,
+      unitSnapshots,
+      (changed) => changed.object === object && pathsOverlap(changed.path, fieldPath),
+    );
+    const names = nameNotableEffects(sideEffects);
+    if (obstacle === undefined && names.length === 0)
+      return {
+        ...found,
+        instruction: `read it from the cluster with lookup in ${path.basename(file)}`,
+        texts: new Map([[file, text]]),
+        otherUnitNames: knownUnit.listOtherUnitNamesUsing(file),
+      };
+    reason ??= `a lookup in its template line would also ${obstacle ?? `change ${formatList(names)}`}`;
+  }
+  return { reason: reason ?? "a lookup in its template line did not render the live value" };
+}
+
+/** Lists the field if it lacks its live value. For a map, lists only the entries that do, so that the rest stay yours. */
+function listDifferingScalars(target: LookupTarget, fieldPath: FieldPath): readonly FieldPath[] {
+  const { object, snapshot } = target;
+  const rendered = valueAtPath(object.value, fieldPath, snapshot.kind.type) ?? null;
+  const live = valueAtPath(getUpToDateLiveObject(snapshot.live), fieldPath, snapshot.kind.type) ?? null;
+  if (!isMap(rendered) || !isMap(live)) return equalValues(rendered, live) ? [] : [fieldPath];
+  return [...new Set([...rendered.keys(), ...live.keys()])].flatMap((key) =>
+    listDifferingScalars(target, [...fieldPath, field(key)]),
+  );
+}
+
+/**
+ * Lists the edited texts of the template. The `lookup` stands above the field, or else below the object's name, since a
+ * `range` or `with` between the two changes what the name's code refers to.
+ */
+function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[]): readonly (readonly [string, string])[] {
+  const nameLine = findLine(target, [field("metadata"), field("name")]);
+  const call = printLookupCall(target);
+  const lines = paths.flatMap((fieldPath) => findLine(target, fieldPath) ?? []);
+  const [firstLine] = lines.toSorted((a, b) => a.key.start - b.key.start);
+  if (call === undefined || firstLine === undefined || lines.length < paths.length) return [];
+  const { file, text } = firstLine;
+  const edits = lines.flatMap((line, index) => readFromLiveObject(target, line, paths[index] ?? []) ?? []);
+  if (edits.length < paths.length || lines.some((line) => line.file !== file)) return [];
+  const insertCall = (line: OwnTemplateLine, offset: number): readonly [string, string] => {
+    const newText = `${readIndent(line)}{{- $live := ${call} }}${detectNewline(text)}`;
+    return [file, applyEdits(text, [{ range: { start: offset, end: offset }, newText }, ...edits])];
+  };
+  return [
+    insertCall(firstLine, locateEntryLines(text, firstLine.key.start).start),
+    ...(nameLine?.file === file ? [insertCall(nameLine, findNextLineStart(text, nameLine.value.end))] : []),
+  ];
+}
+
+function findLine({ unit, object, snapshot }: LookupTarget, fieldPath: FieldPath): OwnTemplateLine | undefined {
+  const source = findFieldSource(object, fieldPath, snapshot.kind.type);
+  return findOwnTemplateLine(unit, object, source, formatShortFieldPath(fieldPath.slice(-1)));
+}
+
+function readIndent({ text, key }: OwnTemplateLine): string {
+  return /^ */.exec(text.slice(locateEntryLines(text, key.start).start, key.start))?.[0] ?? "";
+}
+
+function printLookupCall(target: LookupTarget): string | undefined {
+  const { apiVersion, kind } = target.snapshot.object;
+  const name = printMetadataCode(target, "name");
+  const hasOwnNamespace = stringAt(target.object.value, "metadata", "namespace") !== undefined;
+  const defaultNamespace = target.snapshot.kind.namespaced === false ? '""' : "$.Release.Namespace";
+  const namespace = hasOwnNamespace ? printMetadataCode(target, "namespace") : defaultNamespace;
+  return name && namespace && `lookup ${JSON.stringify(apiVersion)} ${JSON.stringify(kind)} ${namespace} ${name}`;
+}
+
+/** Turns the template text of the name or namespace into an expression, so that the `lookup` suits every release. */
+function printMetadataCode(target: LookupTarget, key: string): string | undefined {
+  const line = findLine(target, [field("metadata"), field(key)]);
+  if (line === undefined) {
+    const literal = stringAt(target.object.value, "metadata", key) ?? "";
+    const metadataLine = findLine(target, [field("metadata")]);
+    return metadataLine && readTemplateValue(metadataLine).code.includes(`${key}: ${literal}`)
+      ? JSON.stringify(literal)
+      : undefined;
+  }
+  const [head = "", ...rest] = readTemplateValue(line).code.split("{{");
+  const operands = head === "" ? [] : [JSON.stringify(head)];
+  for (const part of rest) {
+    const [action = "", literal = ""] = part.split("}}");
+    const code = action
+      .replace(/^- | -$/g, "")
+      .trim()
+      .replace(/\| ?quote$/, "")
+      .replace(/^template /, "include ")
+      .trim();
+    operands.push(code.includes(" ") ? `(${code})` : code);
+    if (literal !== "") operands.push(JSON.stringify(literal));
+  }
+  return operands.length > 1 ? `(print ${operands.join(" ")})` : operands[0];
+}
+
+/** Prints the live value in place of the line, unless the cluster has none. */
+function readFromLiveObject(target: LookupTarget, line: OwnTemplateLine, fieldPath: FieldPath): TextEdit | undefined {
+  const statements = printReadStatements(target, fieldPath);
+  if (statements === undefined) return undefined;
+  const { text, key } = line;
+  const range = locateEntryLines(text, key.start);
+  const toAction = (code: string): string => `${readIndent(line)}{{- ${code} }}`;
+  const lines = [
+    ...statements.map(toAction),
+    toAction('if kindIs "invalid" $liveValue'),
+    text.slice(range.start, range.end).trimEnd(),
+    toAction("else"),
+    `${text.slice(range.start, key.end)}: {{ toJson $liveValue }}`,
+    toAction("end"),
+  ];
+  return { range, newText: lines.map((code) => code + detectNewline(text)).join("") };
+}
+
+/** Sets `$liveValue` to the field of `$live`, or to nil. The path may lead through one list whose items have names. */
+function printReadStatements({ object, snapshot }: LookupTarget, fieldPath: FieldPath): readonly string[] | undefined {
+  const keys = toKeyPath(object.value, fieldPath, snapshot.kind.type) ?? [];
+  const quote = (part: typeof keys): string => part.map((key) => JSON.stringify(key)).join(" ");
+  const declaration = (code: string): string => `$liveValue := ${code}`;
+  const listDepth = keys.findIndex((key) => typeof key === "number");
+  if (listDepth < 0) return [declaration(`dig ${quote(keys)} nil $live`)];
+  const itemName = stringAt(valueAtKeyPath(object.value, keys.slice(0, listDepth + 1)), "name");
+  if (itemName === undefined || keys.findLastIndex((key) => typeof key === "number") !== listDepth) return undefined;
+  return [
+    "$liveItem := dict",
+    `range dig ${quote(keys.slice(0, listDepth))} list $live }}{{ if eq .name ${JSON.stringify(itemName)} }}{{ $liveItem = . }}{{ end }}{{ end`,
+    declaration(`dig ${quote(keys.slice(listDepth + 1))} nil $liveItem`),
+  ];
+}

@@ -1,0 +1,391 @@
+/** Applies a fix to a single kustomize overlay by writing a patch, when the field is set in a local or remote base. */
+
+import path from "node:path";
+import { equalValues } from "../../../../shared/fieldpath/compare.ts";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import {
+  fromPlainJson,
+  isCollection,
+  isList,
+  isMap,
+  listAt,
+  listScalars,
+  stringAt,
+  type Value,
+  valueAt,
+} from "../../../../shared/fieldpath/value.ts";
+import { findExtraItems } from "../../../../shared/manifest/entryEdits.ts";
+import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { listItemTests } from "../../../../shared/manifest/itemTests.ts";
+import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
+import { printYaml } from "../../../../shared/manifest/printYaml.ts";
+import {
+  type KeyPath,
+  parseYamlDocumentAt,
+  setValueInYamlText,
+  valueAtKeyPath,
+} from "../../../../shared/manifest/setValue.ts";
+import { createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { jsonPointerToFieldPath } from "../../../../shared/typed/atPath.ts";
+import { truncateStart } from "../../../../shared/util/text.ts";
+import { fitFieldIntoTitle } from "../../../checks/resolutions/public.ts";
+import { isWithin } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { type ObjectSelector, readIdentity } from "../../../repository/deployers/public.ts";
+import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
+import { canCopyAll, extendMergePatch, type PatchedObject } from "./mergePatch.ts";
+import {
+  findOverlayDocument,
+  hasNamesake,
+  type LocatedYamlValue,
+  readYamlDocuments,
+  toPatchTarget,
+} from "./targets.ts";
+import type { YamlLocation } from "./valuesLocation.ts";
+
+type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
+export type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
+
+/**
+ * Writes the fix as a patch in the overlay. `texts` holds the unit's files, including the overrides made before this
+ * one.
+ */
+export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateTexts): OverlayOrValuesEdit | undefined {
+  const { build, object, snapshot, fixedObject, changes } = fix;
+  const [firstChange] = changes;
+  const overlay = findOverlayDocument(build, object, texts);
+  if (firstChange === undefined || overlay === undefined) return undefined;
+  // This patch is not tried by rendering, so it must be certain that it selects only this object.
+  const isCertain =
+    buildPatchHeader(fix) !== undefined && changes.every((change) => canOverlayPatchSetField(fix, overlay, change));
+  const patchedFile = isCertain ? writeOverlayPatch(fix, texts) : undefined;
+  const isRemoval = changes.every(({ value }) => value === undefined);
+  const changedPath = jsonPointerToFieldPath(
+    isRemoval ? object.value : fixedObject,
+    firstChange.jsonPointer,
+    snapshot.kind.type,
+  ).filter(({ kind }) => kind !== "index");
+  const composeTitle = (name: string): string =>
+    `${isRemoval ? "Remove" : "Use the live"} ${name} in ${formatShortOverlayName(build)} only`;
+  return patchedFile && { ...patchedFile, title: fitFieldIntoTitle(changedPath, composeTitle) };
+}
+
+/**
+ * Writes the changes into the overlay's one strategic merge patch for the object, or else into its one JSON patch. It is
+ * not checked whether something that runs later overrides them.
+ */
+export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
+  const overlay = findOverlayDocument(fix.build, fix.object, texts);
+  if (overlay === undefined) return undefined;
+  const selection = selectObject(fix, overlay);
+  return (
+    extendExistingPatch(fix, overlay, selection, texts) ??
+    addMergePatch(fix, overlay, selection, texts) ??
+    extendJsonPatch(fix, overlay, selection, texts) ??
+    writeOverlayJsonPatch(fix, texts)
+  );
+}
+
+/** Writes the changes as a new JSON patch, which runs after the other patches and merges nothing. */
+export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
+  const overlay = findOverlayDocument(fix.build, fix.object, texts);
+  if (overlay === undefined) return undefined;
+  const { target } = selectObject(fix, overlay);
+  return appendPatch(overlay, { target, patch: printPatch(listJsonPatchOperations(fix)) }, texts);
+}
+
+/** How a patch selects the object. */
+interface Selection {
+  readonly header: Value;
+  readonly target: ObjectSelector;
+  /** Set if the header alone does not select the object, as for one of `helmCharts`, whose written name is unknown. */
+  readonly needsTarget: boolean;
+}
+
+function selectObject(fix: OverlayChanges, overlay: LocatedYamlValue): Selection {
+  const { build, object, snapshot } = fix;
+  const header = buildPatchHeader(fix) ?? buildGeneratorHeader(fix);
+  const target = toPatchTarget(build, object, snapshot, overlay.value, stringAt(header, "metadata", "name"));
+  const { apiVersion, kind, name } = snapshot.object;
+  return {
+    header: header ?? fromPlainJson({ apiVersion, kind, metadata: { name } }),
+    target,
+    needsTarget: header === undefined,
+  };
+}
+
+/** Builds the header for an object of a generator. Patches run before kustomize appends the hash to its name. */
+function buildGeneratorHeader({ build, object, snapshot }: OverlayChanges): Value | undefined {
+  const origin = unwrapRemoteBaseSource(object.sources.get(""));
+  const document = origin && parseYamlDocumentAt(build.rendering.files.get(origin.file) ?? "", origin.value.start);
+  if (origin === undefined || document?.root === undefined) return undefined;
+  const keys = findKeyPathAtOffset(document.root, origin.value.start - document.start).slice(0, 2);
+  const generator = valueAtKeyPath(document.value, keys);
+  const name = stringAt(generator, "name");
+  if (name === undefined || !["configMapGenerator", "secretGenerator"].includes(String(keys[0]))) return undefined;
+  const namespace = stringAt(generator, "namespace");
+  const { apiVersion, kind } = snapshot.object;
+  return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
+}
+
+function formatShortOverlayName(unit: RenderedUnit): string {
+  const name = unit.name === "." ? path.basename(path.dirname(unit.path)) : unit.name;
+  return truncateStart(name, 24);
+}
+
+/**
+ * Builds the apiVersion, kind and metadata of a patch for the object, using the name in its source file. Returns
+ * undefined unless these select only this object.
+ */
+function buildPatchHeader({ build: { rendering }, object, snapshot }: OverlayChanges): Value | undefined {
+  const { apiVersion, kind } = snapshot.object;
+  const readSourceMetadata = ({ sources }: RenderedObject): Value | undefined => {
+    const origin = unwrapRemoteBaseSource(sources.get(""));
+    const sourceManifest =
+      origin && parseYamlDocumentAt(rendering.files.get(origin.file) ?? "", origin.value.start)?.value;
+    return stringAt(sourceManifest, "kind") === kind ? valueAt(sourceManifest, "metadata") : undefined;
+  };
+  const sourceMetadata = readSourceMetadata(object);
+  const name = stringAt(sourceMetadata, "name");
+  const namespace = stringAt(sourceMetadata, "namespace");
+  if (name === undefined) return undefined;
+  const similarlyNamedObjects = rendering.objects.filter(
+    ({ value }) =>
+      stringAt(value, "apiVersion") === apiVersion &&
+      stringAt(value, "kind") === kind &&
+      stringAt(value, "metadata", "name")?.includes(name),
+  );
+  const hasSameHeader = (otherObject: RenderedObject): boolean => {
+    const metadata = readSourceMetadata(otherObject);
+    return stringAt(metadata, "name") === name && stringAt(metadata, "namespace") === namespace;
+  };
+  if (similarlyNamedObjects.some((otherObject) => otherObject !== object && hasSameHeader(otherObject)))
+    return undefined;
+  return fromPlainJson({ apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } });
+}
+
+/**
+ * Whether a patch determines the field's final value. That holds only for values that the overlay takes from its bases,
+ * since the overlay's own transformers and the deployer's run after the patch.
+ */
+function canOverlayPatchSetField(
+  { build, object }: OverlayChanges,
+  overlay: LocatedYamlValue,
+  { keys, jsonPointer }: ValueChange,
+): boolean {
+  const isOverlayOrDeployerFile = (file: string): boolean =>
+    file.startsWith(path.dirname(overlay.file) + path.sep) || file === build.deployer?.file;
+  if (isOverlayOrDeployerFile(unwrapRemoteBaseSource(object.sources.get(""))?.file ?? "")) return false;
+  if (["patchesJson6902", "replacements", "transformers"].some((key) => valueAt(overlay.value, key) !== undefined))
+    return false;
+  return [...object.sources].every(([sourcePointer, source]) => {
+    if (sourcePointer !== jsonPointer && !sourcePointer.startsWith(`${jsonPointer}/`)) return true;
+    const { file, around, writtenBy } = source.remoteBaseSource ?? source;
+    const value = valueAtKeyPath(object.value, keys);
+    const isUntransformed =
+      around === undefined ? isCollection(value) || String(value).includes("\n") : around.before + around.after === "";
+    const isPatchValueFinal =
+      isUntransformed || (keys.at(-1) === "image" && valueAt(overlay.value, "images") === undefined);
+    return isPatchValueFinal && !isOverlayOrDeployerFile(file) && writtenBy === undefined;
+  });
+}
+
+function unwrapRemoteBaseSource(source: FieldSource | undefined): FieldSource | undefined {
+  return source?.remoteBaseSource ?? source;
+}
+
+/** A patch of the overlay. For an inline one, `keys` lead to the string that holds it. */
+interface OverlayPatch extends LocatedYamlValue {
+  readonly target: Value | undefined;
+}
+
+/** Adds the changes to the overlay's existing strategic merge patch for the object, if there is one. */
+function extendExistingPatch(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  selection: Selection,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const patch = listPatches(overlay, texts).findLast(
+    (other) => isMap(other.value) && selectsOnlyObject(fix, selection, other),
+  );
+  if (patch === undefined) return undefined;
+  // A list item from another patch of the overlay may be added only after this patch has run.
+  const isSetEarlier = ({ file }: FieldSource): boolean =>
+    file === patch.file || file === fix.object.sources.get("")?.file || !isWithin(file, path.dirname(overlay.file));
+  const value = extendMergePatch(toPatchedObject(fix, overlay, isSetEarlier), patch.value, fix.changes);
+  return value === undefined ? undefined : rewritePatch(patch, value, texts);
+}
+
+function addMergePatch(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  { header, target, needsTarget }: Selection,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const value = extendMergePatch(
+    toPatchedObject(fix, overlay, () => true),
+    header,
+    fix.changes,
+  );
+  if (value === undefined) return undefined;
+  return appendPatch(overlay, { ...(needsTarget && { target }), patch: printPatch(value) }, texts);
+}
+
+function toPatchedObject(
+  { object }: OverlayChanges,
+  overlay: LocatedYamlValue,
+  isSetEarlier: PatchedObject["isSetEarlier"],
+): PatchedObject {
+  return { object, hasBuiltInSchema: valueAt(overlay.value, "openapi") === undefined, isSetEarlier };
+}
+
+/** Appends to the overlay's JSON patch for the object, unless a later JSON patch may move the items of its lists. */
+function extendJsonPatch(
+  fix: OverlayChanges,
+  overlay: LocatedYamlValue,
+  selection: Selection,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const mayReachObject = ({ target }: OverlayPatch): boolean => {
+    const name = stringAt(target, "name") ?? "";
+    return name === selection.target.name || !/^[\w-]+$/.test(name);
+  };
+  const patch = listPatches(overlay, texts).findLast((other) => isList(other.value) && mayReachObject(other));
+  if (patch === undefined || !isList(patch.value) || !selectsOnlyObject(fix, selection, patch)) return undefined;
+  const existing = patch.value;
+  const isRepeatedTest = (operation: Value): boolean =>
+    stringAt(operation, "op") === "test" && existing.some((other) => equalValues(other, operation));
+  const operations = listJsonPatchOperations(fix).filter((operation) => !isRepeatedTest(operation));
+  return rewritePatch(patch, [...existing, ...operations], texts);
+}
+
+function selectsOnlyObject({ build, object }: OverlayChanges, selection: Selection, patch: OverlayPatch): boolean {
+  const { target } = patch;
+  if (target === undefined) {
+    const wanted = readIdentity(selection.header);
+    const { group, kind, name, namespace } = readIdentity(patch.value);
+    const isInNamespace = namespace === wanted.namespace || !hasNamesake(build, object);
+    return group === wanted.group && kind === wanted.kind && name === wanted.name && isInNamespace;
+  }
+  const isEqual = (key: keyof ObjectSelector): boolean => stringAt(target, key) === selection.target[key];
+  const hasLabelSelector = ["labelSelector", "annotationSelector"].some((key) => valueAt(target, key) !== undefined);
+  const isInGroup = isEqual("group") || (stringAt(target, "group") === undefined && selection.target.group !== "^$");
+  const isInNamespace = isEqual("namespace") || !hasNamesake(build, object);
+  return isEqual("kind") && isEqual("name") && isInGroup && isInNamespace && !hasLabelSelector;
+}
+
+/** Lists the patches that are written in the overlay's folder, in the order in which they run. */
+function listPatches(overlay: LocatedYamlValue, texts: CandidateTexts): readonly OverlayPatch[] {
+  const folder = path.dirname(overlay.file);
+  const patchListKeys = ["patchesStrategicMerge", "patches"];
+  const isRemote = (entry: Value): boolean => /^https?:/.test(stringAt(entry, "path") ?? String(entry));
+  // Don't extend existing patches if any is remote: it may run later and undo the edit, whereas a new patch runs last.
+  if (patchListKeys.some((listKey) => listAt(overlay.value, listKey).some(isRemote))) return [];
+  const entries = patchListKeys.flatMap((listKey) =>
+    listAt(overlay.value, listKey).map((entry, index) => ({ entry, keys: [listKey, index, "patch"] })),
+  );
+  const getPath = (entry: Value): string => path.join(folder, stringAt(entry, "path") ?? String(entry));
+  return entries.flatMap(({ entry, keys }): readonly OverlayPatch[] => {
+    const target = valueAt(entry, "target");
+    const inlinePatch = stringAt(entry, "patch");
+    if (inlinePatch !== undefined)
+      return [{ ...overlay, keys, target, value: parseYamlDocumentAt(inlinePatch, inlinePatch.length)?.value ?? null }];
+    const file = getPath(entry);
+    // One file may patch several objects, through several entries.
+    const isListedOnce = entries.every((other) => other.entry === entry || getPath(other.entry) !== file);
+    if (!isWithin(file, folder) || !isListedOnce || isGeneratedFile(texts.get(file))) return [];
+    return readYamlDocuments(file, texts).map((document) => ({ ...document, target }));
+  });
+}
+
+/** Edits the text of a patch until it has the value, so that its comments stay. */
+export function rewritePatch(
+  { file, offset, keys }: YamlLocation,
+  value: Value,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const fileText = texts.get(file) ?? "";
+  const inlinePatch =
+    keys.length === 0 ? undefined : valueAtKeyPath(parseYamlDocumentAt(fileText, offset)?.value, keys);
+  const patchText = typeof inlinePatch === "string" ? inlinePatch : fileText;
+  const edited = setValueInYamlText(patchText, keys.length === 0 ? offset : patchText.length, [], value);
+  if (edited === undefined) return undefined;
+  const text =
+    keys.length === 0 ? edited : setValueInYamlText(fileText, offset, keys, keepLastLineBreak(edited, value));
+  return text === undefined ? undefined : { file, text };
+}
+
+export function appendPatch(
+  overlay: LocatedYamlValue,
+  patchEntry: object,
+  texts: CandidateTexts,
+): PatchedFile | undefined {
+  const entryKeys = ["patches", listAt(overlay.value, "patches").length];
+  const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
+  return text === undefined ? undefined : { file: overlay.file, text };
+}
+
+export function printPatch(patch: Value): string {
+  const text = printYaml(patch, { indent: 2, indentSeq: true });
+  return endsWithLineBreak(patch) ? keepLastLineBreak(text, patch) : text.trimEnd();
+}
+
+/**
+ * Kustomize trims a patch, and with it the last line break of a block scalar at its end. A comment keeps that line
+ * break inside.
+ */
+function keepLastLineBreak(text: string, patch: Value): string {
+  if (!endsWithLineBreak(patch) || text.trimEnd().endsWith(lineBreakComment)) return text;
+  return `${text}${text.endsWith("\n") ? "" : "\n"}${lineBreakComment}`;
+}
+
+const lineBreakComment = "# This line keeps the line break above.";
+
+function endsWithLineBreak(patch: Value): boolean {
+  return String(listScalars(patch).at(-1)).endsWith("\n");
+}
+
+/**
+ * Converts the changes to JSON patch operations. These address list items by position, so `test` operations fail the
+ * build if another item is there later. All tests come first, since they describe the object before the changes.
+ */
+export function listJsonPatchOperations({ build, object, changes }: OverlayChanges): readonly Value[] {
+  // A post-renderer runs last, whereas an overlay's transformers may change a value after its patches.
+  const isStable = (keys: KeyPath): boolean =>
+    build.release !== undefined || canCopyAll({ object, hasBuiltInSchema: true, isSetEarlier: () => true }, keys);
+  const steps = changes.flatMap((change) => toPatchSteps(object.value, change));
+  const tests = steps.flatMap(({ testedKeys }) => listItemTests(object.value, testedKeys, isStable));
+  const uniqueTests = new Map(tests.map((test) => [toJsonPointer(test.keys), test]));
+  return [
+    ...[...uniqueTests.values()].map(({ keys, value }) => createPatchOperation("test", keys, value)),
+    ...steps.map(({ operation }) => operation),
+  ];
+}
+
+interface PatchStep {
+  readonly operation: Value;
+  /** The place that the operation means, in the object before all operations. */
+  readonly testedKeys: KeyPath;
+}
+
+function toPatchSteps(object: Value, { keys, value }: ValueChange): readonly PatchStep[] {
+  const oldValue = valueAtKeyPath(object, keys);
+  // Add and remove single items instead of replacing the list, so that the other items still come from the base.
+  if (isList(oldValue) && isList(value)) {
+    const additions = findExtraItems(value, oldValue)?.map((index, addedCount) => {
+      const nextIndex = index - addedCount;
+      const operation = createPatchOperation("add", [...keys, nextIndex < oldValue.length ? index : "-"], value[index]);
+      return { operation, testedKeys: [...keys, nextIndex] };
+    });
+    const removals = findExtraItems(oldValue, value)
+      ?.toReversed()
+      .map((index) => ({ operation: createPatchOperation("remove", [...keys, index]), testedKeys: [...keys, index] }));
+    const itemSteps = additions ?? removals;
+    if (itemSteps !== undefined) return itemSteps;
+  }
+  const name = value === undefined ? "remove" : oldValue === undefined ? "add" : "replace";
+  return [{ operation: createPatchOperation(name, keys, value), testedKeys: keys }];
+}

@@ -1,0 +1,168 @@
+/**
+ * Writes a change into the post-renderer of a release of Helm or helmfile, and creates that post-renderer if need be.
+ * It is the last resort, for a field that neither a value nor a template of the user's can change.
+ */
+
+import path from "node:path";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { fromPlainJson, listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
+import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { findKeyPathAtOffset } from "../../../../shared/manifest/keyPaths.ts";
+import {
+  composePatchOrigin,
+  emptyPostRendererPatches,
+  postRendererAttributes,
+  postRendererPlugin,
+  postRendererProgram,
+  postRendererScript,
+  withChartDigest,
+} from "../../../../shared/manifest/postRendererTexts.ts";
+import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { formatList } from "../../../../shared/util/text.ts";
+import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { digestChartValues, getToolProfile, readPatchEffect } from "../../../repository/deployers/public.ts";
+import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../repository/render/public.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { nameNotableEffects, type SideEffect } from "../judge/rendering.ts";
+import { composeKeyedPatch } from "./keyedPatch.ts";
+import { appendPatch, listJsonPatchOperations, type OverlayChanges, printPatch } from "./overlayPatch.ts";
+import { readYamlDocuments, toPatchTarget } from "./targets.ts";
+
+/** Whether the release has a post-renderer of ours, or can get one. */
+export function canPatchAfterRendering({ unit, rendering: { postRenderer } }: RenderedUnit): boolean {
+  if (postRenderer === undefined || postRenderer.state === "unused") return false;
+  return postRenderer.state === "used" || getToolProfile(unit).charts.postRendererOption !== undefined;
+}
+
+export function namePatchesFile({ folder }: NonNullable<Rendering["postRenderer"]>): string {
+  return toSlashes(path.relative(path.dirname(folder), getPostRendererFiles(folder).patches));
+}
+
+/** Whether these edits change the release's patches. */
+export function editsPatches(unit: RenderedUnit | undefined, texts: CandidateTexts): boolean {
+  const postRenderer = unit?.rendering.postRenderer;
+  return postRenderer !== undefined && texts.has(getPostRendererFiles(postRenderer.folder).patches);
+}
+
+/** Words an edit that pins a value with a patch. What that costs comes first. */
+export function describePinning(edit: string): string {
+  return `override the chart and your values from now on: ${edit}`;
+}
+
+export function describePatchPlace(unit: RenderedUnit, object: RenderedObject | undefined): string {
+  const { postRenderer } = unit.rendering;
+  return `with a patch in ${postRenderer && namePatchesFile(postRenderer)}${mentionGeneratedTemplate(unit, object)}`;
+}
+
+/** Says why an object of the user's own chart gets a patch, if that is because its template is generated. */
+function mentionGeneratedTemplate({ rendering }: RenderedUnit, object: RenderedObject | undefined): string {
+  const origin = object?.sources.get("");
+  return origin !== undefined && !origin.isDeclaration && isGeneratedFile(rendering.files.get(origin.file))
+    ? ` (${explainGeneratedFile(origin.file)}: to need no patch, make this change in its source)`
+    : "";
+}
+
+/** Adds to the reason for a missing edit that the release's post-renderer is not passed, if that is so. */
+export function mentionUnusedPostRenderer({ rendering: { postRenderer } }: RenderedUnit, reason: string): string {
+  return postRenderer?.state === "unused"
+    ? `the upgrade does not pass the post-renderer in ${path.basename(postRenderer.folder)}, and ${reason}`
+    : reason;
+}
+
+/** Says why the unit, rendered with a patch, is not as wanted. */
+export function explainFailedPatch({ rendering: { refusal } }: RenderedUnit): string {
+  return refusal === undefined
+    ? "a post-renderer's patch does not change it"
+    : `a post-renderer fails: ${refusal.message}`;
+}
+
+/**
+ * Lists the edited texts of the patches that make the changes at `fieldPath`, best first. Empty if the release cannot be patched. Each has
+ * yet to be tried by rendering it.
+ */
+export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPath): readonly CandidateTexts[] {
+  const { build, object, snapshot, changes } = fix;
+  const { postRenderer, files } = build.rendering;
+  if (postRenderer === undefined || !canPatchAfterRendering(build) || overridesFlag(fix)) return [];
+  const { patches } = getPostRendererFiles(postRenderer.folder);
+  const newTexts = postRenderer.state === "absent" ? createPostRenderer(build, postRenderer.folder) : new Map();
+  if (newTexts === undefined) return [];
+  const texts = new Map([...files, ...newTexts]);
+  const document = readYamlDocuments(patches, texts).at(-1);
+  if (document === undefined || isGeneratedFile(texts.get(patches))) return [];
+  const [change, otherChange] = changes;
+  const keyedPatch = change && otherChange === undefined ? composeKeyedPatch(object.value, change) : undefined;
+  const target = toPatchTarget(build, object, snapshot, undefined);
+  return [...(keyedPatch === undefined ? [] : [keyedPatch]), listJsonPatchOperations(fix)].flatMap((patch) => {
+    const digest = digestChartValues(readPatchEffect(object.value, patch).fields);
+    const text = withChartDigest(`${describeOrigin(snapshot, fieldPath)}\n${printPatch(patch)}`, digest);
+    const patched = appendPatch(document, { target, patch: text }, texts);
+    return patched === undefined ? [] : new Map([[patches, patched.text], ...newTexts]).set(patches, patched.text);
+  });
+}
+
+/** A removal in the cluster leaves no manager, and so dates from today at the latest. */
+function describeOrigin(snapshot: Snapshot, fieldPath: FieldPath): string {
+  const { live, kind, now } = snapshot;
+  const holders = live.state === "live" ? listOwnersAtOrBelow(live.live, fieldPath, kind.type) : [];
+  const writers = listOtherHolders(snapshot, { holders });
+  const times = writers.flatMap(({ time }) => time ?? []);
+  const time = times.sort().at(-1) ?? (now === undefined ? undefined : new Date(now).toISOString());
+  return composePatchOrigin([...new Set(writers.map(({ manager }) => manager))], time);
+}
+
+/** Why a patch that changes more than its field is not offered, phrased to end a sentence. Undefined if it does not. */
+export function explainPatchSideEffects(sideEffects: readonly SideEffect[]): string | undefined {
+  const names = nameNotableEffects(sideEffects);
+  return names.length === 0 ? undefined : `a post-renderer would also change ${formatList(names)}`;
+}
+
+/** Whether the patch may replace what `--set` gives, such as a pipeline's image tag. No later deploy would arrive. */
+function overridesFlag({ build, object, changes }: OverlayChanges): boolean {
+  const flagValues = listFlagAssignments(build.release?.flags ?? [])
+    .flatMap(({ text }) => text.split(","))
+    .map((text) => text.replace(/^["[{]+|["\]}]$/g, ""))
+    .filter((value) => value !== "");
+  return changes
+    .flatMap(({ keys, value }) => (value === undefined ? [] : listScalarTexts(valueAtKeyPath(object.value, keys))))
+    .some((text) => flagValues.some((value) => (value.length < 3 ? text === value : text.includes(value))));
+}
+
+function createPostRenderer(unit: RenderedUnit, folder: string): CandidateTexts | undefined {
+  const { patches, script, plugin, attributes } = getPostRendererFiles(folder);
+  const texts = new Map([
+    [patches, emptyPostRendererPatches],
+    [script, postRendererScript],
+    [plugin, postRendererPlugin],
+    [attributes, postRendererAttributes],
+  ]);
+  if (getToolProfile(unit.unit).charts.postRendererOption === "flags") return texts;
+  const declaration = addPostRendererSetting(unit, script);
+  return declaration && texts.set(declaration.file, declaration.text);
+}
+
+/** Names the post-renderer in the release's entry of a helmfile. */
+function addPostRendererSetting(
+  { release, rendering }: RenderedUnit,
+  script: string,
+): { readonly file: string; readonly text: string } | undefined {
+  if (release?.entry === undefined || release.workingFolder === undefined) return undefined;
+  const { file, range } = release.entry;
+  const originalText = rendering.files.get(file);
+  const document = originalText === undefined ? undefined : parseYamlDocumentAt(originalText, range.start);
+  if (document?.root === undefined || isGeneratedFile(originalText)) return undefined;
+  const keys = findKeyPathAtOffset(document.root, range.start - document.start).slice(0, 2);
+  if (stringAt(valueAtKeyPath(document.value, keys), "name") !== release.name) return undefined;
+  const settings = {
+    postRenderer: postRendererProgram,
+    postRendererArgs: [toSlashes(path.relative(release.workingFolder, script))],
+  };
+  let text = originalText;
+  for (const [key, value] of Object.entries(settings))
+    text = text && setValueInYamlText(text, range.start, [...keys, key], fromPlainJson(value));
+  return text === undefined ? undefined : { file, text };
+}

@@ -1,0 +1,181 @@
+/**
+ * Guesses the chart values that end up inside a text or a list, such as one line of a configuration file. Tracing does
+ * not follow a value there, so each line that differs is matched against the values that the release has.
+ */
+
+import { isCollection, listScalarTexts, type Value } from "../../../../shared/fieldpath/value.ts";
+import { listHunks } from "../../../../shared/hunks/hunks.ts";
+import { isMultiLineText, listLineChanges } from "../../../../shared/hunks/lines.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import type { FieldChange } from "../../../checks/resolutions/public.ts";
+import { deriveValue, type KnownValues } from "./knownValues.ts";
+import { type ChartObject, type Guess, renderDraft, type ValueKeys, type ValueWrite } from "./valueSlots.ts";
+
+interface TextField extends ChartObject {
+  readonly change: FieldChange;
+  readonly known: KnownValues;
+}
+
+/** A line that differs. `rendered` is undefined for a new line, and `wanted` for one that goes. */
+interface LineEdit {
+  readonly rendered: string | undefined;
+  readonly wanted: string | undefined;
+  /** The rendered lines before and after a new one. */
+  readonly neighbours: readonly string[];
+}
+
+/** One way to make a line's edit. Several lines may come from one value, so it takes that value as edited so far. */
+interface LineSource {
+  readonly keys: ValueKeys;
+  readonly rewrite: (current: Value | undefined) => Value | undefined;
+}
+
+const maxLineEdits = 8;
+/** Limits the values that are tried for one line, since each takes a run of Helm. */
+const maxSourcesPerLine = 4;
+
+export async function* guessWritesIntoText(field: TextField): AsyncGenerator<Guess> {
+  const { object, change, type, known } = field;
+  const edits = listLineEdits(valueAtPath(object.value, change.path, type), change.live);
+  // Charts often pass a value to `tpl`, and a live value must never become template code.
+  if (edits.length > maxLineEdits || edits.some(({ wanted }) => wanted?.includes("{{"))) return;
+  const choices = edits.map((edit) => ({ edit, sources: listLineSources(known, edit).slice(0, maxSourcesPerLine) }));
+  const [first, second] = choices;
+  if (first === undefined || choices.some(({ sources }) => sources.length === 0)) return;
+  if (second === undefined) {
+    yield* first.sources.map((source) => combineSources(known, [source]));
+    return;
+  }
+  const selected: LineSource[] = [];
+  for (const { edit, sources } of choices) {
+    const source = sources.length === 1 ? sources[0] : await findWorkingSource(field, edit, sources);
+    if (source === undefined) return;
+    selected.push(source);
+  }
+  yield combineSources(known, selected);
+}
+
+/** Empty unless the two values differ only in lines and scalars. */
+function listLineEdits(rendered: Value | undefined, wanted: Value | undefined): readonly LineEdit[] {
+  if (rendered === undefined || wanted === undefined) return [];
+  if (typeof rendered === "string" && typeof wanted === "string" && [rendered, wanted].some(isMultiLineText))
+    return compareTexts(rendered, wanted);
+  const hunks = listHunks({ file: rendered, live: wanted }, { fallsBackToPosition: true });
+  const isScalar = (value: Value | undefined): boolean => value !== undefined && !isCollection(value);
+  if (!hunks.every(({ file, live }) => isScalar(file) && isScalar(live))) return [];
+  return hunks.flatMap(({ file, live }) => compareTexts(String(file), String(live)));
+}
+
+function compareTexts(rendered: string, wanted: string): readonly LineEdit[] {
+  const lines = rendered.split("\n");
+  const withoutBreak = (line: string | undefined): string | undefined => line?.replace(/\r?\n$/, "");
+  return listLineChanges(rendered, wanted).flatMap(({ before, after }) => {
+    const around = [lines[before.start + before.lines.length - 1], lines[before.start + before.lines.length]];
+    return Array.from({ length: Math.max(before.lines.length, after.lines.length) }, (_, index) => ({
+      rendered: withoutBreak(before.lines[index]),
+      wanted: withoutBreak(after.lines[index]),
+      neighbours: around.filter((line) => line !== undefined),
+    }));
+  });
+}
+
+/** Lists the values that may print the line, those that the user already sets first. */
+function listLineSources(known: KnownValues, edit: LineEdit): readonly LineSource[] {
+  const anchors = (edit.rendered === undefined ? edit.neighbours : [edit.rendered]).filter((line) => line.trim());
+  return anchors
+    .flatMap((anchor) => {
+      const isNamed = (keys: ValueKeys): boolean => simplify(anchor).includes(simplify(keys.at(-1) ?? ""));
+      return known
+        .listKeys((_, value) => appearsIn(anchor, value))
+        .flatMap((keys) => {
+          const source = toLineSource(keys, known.get(keys) ?? null, anchor, edit);
+          // A boolean or a short number appears in many lines by chance.
+          const isTelling = isNamed(keys) || String(known.get(keys)).length > 4;
+          const rank = 4 * Number(!isTelling) + 2 * Number(!known.isGiven(keys)) + Number(!isNamed(keys));
+          return source === undefined ? [] : { source, rank };
+        });
+    })
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ source }) => source);
+}
+
+function simplify(text: string): string {
+  return text.toLowerCase().replace(/[-_.]/g, "");
+}
+
+function appearsIn(line: string, value: Value): boolean {
+  if (value === null || value === "" || isCollection(value)) return false;
+  return isMultiLineText(value)
+    ? value.split("\n").some((own) => own.trim() === line.trim())
+    : line.includes(String(value));
+}
+
+function toLineSource(keys: ValueKeys, value: Value, anchor: string, edit: LineEdit): LineSource | undefined {
+  const { rendered, wanted } = edit;
+  if (isMultiLineText(value)) return { keys, rewrite: (current) => editOwnLine(String(current), anchor, edit) };
+  // Null also removes an entry that the chart's defaults have.
+  if (wanted === undefined) return anchor.includes(keys.at(-1) ?? "") ? { keys, rewrite: () => null } : undefined;
+  if (rendered === undefined) return readSibling(keys, value, anchor, wanted);
+  const derived = deriveValue(value, rendered, wanted);
+  return derived === undefined ? undefined : { keys, rewrite: () => derived };
+}
+
+/** Edits a value of several lines, which the template has indented into a larger text. */
+function editOwnLine(text: string, anchor: string, { rendered, wanted, neighbours }: LineEdit): string {
+  const lines = text.split("\n");
+  const index = lines.findIndex((line) => line.trim() === anchor.trim());
+  if (index < 0) return text;
+  const addedIndent = Math.max(0, anchor.search(/\S/) - (lines[index] ?? "").search(/\S/));
+  const newLines = wanted === undefined ? [] : [wanted.slice(Math.min(addedIndent, Math.max(0, wanted.search(/\S/))))];
+  if (rendered !== undefined) return lines.toSpliced(index, 1, ...newLines).join("\n");
+  return lines.toSpliced(anchor === neighbours[0] ? index + 1 : index, 0, ...newLines).join("\n");
+}
+
+/** Reads a new line as a further entry of the map that prints its neighbour, in the same layout. */
+function readSibling(keys: ValueKeys, value: Value, neighbour: string, line: string): LineSource | undefined {
+  const key = keys.at(-1) ?? "";
+  const keyStart = neighbour.indexOf(key);
+  const valueStart = neighbour.lastIndexOf(String(value));
+  if (keys.length < 2 || keyStart < 0 || valueStart <= keyStart + key.length) return undefined;
+  const prefix = neighbour.slice(0, keyStart);
+  const separator = neighbour.slice(keyStart + key.length, valueStart);
+  const suffix = neighbour.slice(valueStart + String(value).length);
+  const separatorStart = line.indexOf(separator, prefix.length);
+  if (!line.startsWith(prefix) || !line.endsWith(suffix) || separatorStart < 0) return undefined;
+  const text = line.slice(separatorStart + separator.length, line.length - suffix.length);
+  return { keys: keys.with(-1, line.slice(prefix.length, separatorStart)), rewrite: () => readPrintedScalar(text) };
+}
+
+/** `toYaml` quotes a string that looks like another type, so such a text must become that type. */
+function readPrintedScalar(text: string): Value {
+  if (text === "true" || text === "false") return text === "true";
+  return String(Number(text)) === text && Number.isFinite(Number(text)) ? Number(text) : text.replace(/^"(.*)"$/, "$1");
+}
+
+function combineSources(known: KnownValues, sources: readonly LineSource[]): Guess {
+  const writesByKey = new Map<string, ValueWrite>();
+  for (const { keys, rewrite } of sources) {
+    const id = keys.join("\n");
+    writesByKey.set(id, { keys, value: rewrite(writesByKey.get(id)?.value ?? known.get(keys)) });
+  }
+  return [...writesByKey.values()];
+}
+
+async function findWorkingSource(
+  field: TextField,
+  { rendered, wanted }: LineEdit,
+  sources: readonly LineSource[],
+): Promise<LineSource | undefined> {
+  const countLines = (object: Value, line: string | undefined): number =>
+    listScalarTexts(valueAtPath(object, field.change.path, field.type))
+      .flatMap((text) => text.split("\n"))
+      .filter((other) => other === line).length;
+  for (const source of sources) {
+    const draft = await renderDraft(field, combineSources(field.known, [source]));
+    if (draft === undefined) continue;
+    const countAdded = (line: string | undefined): number =>
+      countLines(draft.object, line) - countLines(field.object.value, line);
+    if (wanted === undefined ? countAdded(rendered) < 0 : countAdded(wanted) > 0) return source;
+  }
+  return undefined;
+}

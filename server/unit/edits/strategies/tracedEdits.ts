@@ -1,0 +1,127 @@
+/** Proposes the edits of a unit's sources that may give a field its wanted value. `searchEdit.ts` tries them. */
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { isCollection, isMap } from "../../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { hasFieldSetInFile } from "../../../repository/render/public.ts";
+import type { UnitBuild } from "../../builds/builds.ts";
+import type { CandidateTexts } from "../candidate.ts";
+import { type Candidate, findCounterpart, type KeepScope, type PendingChange } from "../goals/fieldChange.ts";
+import { searchLeavingEdit } from "../goals/omitField.ts";
+import { listBuildSnapshots } from "../judge/rendering.ts";
+import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
+import { buildOverlayOrValuesEdit } from "../sourceFixes.ts";
+import { guessChartValueEdits } from "./chartValues.ts";
+import { listDeclaringFileEdits } from "./declaringFile.ts";
+import { writeImageEntry } from "./imageEntry.ts";
+import { computeSourceFileEdits } from "./inPlace.ts";
+import { writeOverlayJsonPatch, writeOverlayPatch } from "./overlayPatch.ts";
+import { listAnnotationEdits } from "./templateAnnotation.ts";
+import { listTemplateLiteralEdits } from "./templateLiterals.ts";
+
+/** Lists the edits in order of preference. Later ones cost more to find, or affect more than this field. */
+export async function* listCandidates(
+  scope: KeepScope,
+  change: PendingChange,
+  texts: CandidateTexts,
+): AsyncGenerator<Candidate> {
+  const { unit, object, snapshot, field, fixedObject } = change;
+  yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, edit.isGuess === true));
+  if (unit.release !== undefined && !snapshot.object.hasMaskedValues)
+    for await (const edit of guessChartValueEdits({
+      unit,
+      object,
+      fixedObject,
+      change: field,
+      type: snapshot.kind.type,
+    }))
+      yield toCandidate(edit, true);
+  if (field.live === undefined) {
+    const unitSnapshots = listBuildSnapshots(scope.analysis, scope.build);
+    const request = { snapshot, path: field.path, reasonToKeep: undefined, samePaths: [], unitSnapshots };
+    const removal = await searchLeavingEdit(scope.build, request, new Map([...scope.earlierTexts, ...texts]));
+    if (!("reason" in removal) && !removal.keepsField && !removal.isKeptOnInstall && removal.texts.size > 0)
+      yield { texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
+  }
+  if (unit.release !== undefined)
+    yield* [
+      ...listDeclaringFileEdits(unit, object, snapshot, field),
+      ...listTemplateLiteralEdits(unit, object, fixedObject),
+      ...(change.suitsEveryRelease ? listAnnotationEdits(change) : []),
+    ].map((edit) => toCandidate(edit, true));
+}
+
+function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
+  return { texts: new Map([[file, text]]), isGuess };
+}
+
+/**
+ * Lists the edits of the places to which the field was traced, in order of preference. An edit in place comes first if
+ * the field is set in a file of the user's that is not shared. Otherwise an override in an overlay patch or a values
+ * file comes first.
+ */
+function listTracedEdits(
+  { analysis, build, fileAt }: KeepScope,
+  change: PendingChange,
+): readonly (EditedText & { readonly isGuess?: true })[] {
+  const { unit, object, snapshot, field, fixedObject } = change;
+  const { files } = unit.rendering;
+  const isChart = build.release !== undefined;
+  const objects = build.rendering.objects.map((known, index) => findCounterpart(build, index, unit) ?? known);
+  const editedBuild: UnitBuild = {
+    ...build,
+    ...(unit.release && { release: unit.release }),
+    rendering: { ...unit.rendering, objects },
+  };
+  const changes = listValueChanges(object.value, fixedObject, []);
+  const fix: RenderedObjectFix = { analysis, build: editedBuild, object, snapshot, fixedObject, changes };
+  const sourceEdits = [...files].flatMap(([file, text]) => {
+    // A ConfigMap of variables may serve any unit in the cluster.
+    const mayServeOthers = !isChart && unit.rendering.outside?.has(file) && file !== build.deployer?.file;
+    const edits =
+      hasFieldSetInFile(object, file) && !mayServeOthers ? computeSourceFileEdits(fix, fileAt(file, text)) : undefined;
+    return edits === undefined ? [] : [{ file, text: applyEdits(text, edits) }];
+  });
+  const inPlaceEdits = [...sourceEdits, ...(isChart ? [] : listDeclaringFileEdits(unit, object, snapshot, field))];
+  const overrideFix = {
+    ...fix,
+    changes: field.live === undefined ? listExactRemoval(change) : changes.flatMap(splitAddedMap),
+  };
+  const override = buildOverlayOrValuesEdit(overrideFix, files);
+  // An entry in `images` applies to every container with that image, so it counts only if it changes no other.
+  const imageEntry = isChart || object.chartEntry !== undefined ? undefined : writeImageEntry(fix, files);
+  const overrides = [imageEntry && { ...imageEntry, isGuess: true as const }, override].filter(
+    (edit) => edit !== undefined,
+  );
+  // Try a patch even if a later transformer might override it: the trial rendering will show that.
+  const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
+  const patches = mayPatch ? [writeOverlayPatch(overrideFix, files), writeOverlayJsonPatch(overrideFix, files)] : [];
+  const prefersOverride =
+    changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
+    inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
+  const lastPatches = patches.filter((patch) => patch !== undefined);
+  return prefersOverride
+    ? [...overrides, ...lastPatches, ...inPlaceEdits]
+    : [...inPlaceEdits, ...overrides, ...lastPatches];
+}
+
+/**
+ * Removes only the field. A patch that also removed its emptied parent would drop whatever the base adds there later.
+ */
+export function listExactRemoval({ object, snapshot, field }: PendingChange): readonly ValueChange[] {
+  const keys = toKeyPath(object.value, field.path, snapshot.kind.type) ?? [];
+  return [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
+}
+
+/**
+ * A new map is written key by key, as a merge patch. A JSON patch that adds it whole would replace what the base adds
+ * there later.
+ */
+function splitAddedMap(change: ValueChange): readonly ValueChange[] {
+  const { keys, value } = change;
+  if (!isMap(value) || value.size === 0 || keys.some((key) => typeof key === "number")) return [change];
+  const parts = [...value].flatMap(([key, child]) =>
+    splitAddedMap({ ...change, keys: [...keys, key], jsonPointer: toJsonPointer([...keys, key]), value: child }),
+  );
+  return parts.some((part) => isCollection(part.value)) ? [change] : parts;
+}

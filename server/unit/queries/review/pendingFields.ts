@@ -1,0 +1,86 @@
+/**
+ * Finds the edits for unowned fields where deleting a line is not enough to leave the field to its owner. The edits are
+ * found by rendering the unit.
+ */
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { removeChoice } from "../../../../shared/protocol/review.ts";
+import { type FieldToLeave, keepsWritingField } from "../../../checks/resolutions/public.ts";
+import type { UnitBuild } from "../../builds/builds.ts";
+import { listEditedTexts } from "../../edits/editedScope.ts";
+import { leaveFieldToOwner } from "../../edits/goals/leaveField.ts";
+import { listBuildSnapshots } from "../../edits/judge/rendering.ts";
+import { collectUnrenderedTexts, findUnitToEdit, maxFieldSearches, toFileEdits } from "../../edits/scope.ts";
+import type { OpenFile } from "../../openFiles/openFile.ts";
+import type { FileEdits } from "../../types/change.ts";
+import type { LocatedUnownedField, RemoveUnownedFieldsOptions, ReviewRequest } from "../../types/review.ts";
+import type { QueryContext } from "../context.ts";
+
+/** A row whose edit is not known yet. */
+export interface PendingField {
+  readonly row: LocatedUnownedField;
+  readonly field: FieldToLeave;
+  readonly snapshot: Snapshot;
+  readonly file: OpenFile;
+  readonly build: UnitBuild | undefined;
+}
+
+export function isRemovalChosen(review: ReviewRequest | undefined, id: string, isSafeToRemove: boolean): boolean {
+  const choice = review?.choices.get(id);
+  return choice === undefined ? isSafeToRemove : choice === removeChoice;
+}
+
+/**
+ * Finds the edit for each pending field in turn. Each edit is made on top of the edits of the ticked fields before it.
+ * The returned `files` include `earlierEdits`.
+ */
+export async function leavePendingFields(
+  context: QueryContext,
+  pendingFields: readonly PendingField[],
+  earlierEdits: readonly FileEdits[],
+  { review, skipsCommands }: RemoveUnownedFieldsOptions,
+): Promise<{ readonly rowsById: ReadonlyMap<string, LocatedUnownedField>; readonly files: readonly FileEdits[] }> {
+  const rowsById = new Map<string, LocatedUnownedField>();
+  const filesByPath = new Map(earlierEdits.filter(({ edits }) => edits.length > 0).map((file) => [file.path, file]));
+  const isKeptWriting = ({ snapshot, field }: PendingField): boolean => keepsWritingField(snapshot, field);
+  const sortedFields = pendingFields.toSorted((a, b) => Number(isKeptWriting(b)) - Number(isKeptWriting(a)));
+  for (const [index, pending] of sortedFields.entries()) {
+    const { row, field, snapshot, file, build } = pending;
+    const unit = index < maxFieldSearches ? await findUnitToEdit({ context, file, build }, snapshot) : undefined;
+    const editedTexts = listEditedTexts([...filesByPath.values()]);
+    const reason =
+      index < maxFieldSearches
+        ? "its deployer's files cannot be rendered"
+        : `only ${maxFieldSearches} such fields are tried at a time`;
+    const result = unit
+      ? await leaveFieldToOwner(
+          unit,
+          snapshot,
+          field,
+          new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]),
+          listBuildSnapshots(context.analysis, build),
+        )
+      : { reason };
+    if ("reason" in result) {
+      rowsById.set(row.id, { ...row, state: "locked", reason: `${row.reason}; ${result.reason}` });
+      continue;
+    }
+    const { instruction, drawback, command, texts, textsBefore, keepsField } = result;
+    const isSafeToRemove = row.isSafeToRemove && drawback === undefined && !(command && skipsCommands);
+    const isTicked = isRemovalChosen(review, row.id, isSafeToRemove);
+    rowsById.set(row.id, {
+      ...row,
+      isSafeToRemove,
+      state: isTicked ? "ticked" : "unticked",
+      reason: [row.reason, drawback, `edit: ${instruction}`].filter(Boolean).join("; "),
+      instruction,
+      command,
+      lack: keepsField ? undefined : row.lack,
+    });
+    if (!isTicked) continue;
+    for (const [path, text] of texts) {
+      const originalText = filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "";
+      filesByPath.set(path, toFileEdits(context, path, originalText, text));
+    }
+  }
+  return { rowsById, files: [...filesByPath.values()] };
+}

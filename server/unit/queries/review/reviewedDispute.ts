@@ -1,0 +1,43 @@
+/** Collects what the review shows of a dispute besides its finding: who wrote the field, and which files are edited. */
+
+import { findHarmlessForce, getDisputeWords, identifyDispute } from "../../../checks/resolutions/public.ts";
+import { getPostRendererFiles } from "../../../io/files/public.ts";
+import type { TriedChoice } from "../../edits/judge/trial.ts";
+import { type FixScope, isEditedInPlace } from "../../edits/scope.ts";
+import { getPlanFileName } from "../../plan/fragment.ts";
+import type { ReviewedDispute, ReviewedEdit } from "../../types/review.ts";
+import type { ChosenDispute } from "./reviewedChanges.ts";
+
+export function toReviewedDispute(
+  { target: { dispute, object }, finding, choice, leadId }: ChosenDispute,
+  fieldId: string,
+  scope: FixScope,
+): ReviewedDispute {
+  const times = dispute.field.managers.flatMap(({ time }) => time ?? []);
+  const { owners, lostItems, values } = getDisputeWords(dispute);
+  return {
+    id: identifyDispute(dispute),
+    fieldId,
+    objectId: object.located.summary.id,
+    leadId,
+    writer: owners,
+    writtenAt: times.sort().at(-1),
+    theirItems: lostItems?.short,
+    theirValue: values?.live,
+    hasAllTheirChanges: findHarmlessForce(dispute) === "includesTheirs",
+    edit: choice && toReviewedEdit(choice, scope),
+    finding,
+  };
+}
+
+function toReviewedEdit(choice: TriedChoice, reviewed: FixScope): ReviewedEdit | undefined {
+  const { editedPaths: paths = [], object, proposal, instruction, hasSideEffects } = choice;
+  if (paths.length === 0) return undefined;
+  const postRenderer = object.scope.build?.rendering.postRenderer;
+  const isPatch = postRenderer !== undefined && paths.includes(getPostRendererFiles(postRenderer.folder).patches);
+  return {
+    paths,
+    isInOpenFile: isEditedInPlace(object.scope) && paths.every((path) => path === getPlanFileName(reviewed.file)),
+    isPlain: instruction === undefined && proposal.displaced === undefined && !hasSideEffects && !isPatch,
+  };
+}

@@ -1,0 +1,44 @@
+import { expect, test } from "vitest";
+import { listValueChanges } from "../../../../server/unit/edits/renderedFix.ts";
+import { extendMergePatch } from "../../../../server/unit/edits/strategies/mergePatch.ts";
+import { fromPlainJson, type Value } from "../../../../shared/fieldpath/value.ts";
+
+function writePatch(apiVersion: string, before: object, after: object): Value | undefined {
+  const [value, wanted] = [before, after].map((spec) => fromPlainJson({ apiVersion, kind: "Service", spec }));
+  const target = {
+    object: { value: value ?? null, sources: new Map() },
+    hasBuiltInSchema: true,
+    isSetEarlier: () => true,
+  };
+  return extendMergePatch(target, new Map(), listValueChanges(value, wanted, []));
+}
+
+const toEnv = (...names: readonly string[]) => ({ env: names.map((name) => ({ name, value: "1" })) });
+const manyNames = Array.from({ length: 11 }, (_, index) => `N${index}`);
+
+test.each([
+  ["a removed item", toEnv("A", "B", "C"), toEnv("A", "C"), [{ name: "B", $patch: "delete" }]],
+  ["an inserted item", toEnv("A", "C"), toEnv("A", "B", "C"), [{ name: "A" }, { name: "B", value: "1" }]],
+  ["another order", toEnv("A", "B", "C"), toEnv("B", "A", "C"), [{ name: "B" }, { name: "A" }]],
+])("%s is said by name", (_, before, after, env) => {
+  expect(writePatch("v1", before, after)).toEqual(fromPlainJson({ spec: { env } }));
+});
+
+test.each([
+  ["a custom resource's list, which kustomize would replace", "example.test/v1", toEnv("A"), toEnv("A", "B")],
+  ["items with the same key", "v1", toEnv("A", "A"), toEnv("A", "A", "B")],
+  ["an item behind many others", "v1", toEnv(...manyNames), toEnv(...manyNames, "B")],
+  [
+    "ports of which only some have a protocol",
+    "v1",
+    { ports: [{ port: 1 }, { port: 2, protocol: "UDP" }] },
+    {
+      ports: [
+        { port: 1, name: "a" },
+        { port: 2, protocol: "UDP" },
+      ],
+    },
+  ],
+])("no merge patch is written for %s", (_, apiVersion, before, after) => {
+  expect(writePatch(apiVersion, before, after)).toBeUndefined();
+});
