@@ -37,7 +37,7 @@ import { formatList } from "../../shared/util/text.ts";
 import { expectActionable } from "../support/advice.ts";
 import { applied, isFix } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
-import { listMenu } from "../support/menu.ts";
+import { editsOf, listMenu } from "../support/menu.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
 import { type SessionFixture, startSession } from "../support/session.ts";
@@ -147,9 +147,9 @@ async function afterFix(wanted: string, asked: Asked): Promise<string> {
   );
 }
 
-function textAfter(fix: Pick<FileFix, "edits" | "copies"> | undefined, { uri, text, id }: Asked): string {
+function textAfter(fix: Pick<FileFix, "files" | "copies"> | undefined, { uri, text, id }: Asked): string {
   if (fix === undefined) return "not offered";
-  const after = applied(text, fix.edits);
+  const after = applied(text, editsOf(fix));
   const same = cases.find(
     (other) => other.startsWith(id.slice(0, 3)) && has(other, uri) && readCase(other, uri) === after,
   );

@@ -15,7 +15,7 @@ import { type Prediction, predict } from "../../shared/ownership/prediction/pred
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
 import type { LspClient } from "../support/lspClient.ts";
-import { findApplyLine, listMenu, listOptions } from "../support/menu.ts";
+import { editsOf, findApplyLine, listMenu, listOptions } from "../support/menu.ts";
 import { listSnapshots } from "../support/plans.ts";
 
 /** The prediction for the only object of a manifest. */
@@ -67,7 +67,7 @@ export function fixedText(
   return askSession(kubeconfig, text, { apply }, async (session, uri) => {
     const [finding] = await session.getDiagnostics(uri);
     const offered = finding === undefined ? [] : await listMenu(session, uri, finding.range);
-    return applied(text, offered.find(({ id }) => id === fix)?.edits ?? []);
+    return applied(text, editsOf(offered.find(({ id }) => id === fix)));
   });
 }
 
@@ -90,7 +90,8 @@ export function fixesFor(
       const all = await session.getFixAll(uri, true);
       const applyLine = finding && (await findApplyLine(session, uri, finding));
       return [...offered, ...(all === undefined ? [] : [all])].map((fix) => {
-        const { id, title, preferred, edits } = fix;
+        const { id, title, preferred } = fix;
+        const edits = editsOf(fix);
         const options = listOptions(fix);
         const copies = id === "keep-mine" && options.length > 0 ? applyLine : fix.copies;
         return { id, title, preferred, options, text: applied(text, edits), ...(copies !== undefined && { copies }) };

@@ -8,7 +8,7 @@ import { openSession } from "../../server/editor/session/openSession.ts";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { folderWith } from "../support/folder.ts";
-import { listMenu } from "../support/menu.ts";
+import { editsOf, listMenu } from "../support/menu.ts";
 import { createLoopbackResolver, createSourceEnvironment, startChartRepository } from "../support/remoteSources.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -157,7 +157,7 @@ spec:
       end: text.indexOf(": 1"),
     });
     const fix = (await listMenu(session, name, { start, end: start })).find(({ id }) => id === "take-theirs");
-    const fixed = applyEdits(text, fix?.edits ?? []);
+    const fixed = applyEdits(text, editsOf(fix));
     expect(fixed).toBe(text.replace("Count: 2", "Count: 5"));
     session.change(name, fixed, 2);
     expect(await listLines(name, fixed)).toEqual([]);

@@ -7,6 +7,7 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
+import { editsOf } from "../support/menu.ts";
 import { startSession } from "../support/session.ts";
 import type { ClusterObject, ClusterReply } from "./connect.ts";
 import { differences } from "./differences.ts";
@@ -95,7 +96,7 @@ test.each([
     await session.waitForLiveReads("export.yaml");
     const removal = await session.getUnownedFields("export.yaml", {});
     expect.soft(removal?.problems).toEqual([]);
-    const manifest = applyEdits(exported, removal?.edits ?? []);
+    const manifest = applyEdits(exported, editsOf(removal));
     expect.soft(manifest.match(/^ {2,4}(uid|resourceVersion):|terminationMessagePath|schedulerName/gm)).toBeNull();
 
     const [before = [], written = [], after = []] = [exported, manifest, await kubectl(apply, manifest)].map(

@@ -6,6 +6,7 @@ import { describe, expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { folderWith } from "../support/folder.ts";
+import { editsOf } from "../support/menu.ts";
 import { findingsFor } from "./ask.ts";
 import type { ClusterObject } from "./connect.ts";
 import { openInSession } from "./editorSession.ts";
@@ -95,7 +96,7 @@ describe("Kustomization options", () => {
       "containers[web] has moved from position 0 to 1",
     );
     const drop = opened.fixes.find(({ id }) => id === "drop-ignore-rule");
-    expect(applyEdits(text, drop?.edits ?? [])).toBe(declaration);
+    expect(applyEdits(text, editsOf(drop))).toBe(declaration);
 
     await flux(changed, spec);
     const containers = [

@@ -259,8 +259,8 @@ test("the editor adds an env item that was set by hand to the chart's values", a
   await session.waitForLiveReads(file);
   const { range } =
     (await session.getDiagnostics(file)).find(({ code }) => code === "edited-by-hand") ?? expect.unreachable();
-  const [{ title, otherFile, edits } = expect.unreachable()] = await listMenu(session, file, range);
+  const [{ title, files } = expect.unreachable()] = await listMenu(session, file, range);
   expect(title).toBe("Take theirs: add env[DEBUG] to the file");
-  writeFileSync(otherFile?.path ?? file, applyEdits(otherFile?.text ?? "", edits));
+  for (const edited of files) writeFileSync(edited.path, applyEdits(edited.text, edited.edits));
   expect(parse(read("prod.yaml")).extraEnv).toEqual([{ name: "DEBUG", value: "1" }]);
 });

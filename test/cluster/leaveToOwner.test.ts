@@ -322,9 +322,8 @@ async function findFirstResolution(root: string, name: string, namespace: string
   return resolutions[0] ?? expect.unreachable();
 }
 
-function writeFix(openedFile: string, { otherFile, edits, furtherFiles = [] }: MenuEntry): void {
-  for (const file of [{ path: otherFile?.path ?? openedFile, edits }, ...furtherFiles])
-    writeFileSync(file.path, applyEdits(readFileSync(file.path, "utf8"), file.edits));
+function writeFix({ files }: MenuEntry): void {
+  for (const file of files) writeFileSync(file.path, applyEdits(readFileSync(file.path, "utf8"), file.edits));
 }
 
 test.each(setups)(
@@ -349,7 +348,7 @@ test.each(setups)(
       deploy === byHelmRelease ? { manager: "helm", with: "server-side" } : {},
     );
     expect(fix.id).toBe("leave");
-    writeFix(path.join(root, opened), fix);
+    writeFix(fix);
     const fixedFiles = readFiles(root, files);
     expect(
       Object.keys(files)
@@ -413,7 +412,7 @@ test.each([
     );
     const fix = await findFirstResolution(root, "web/templates/web.yaml", namespace);
     expect(fix.resolution?.editTexts).toEqual([expect.stringContaining("inside {{- if .Release.IsInstall }}")]);
-    writeFix(path.join(root, "web/templates/web.yaml"), fix);
+    writeFix(fix);
     expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual([
       "Fail",
       "Fail",

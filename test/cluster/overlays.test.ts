@@ -16,7 +16,7 @@ import { listKustomizationFiles } from "../../server/repository/catalog/renderin
 import type { FileFinding } from "../../server/unit/types/findings.ts";
 import { applied } from "../support/check.ts";
 import { folderWith } from "../support/folder.ts";
-import { findApplyLine, listMenu, type MenuEntry } from "../support/menu.ts";
+import { editsOf, findApplyLine, listMenu, type MenuEntry } from "../support/menu.ts";
 import { waitForCrd } from "./play.ts";
 import type { ProgramResult } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -245,7 +245,7 @@ describe.each(Object.keys(overlays))(
       const refused = await apply(overlay, "--dry-run=server");
       const found = await findings(overlay);
       expect(found.map(lineOf)).toEqual([at]);
-      const offered = found.flatMap((one) => one.fixes.flatMap((fix) => (fix.edits.length === 0 ? [] : fix)));
+      const offered = found.flatMap((one) => one.fixes.flatMap((fix) => (editsOf(fix).length === 0 ? [] : fix)));
       expect.soft(offered.map(({ id }) => id)).toEqual(expect.arrayContaining([...fixes]));
       expect(refused.stderr).toContain("conflict");
       for (const { title, resolution } of offered) {
@@ -277,7 +277,7 @@ test.each([
     expect((await session.getDiagnostics(file)).map(({ code }) => code)).toEqual(["removes-field"]);
     return session.fixesAt(file, { start: 0, end: shorter.length });
   });
-  writeFileSync(file, applied(shorter, fix?.edits ?? []));
+  writeFileSync(file, applied(shorter, editsOf(fix)));
   const build = (): Promise<ProgramResult> => cluster.kubectl(["kustomize", path.join(root, "overlays/prod")]);
   const fixed = await build();
   writeFileSync(file, text);

@@ -13,7 +13,7 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { formatShortFieldPath } from "../../shared/ownership/wording/words.ts";
 import { folderWith } from "../support/folder.ts";
-import { listMenu } from "../support/menu.ts";
+import { editsOf, listMenu } from "../support/menu.ts";
 import {
   createLoopbackResolver,
   createSourceEnvironment,
@@ -69,9 +69,9 @@ async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): 
           preferred || (id === "leave" && resolution?.isRecommended) || id === "take-theirs",
       );
     if (fix === undefined) break;
-    const edited = fix.otherFile?.path ?? file;
-    expect([edited.startsWith(root), fix.furtherFiles]).toEqual([true, []]);
-    writeFileSync(edited, applyEdits(readFileSync(edited, "utf8"), fix.edits));
+    const edited = fix.files[0]?.path ?? file;
+    expect([edited.startsWith(root), fix.files.length]).toEqual([true, 1]);
+    writeFileSync(edited, applyEdits(readFileSync(edited, "utf8"), editsOf(fix)));
     edits.push(`${fix.id} ${formatShortFieldPath(fix.findings[0]?.path.slice(-1) ?? [])} in ${path.basename(edited)}`);
   }
   return edits.sort();

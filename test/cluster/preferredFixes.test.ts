@@ -16,6 +16,7 @@ import { applierOf, cases, definitions, describedKind, has, readCase } from "../
 import { applied } from "../support/check.ts";
 import { liveCluster } from "../support/cluster.ts";
 import { readFixture } from "../support/fixture.ts";
+import { editsOf } from "../support/menu.ts";
 import { ruleExamples } from "../support/ruleExamples.ts";
 import { startSession } from "../support/session.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
@@ -193,11 +194,11 @@ async function preferredTexts({
     );
     const all = await session.getFixAll("a.yaml", true);
     const saved = await session.getFixAll("a.yaml", false);
-    const asked = [...fixes, ...(all === undefined ? [] : [all])].map(({ edits }) => ({
+    const asked = [...fixes, ...(all === undefined ? [] : [all])].map(editsOf).map((edits) => ({
       text: applied(text, edits),
       asked: true,
     }));
-    return saved === undefined ? asked : [...asked, { text: applied(text, saved.edits), asked: false }];
+    return saved === undefined ? asked : [...asked, { text: applied(text, editsOf(saved)), asked: false }];
   } finally {
     session.dispose();
   }

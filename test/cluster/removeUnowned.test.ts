@@ -45,9 +45,8 @@ async function fixInEditor(root: string, name: string): Promise<string | undefin
   session.open({ uri: file, path: file, text, version: 1 });
   await session.getDiagnostics(file);
   await session.waitForLiveReads(file);
-  const { edits = [], furtherFiles = [], verdict } = (await session.getUnownedFields(file, {})) ?? {};
-  for (const edited of [{ path: file, text, edits }, ...furtherFiles])
-    writeFileSync(edited.path, applyEdits(edited.text, edited.edits));
+  const { files = [], verdict } = (await session.getUnownedFields(file, {})) ?? {};
+  for (const edited of files) writeFileSync(edited.path, applyEdits(edited.text, edited.edits));
   return verdict?.text;
 }
 

@@ -7,6 +7,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { emptyPostRendererPatches } from "../../shared/manifest/postRendererTexts.ts";
+import { editsOf } from "../support/menu.ts";
 import { clean, commit, flags, folder, installPackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -50,7 +51,7 @@ async function install(text: string, disturbance: string) {
       const { fixes } = await release.openInEditor(patchesFile);
       const fix = fixes.find((candidate) => candidate.title.startsWith(title));
       expect(fix, fixes.map((other) => other.title).join()).toBeDefined();
-      release.write(patchesFile, applyEdits(release.read(patchesFile), fix?.edits ?? []));
+      release.write(patchesFile, applyEdits(release.read(patchesFile), editsOf(fix)));
     },
   };
 }

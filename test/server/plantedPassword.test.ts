@@ -98,10 +98,7 @@ describe.each(plantedCases)("$name", (planted) => {
     const menu = await listMenu(session, opened, { start: 0, end: text.length });
     const fixAll = await session.getFixAll(opened, true);
     const edited = [...menu, ...(fixAll === undefined ? [] : [fixAll])]
-      .flatMap(({ otherFile, edits, furtherFiles = [] }) => [
-        { path: path.join(root, opened), text, ...otherFile, edits },
-        ...furtherFiles,
-      ])
+      .flatMap(({ files }) => files)
       .map((file) => ({ [toSlashes(path.relative(root, file.path))]: applyEdits(file.text, file.edits) }));
     session.dispose();
     expect(edited.flatMap(listLeaks)).toEqual([]);

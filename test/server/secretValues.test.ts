@@ -15,7 +15,7 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { createWorkspaceFiles } from "../../server/io/files/files.ts";
 import { type ApiServer, startApiServer } from "../support/apiServer.ts";
 import { folderWith } from "../support/folder.ts";
-import { listMenu } from "../support/menu.ts";
+import { editsOf, listMenu } from "../support/menu.ts";
 import { listObjectReports } from "../support/objectReports.ts";
 import { patientLimits } from "../support/patientLimits.ts";
 import { listSkipped, listSnapshots } from "../support/plans.ts";
@@ -289,7 +289,7 @@ test("no fix writes a masked value into a file", async () => {
   session.open({ uri: "e.yaml", path: undefined, text, version: 1 });
   await session.waitForLiveReads("e.yaml");
   const fixes = await listMenu(session, "e.yaml", { start: 0, end: text.length });
-  const written = fixes.flatMap(({ edits }) => edits.map(({ newText }) => newText));
+  const written = fixes.flatMap(editsOf).map(({ newText }) => newText);
   expect(written).toContain("a");
   expect(written.join()).not.toContain("hidden");
   session.dispose();

@@ -7,6 +7,7 @@ import type { Session } from "../../server/editor/session/model.ts";
 import { listReviewSteps } from "../../server/editor/views/reviewSteps.ts";
 import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
 import type { Resolution } from "../../server/unit/types/resolutions.ts";
+import type { TextEdit } from "../../shared/manifest/model.ts";
 import { type Range, rangesTouch } from "../../shared/manifest/model.ts";
 
 /** A quick fix, or a resolution in the form of one: its `id` is the intent, and `copies` has its commands. */
@@ -29,17 +30,12 @@ export async function listResolutions(
   return offers.map(({ intent, title, isRecommended, needsReview }) => {
     const resolution = resolutions.find((candidate) => candidate.intent === intent);
     if (resolution === undefined) throw new Error(`"${title}" is offered, but was not tried`);
-    const [firstFile, ...furtherFiles] = resolution.files.toSorted(
-      (a, b) => Number(b.uri === uri) - Number(a.uri === uri),
-    );
     return {
       id: intent,
       title,
       preferred: isRecommended && !needsReview,
       findings: [finding],
-      edits: firstFile?.edits ?? [],
-      ...(firstFile !== undefined && firstFile.uri !== uri && { otherFile: firstFile }),
-      furtherFiles,
+      files: resolution.files,
       copies: resolution.commands.map(({ line }) => line).join(" && ") || undefined,
       resolution,
     };
@@ -69,4 +65,10 @@ export async function findApplyLine(session: Session, uri: string, finding: File
   const removal = await session.getUnownedFields(uri, { review });
   const step = removal && listReviewSteps(removal).at(-1);
   return step !== undefined && "line" in step ? step.line : undefined;
+}
+
+/** The edits of a fix that changes at most one file. */
+export function editsOf(fix: Pick<FileFix, "files"> | undefined): readonly TextEdit[] {
+  if (fix !== undefined && fix.files.length > 1) throw new Error("the fix edits several files");
+  return fix?.files[0]?.edits ?? [];
 }

@@ -19,7 +19,7 @@ import { kubectlClientSideManager } from "../../shared/ownership/owners/managerT
 import { predict } from "../../shared/ownership/prediction/predict.ts";
 import { liveCluster } from "./cluster.ts";
 import { readFixture } from "./fixture.ts";
-import { listMenu, type MenuEntry } from "./menu.ts";
+import { editsOf, listMenu, type MenuEntry } from "./menu.ts";
 import { startSession } from "./session.ts";
 import { kindOf } from "./snapshots.ts";
 
@@ -140,9 +140,9 @@ export class ModelCluster {
         session.change(uri, newText, ++version);
         session.save(uri);
       },
-      take({ edits, copies }) {
-        editor.clipboard = copies ?? editor.clipboard;
-        editor.save(applyEdits(editor.text, edits));
+      take(fix) {
+        editor.clipboard = fix.copies ?? editor.clipboard;
+        editor.save(applyEdits(editor.text, editsOf(fix)));
       },
       async openBeside(otherText) {
         open("other.yaml", otherText);

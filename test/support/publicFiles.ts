@@ -25,6 +25,7 @@ const filesByGroup: Readonly<Record<string, readonly string[]>> = {
   unit: [
     "analysis/public.ts",
     "builds/public.ts",
+    "edits/public.ts",
     "liveState/public.ts",
     "openFiles/public.ts",
     "plan/public.ts",

@@ -13,7 +13,7 @@ import { createLineIndex } from "../../shared/manifest/lineIndex.ts";
 import { findBundledKind } from "../../shared/schema/bundled.ts";
 import { liveCluster } from "./cluster.ts";
 import { readFixture, withFixtureDefaults } from "./fixture.ts";
-import { findApplyLine, listMenu, type MenuEntry } from "./menu.ts";
+import { editsOf, findApplyLine, listMenu, type MenuEntry } from "./menu.ts";
 import { startSession } from "./session.ts";
 import { now } from "./snapshots.ts";
 
@@ -91,8 +91,8 @@ export async function readResolution(source: string, intent: Intent): Promise<Me
 /** Asserts that this resolution turns the manifest into `after`. */
 export async function checkResolution(source: string, intent: Intent, after: string): Promise<void> {
   const menu = await readMenu(source);
-  const { edits } = menu.find(({ id }) => id === intent) ?? expect.unreachable(`offered: ${menu.map(({ id }) => id)}`);
-  expect(applyEdits(readFixture(source).text, edits)).toBe(withFixtureDefaults(after));
+  const fix = menu.find(({ id }) => id === intent) ?? expect.unreachable(`offered: ${menu.map(({ id }) => id)}`);
+  expect(applyEdits(readFixture(source).text, editsOf(fix))).toBe(withFixtureDefaults(after));
 }
 
 /** What the review gives to copy for the apply after "Keep mine", as if the file were in /shop. */

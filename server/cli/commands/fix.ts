@@ -2,12 +2,14 @@
  * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live
  * values back. It prints a diff, and edits the files with `--write`.
  */
+import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { formatCount } from "../../../shared/util/text.ts";
+import { joinChanges } from "../../unit/edits/public.ts";
 import { countActions, listFindings } from "../../unit/plan/public.ts";
-import type { FileRewrite } from "../../unit/types/public.ts";
+import type { Rewrite } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } from "../fix/keepLiveNotes.ts";
-import { mergeRewrites, printFileRewrite, writeRewrites } from "../fix/rewrites.ts";
+import { printFileRewrite, writeRewrites } from "../fix/rewrites.ts";
 import { describeCommandsToRunFirst, describeUnitOutcomes, describeUnownedFields } from "../fix/unownedNotes.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, colorFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
@@ -73,31 +75,30 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
   const planRun = await planInputs(options, environment, toPlanRequest(options));
   if (planRun === undefined) return exitCodes.usage;
   const exitCode = chooseExitCode(planRun, options, false);
-  const { rewrites, overlappingRewrites } = mergeRewrites(planRun.plans);
-  const unmatchedPath = exitCode === exitCodes.clean ? findUnmatchedPath(planRun, keepLivePaths ?? []) : undefined;
+  const allRewrites = planRun.plans.flatMap((plan) => plan.rewrites ?? []);
+  const { files, postponed } = joinChanges(allRewrites);
+  const removals = allRewrites.flatMap((rewrite) => (postponed.includes(rewrite) ? [] : (rewrite.unowned ?? [])));
+  const unmatchedPath = exitCode === exitCodes.clean ? findUnmatchedPath(allRewrites, keepLivePaths ?? []) : undefined;
   if (unmatchedPath !== undefined)
     return failWith(
       environment,
       `no object has a field ${unmatchedPath}: give a path as check or blame -o json prints it`,
     );
-  const outcomes = listKeepLiveOutcomes(planRun, overlappingRewrites);
+  const outcomes = listKeepLiveOutcomes(allRewrites, postponed);
   const publicTexts = outcomes.flatMap((outcome) => outcome.publicTexts);
-  const nonEmptyRewrites = rewrites.filter(({ edits }) => edits.length > 0);
-
   // Write all files before printing the diff. A closed pipe ends the process, which would leave only some of them
   // written.
-  const writeProblems =
-    options.writesFiles && exitCode === exitCodes.clean ? await writeRewrites(nonEmptyRewrites) : [];
+  const writeProblems = options.writesFiles && exitCode === exitCodes.clean ? await writeRewrites(files) : [];
   const writeFailures = writeProblems.map(
     ({ file, problem }) => `error: cannot write ${planRun.getFileName(file)}: ${problem}`,
   );
   const findings = listFindings(planRun.plans).filter((finding) => finding.object !== undefined);
-  for (const rewrite of nonEmptyRewrites) {
-    const fileFindings = findings.filter(({ file }) => file === rewrite.file);
+  for (const edited of files) {
+    const fileFindings = findings.filter(({ file }) => file === edited.path);
     environment.stdout(
       printFileRewrite(
-        rewrite,
-        planRun.getFileName(rewrite.file),
+        edited,
+        planRun.getFileName(edited.path),
         fileFindings,
         shouldUseColor(options, environment),
         publicTexts,
@@ -105,25 +106,20 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
     );
   }
   const notes = options.removesUnownedFields
-    ? [...describeUnownedFields(planRun, rewrites), ...describeUnitOutcomes(planRun, overlappingRewrites)]
+    ? [...describeUnownedFields(planRun, removals), ...describeUnitOutcomes(planRun, removals)]
     : keepLivePaths !== undefined
       ? describeKeepLiveOutcomes(outcomes)
-      : [...describeRefusedFixes(planRun), ...describeRemainingErrors(planRun, [...rewrites, ...overlappingRewrites])];
-  const overlapNotes = [...new Set(overlappingRewrites.map(({ file }) => planRun.getFileName(file)))].map(
-    (name) => `${name}: more changes overlap these; run the command again once these are written`,
-  );
+      : [...listFixNotes(planRun, allRewrites), ...describeRemainingErrors(planRun, allRewrites)];
+  const overlapNotes = [
+    ...new Set(postponed.flatMap((rewrite) => rewrite.files).map(({ path }) => planRun.getFileName(path))),
+  ].map((name) => `${name}: more changes overlap these; run the command again once these are written`);
   const refusedCount = outcomes.filter(({ state }) => state === "refused").length;
   const summary =
     exitCode === exitCodes.clean
-      ? summarizeFixRun(
-          planRun,
-          writeFailures.length > 0 ? 0 : nonEmptyRewrites.length,
-          options.writesFiles,
-          refusedCount,
-        )
+      ? summarizeFixRun(planRun, writeFailures.length > 0 ? 0 : files.length, options.writesFiles, refusedCount)
       : "No file was changed: some inputs or live objects could not be read";
   const commandNotes =
-    exitCode === exitCodes.clean && writeFailures.length === 0 ? describeCommandsToRunFirst(rewrites) : [];
+    exitCode === exitCodes.clean && writeFailures.length === 0 ? describeCommandsToRunFirst(removals) : [];
   for (const line of [...notes, ...overlapNotes, ...writeFailures, summary, ...commandNotes])
     printLine(environment.stderr, line);
   if (writeFailures.length > 0) return exitCodes.unwritten;
@@ -135,20 +131,17 @@ function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): Pla
   return removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" };
 }
 
-function describeRefusedFixes({ plans, getFileName }: PlanRun): readonly string[] {
-  const notes = plans
-    .flatMap(({ rewrites = [] }) => rewrites)
-    .flatMap(({ file, refusal }) =>
-      refusal === undefined ? [] : `${getFileName(file)}: a fix is left out: ${refusal}`,
-    );
-  return [...new Set(notes)];
+function listFixNotes({ getFileName }: PlanRun, rewrites: readonly Rewrite[]): readonly string[] {
+  return [
+    ...new Set(rewrites.flatMap(({ notes = [] }) => notes).map(({ file, text }) => `${getFileName(file)}: ${text}`)),
+  ];
 }
 
-function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly FileRewrite[]): readonly string[] {
-  const countErrors = (findings: FileRewrite["resolved"]): number =>
+function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly Rewrite[]): readonly string[] {
+  const countErrors = (findings: readonly Finding[]): number =>
     findings.filter(({ severity }) => severity === "error").length;
   const remainingErrorCount =
-    countErrors(listFindings(plans)) - countErrors(rewrites.flatMap(({ resolved }) => resolved));
+    countErrors(listFindings(plans)) - countErrors(rewrites.flatMap(({ resolved = [] }) => resolved));
   return remainingErrorCount > 0
     ? [`No safe fix for ${formatCount(remainingErrorCount, "error")}: see kubectl ownership check`]
     : [];

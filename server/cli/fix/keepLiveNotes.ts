@@ -1,11 +1,8 @@
 /** What `fix --keep-live` says of each live value that it keeps or leaves out. */
-import type { FileRewrite, KeepLiveOutcome } from "../../unit/types/public.ts";
-import type { PlanRun } from "../model.ts";
+import type { KeepLiveOutcome, Rewrite } from "../../unit/types/public.ts";
 
-export function findUnmatchedPath({ plans }: PlanRun, paths: readonly string[]): string | undefined {
-  const matchedPaths = new Set(
-    plans.flatMap(({ rewrites = [] }) => rewrites).flatMap(({ keptLive }) => keptLive?.matchedPaths ?? []),
-  );
+export function findUnmatchedPath(rewrites: readonly Rewrite[], paths: readonly string[]): string | undefined {
+  const matchedPaths = new Set(rewrites.flatMap(({ keptLive }) => keptLive?.matchedPaths ?? []));
   return paths.find((path) => !matchedPaths.has(path));
 }
 
@@ -14,17 +11,15 @@ export function findUnmatchedPath({ plans }: PlanRun, paths: readonly string[]):
  * are reported as refused.
  */
 export function listKeepLiveOutcomes(
-  { plans }: PlanRun,
-  overlappingRewrites: readonly FileRewrite[],
+  rewrites: readonly Rewrite[],
+  overlappingRewrites: readonly Rewrite[],
 ): readonly KeepLiveOutcome[] {
   const postponement = { state: "refused", detail: "another unit changes the same lines", warnings: [] } as const;
-  return plans
-    .flatMap(({ rewrites = [] }) => rewrites)
-    .flatMap((rewrite) =>
-      (rewrite.keptLive?.outcomes ?? []).map((outcome) =>
-        outcome.state === "kept" && overlappingRewrites.includes(rewrite) ? { ...outcome, ...postponement } : outcome,
-      ),
-    );
+  return rewrites.flatMap((rewrite) =>
+    (rewrite.keptLive?.outcomes ?? []).map((outcome) =>
+      outcome.state === "kept" && overlappingRewrites.includes(rewrite) ? { ...outcome, ...postponement } : outcome,
+    ),
+  );
 }
 
 const labelsByState = { kept: "keep", mentioned: "note: left out", refused: "warning: cannot keep" } as const;

@@ -1,62 +1,22 @@
-/** Merges, prints and writes the file changes that plans propose. */
+/** Prints and writes the file changes that plans propose. */
 
 import fs from "node:fs";
 import path from "node:path";
-import { isDeepStrictEqual } from "node:util";
 import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
-import { rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { createDiffLineRedactor } from "../../../shared/masking/rewriteDiffs.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
-import type { FileRewrite, ObjectFinding, Plan, PlanFinding } from "../../unit/types/public.ts";
+import type { FileEdits, ObjectFinding, PlanFinding } from "../../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
-
-type FileEdits = Pick<FileRewrite, "file" | "text" | "edits">;
-
-interface MergedRewrites {
-  /** One rewrite per file. */
-  readonly rewrites: readonly FileRewrite[];
-  /** The rewrites that overlap an earlier one. Each is left out whole, because its edits were simulated together. */
-  readonly overlappingRewrites: readonly FileRewrite[];
-}
-
-/** Merges the rewrites of all units. Where two units change the same place, the first one wins. */
-export function mergeRewrites(plans: readonly Pick<Plan, "rewrites">[]): MergedRewrites {
-  const postponed: FileRewrite[] = [];
-  const rewritesByFile = new Map<string, FileRewrite>();
-  for (const rewrite of plans.flatMap(({ rewrites = [] }) => rewrites)) {
-    const mergedRewrite = rewritesByFile.get(rewrite.file) ?? { ...rewrite, edits: [], fields: [], resolved: [] };
-    if (
-      mergedRewrite.text !== rewrite.text ||
-      rewrite.edits.some(({ range }) => mergedRewrite.edits.some((edit) => rangesTouch(edit.range, range)))
-    ) {
-      const isMerged = (edit: TextEdit): boolean =>
-        mergedRewrite.edits.some((mergedEdit) => isDeepStrictEqual(mergedEdit, edit));
-      if (!rewrite.edits.every(isMerged)) postponed.push(rewrite);
-      else
-        rewritesByFile.set(rewrite.file, {
-          ...mergedRewrite,
-          resolved: [...mergedRewrite.resolved, ...rewrite.resolved],
-        });
-      continue;
-    }
-    rewritesByFile.set(rewrite.file, {
-      ...mergedRewrite,
-      edits: [...mergedRewrite.edits, ...rewrite.edits],
-      fields: [...mergedRewrite.fields, ...rewrite.fields],
-      resolved: [...mergedRewrite.resolved, ...rewrite.resolved],
-    });
-  }
-  return { rewrites: [...rewritesByFile.values()], overlappingRewrites: postponed };
-}
 
 /**
  * Formats a rewrite as a unified diff, with the same redaction as code frames. `findings` are the findings in that
  * file. A changed line is also shown if its value is part of one of the `publicTexts`.
  */
 export function printFileRewrite(
-  { file, text, edits }: FileEdits,
+  { path: file, text, edits }: FileEdits,
   name: string,
   findings: readonly ObjectFinding<PlanFinding>[],
   useColor: boolean,
@@ -112,7 +72,7 @@ export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<rea
   const problems: WriteProblem[] = [];
   // A symbolic link gives one file two names, and the second write would undo the first.
   const replacementsByRealPath = new Map<string, Replacement>();
-  for (const { file, text, edits } of rewrites) {
+  for (const { path: file, text, edits } of rewrites) {
     try {
       if (text === "" && fs.lstatSync(file, { throwIfNoEntry: false }) === undefined) {
         replacementsByRealPath.set(file, { file, editedBytes: Buffer.from(applyEdits(text, edits)) });

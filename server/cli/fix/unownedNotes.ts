@@ -1,23 +1,23 @@
 /** What `fix --unowned` prints below its diff. */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { composeResolutionTitle, describeNewCluster } from "../../unit/queries/public.ts";
-import type { FileRewrite, UnknownApplier } from "../../unit/types/public.ts";
+import type { Rewrite, UnknownApplier } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 
-export function describeUnownedFields(
-  { plans, getFileName }: PlanRun,
-  rewrites: readonly FileRewrite[],
-): readonly string[] {
-  const units = plans.flatMap((plan) => plan.rewrites ?? []).flatMap(({ unowned }) => unowned ?? []);
+type Removal = NonNullable<Rewrite["unowned"]>;
+
+export function describeUnownedFields({ getFileName }: PlanRun, units: readonly Removal[]): readonly string[] {
   const resolved = units
     .flatMap(({ disputes }) => disputes)
     .filter(({ finding }) => finding.dispute.chosen !== undefined);
   const resolvedIds = new Set(resolved.map(({ fieldId }) => fieldId));
   // One note of `describeUnitOutcomes` covers the fields of an object whose applier is unknown.
   const undecidedIds = new Set(units.flatMap(({ unknownAppliers }) => unknownAppliers.map(({ objectId }) => objectId)));
-  return rewrites.flatMap(({ file, fields }) => {
+  const allFields = units.flatMap(({ fields }) => fields);
+  return [...groupBy(allFields, ({ file }) => file)].flatMap(([file, fields]) => {
     const keptFieldNotes = fields
       .filter(({ id, state }) => state !== "ticked" && !resolvedIds.has(id))
       .filter(({ objectId, isUsersContent }) => !(isUsersContent && undecidedIds.has(objectId)))
@@ -38,9 +38,9 @@ export function describeUnownedFields(
  * Builds a warning for each command that the user must run before the next apply, which would otherwise reset the
  * removed field. These warnings are printed last because of that risk.
  */
-export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): readonly string[] {
+export function describeCommandsToRunFirst(units: readonly Removal[]): readonly string[] {
   const notes = new Set<string>();
-  for (const { state, command, name, object } of rewrites.flatMap(({ fields }) => fields)) {
+  for (const { state, command, name, object } of units.flatMap(({ fields }) => fields)) {
     if (state !== "ticked" || command === undefined) continue;
     const place = command.lacksContext ? " against its cluster" : "";
     notes.add(`warning: the next apply resets ${name} of ${object} unless you first run this${place}: ${command.line}`);
@@ -48,31 +48,21 @@ export function describeCommandsToRunFirst(rewrites: readonly FileRewrite[]): re
   return [...notes];
 }
 
-/**
- * Names each unit's unknown appliers and resolved conflicts, and says whether its apply will succeed. That is unknown if
- * some of its edits are postponed.
- */
-export function describeUnitOutcomes(
-  { plans, getFileName }: PlanRun,
-  postponedRewrites: readonly FileRewrite[],
-): readonly string[] {
-  return plans.flatMap(({ rewrites = [] }) => {
-    if (rewrites.some((rewrite) => postponedRewrites.includes(rewrite))) return [];
-    return rewrites.flatMap(({ unowned }) => {
-      if (unowned === undefined) return [];
-      const { disputes, unknownAppliers, verdict, file } = unowned;
-      const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
-        // Skip a "leave" resolution: `describeUnownedFields` already names the fields that are left to their owners.
-        const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
-        return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
-      });
-      const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
-      const advice =
-        verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
-      return [...unknownAppliers.map(describeUnknownApplier), ...resolutionNotes, verdict.text + advice].map((line) =>
-        file === undefined ? line : `${getFileName(file)}: ${line}`,
-      );
+/** Names each unit's unknown appliers and resolved conflicts, and says whether its apply will succeed. */
+export function describeUnitOutcomes({ getFileName }: PlanRun, units: readonly Removal[]): readonly string[] {
+  return units.flatMap(({ disputes, unknownAppliers, verdict, file }) => {
+    if (verdict === undefined) return [];
+    const resolutionNotes = disputes.flatMap(({ finding: { object, dispute } }) => {
+      // Skip a "leave" resolution: `describeUnownedFields` already names the fields that are left to their owners.
+      const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen && intent !== "leave");
+      return resolution === undefined ? [] : `${formatObjectKey(object)}: ${composeResolutionTitle(resolution)}`;
     });
+    const hasChoice = disputes.some(({ finding }) => finding.dispute.chosen === undefined);
+    const advice =
+      verdict.outcome === "fails" && hasChoice ? ". To choose for each, use kubectl ownership resolve" : "";
+    return [...unknownAppliers.map(describeUnknownApplier), ...resolutionNotes, verdict.text + advice].map((line) =>
+      file === undefined ? line : `${getFileName(file)}: ${line}`,
+    );
   });
 }
 

@@ -11,6 +11,7 @@ import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { foldRows, toChangedObject } from "../../checks/printers/public.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
+import { joinChanges } from "../../unit/edits/public.ts";
 import { listFindings } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject, Preview } from "../../unit/types/public.ts";
 import { printFileRewrite } from "../fix/rewrites.ts";
@@ -65,7 +66,7 @@ export function combineResult(run: PlanRun): CombinedResult {
   const collect = <Item>(list: (recipe: Preview) => readonly Item[]): readonly Item[] =>
     problem === undefined ? recipes.flatMap(list) : [];
   const preview: Preview = {
-    files: problem === undefined ? files.map(([first]) => first) : [],
+    files: joinChanges(problem === undefined ? recipes : []).files,
     editTexts: [...new Set(collect(({ editTexts }) => editTexts))],
     lookupFiles: collect(({ lookupFiles }) => lookupFiles),
     publicTexts: collect(({ publicTexts }) => publicTexts),
@@ -102,15 +103,10 @@ export function printCombinedResult(
 ): string {
   const findings = listFindings(run.plans).filter((finding) => finding.object !== undefined);
   const chosenLines = describeChosenFields(fields, options);
-  const diffs = preview.files.map(({ path, text, edits }) => {
+  const diffs = preview.files.map((edited) => {
+    const { path } = edited;
     const fileFindings = findings.filter(({ file }) => file === path);
-    return printFileRewrite(
-      { file: path, text, edits },
-      run.getFileName(path),
-      fileFindings,
-      options.useColor,
-      preview.publicTexts,
-    );
+    return printFileRewrite(edited, run.getFileName(path), fileFindings, options.useColor, preview.publicTexts);
   });
   const effectLines = formatEffects(preview, options);
   const printBlock = (lines: readonly string[]): string => `${lines.join("\n")}\n`;

@@ -56,7 +56,7 @@ export async function writeIfUnchanged(
   const patches = await writeCommandFiles(freshResult.preview.commands, cwd);
   if ("problem" in patches) return { problems: [`no file was changed: ${patches.problem}`] };
   const { files } = result.preview;
-  const problems = await writeRewrites(files.map(({ path, text, edits }) => ({ file: path, text, edits })));
+  const problems = await writeRewrites(files);
   if (problems.length === 0) return { files: files.map(({ path }) => path), commands: patches.commands };
   return {
     problems: [

@@ -1,7 +1,6 @@
 /** The edits that keep the data which a finding would lose. */
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
@@ -9,6 +8,7 @@ import type { Protection } from "../../../shared/ownership/model/applyPolicy.ts"
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import { type LocatedValue, locateValue } from "../../repository/render/public.ts";
+import { listEditedTexts, withFileText } from "../../unit/edits/public.ts";
 import type { FixStep, KeepFix } from "../../unit/types/public.ts";
 import { parseDocuments } from "./edits.ts";
 
@@ -22,10 +22,9 @@ export function createProtectionStep(
   text: string | undefined,
 ): FixStep {
   return (changes) => {
-    const change = changes.get(file) ?? (text === undefined ? undefined : { text, newText: text });
-    const manifest = change && findManifest(file, change.newText, object);
-    if (change === undefined || manifest === undefined) return undefined;
-    let newText: string | undefined = change.newText;
+    let newText = listEditedTexts(changes).get(file) ?? text;
+    const manifest = newText === undefined ? undefined : findManifest(file, newText, object);
+    if (manifest === undefined) return undefined;
     for (const field of fields) {
       const value = "value" in field ? field.value : addOptions(stringAt(manifest.value, ...field.keys), field.options);
       newText = newText && setValueInYamlText(newText, locateValue(manifest).value.start, field.keys, value);
@@ -33,7 +32,9 @@ export function createProtectionStep(
     const edited = newText === undefined ? undefined : findManifest(file, newText, object);
     // Check that the object got the fields: for an item of a `kind: List`, they would be set on the List instead.
     const isProtected = fields.every(({ keys }) => valueAt(edited?.value, ...keys) !== undefined);
-    return newText !== undefined && isProtected ? new Map(changes).set(file, { ...change, newText }) : undefined;
+    return newText !== undefined && isProtected
+      ? withFileText(changes, { path: file, text: text ?? "" }, newText)
+      : undefined;
   };
 }
 
@@ -72,7 +73,7 @@ export function retainScaledClaims({ file, range }: SourceLocation, text: string
   const written = text.slice(line.start, line.end);
   const retaining = written.replace(/(whenScaled: ["']?)Delete\b/, "$1Retain");
   if (retaining === written || isGeneratedFile(text)) return undefined;
-  const newText = applyEdits(text, [{ range: line, newText: retaining }]);
-  const step: FixStep = (changes) => (changes.has(file) ? undefined : new Map(changes).set(file, { text, newText }));
+  const edited = { path: file, text, edits: [{ range: line, newText: retaining }] };
+  const step: FixStep = (changes) => (changes.some(({ path }) => path === file) ? undefined : [...changes, edited]);
   return { title: "Keep the claims: set whenScaled to Retain", needsUndo: false, steps: [step] };
 }

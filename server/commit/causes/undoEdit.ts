@@ -5,7 +5,8 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { listScalarTexts, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { kustomizationNames } from "../../../shared/manifest/kustomizationNames.ts";
 import { isWithin, pathExistsSync } from "../../io/files/public.ts";
-import type { FileChanges } from "../../unit/types/public.ts";
+import { listEditedTexts, withFileText } from "../../unit/edits/public.ts";
+import type { FileEdits } from "../../unit/types/public.ts";
 import type { FormerTexts } from "../placement/unitEvidence.ts";
 import { type Edit, listEdits, parseDocuments } from "./edits.ts";
 import { revertEdit } from "./revertEdit.ts";
@@ -19,7 +20,11 @@ export interface ChangedTexts {
   readonly edits: readonly Edit[];
 }
 
-export function undoEdit(edit: Edit, changed: ChangedTexts, changes: FileChanges): FileChanges | undefined {
+export function undoEdit(
+  edit: Edit,
+  changed: ChangedTexts,
+  changes: readonly FileEdits[],
+): readonly FileEdits[] | undefined {
   const { file, before } = edit;
   if (!changed.texts.has(file)) return restoreFiles([file], changed, changes);
   if (changed.formerTexts.get(file) === undefined) {
@@ -34,14 +39,14 @@ export function undoEdit(edit: Edit, changed: ChangedTexts, changes: FileChanges
 function revertAll(
   edits: readonly Edit[],
   { formerTexts, texts }: ChangedTexts,
-  changes: FileChanges,
-): FileChanges | undefined {
-  const result = new Map(changes);
+  changes: readonly FileEdits[],
+): readonly FileEdits[] | undefined {
+  let result = changes;
   for (const edit of edits) {
     const { file } = edit;
     const formerText = formerTexts.get(file) ?? "";
     const text = texts.get(file);
-    const latestText = result.get(file)?.newText ?? text ?? "";
+    const latestText = listEditedTexts(result).get(file) ?? text ?? "";
     // An earlier revert in this file may have shifted this edit or undone it, so look the edit up again in the latest
     // text.
     const moved =
@@ -49,7 +54,7 @@ function revertAll(
     if (moved === undefined) continue;
     const newText = revertEdit(moved, formerText, latestText);
     if (newText === undefined) return undefined;
-    result.set(file, { text, newText });
+    result = withFileText(result, { path: file, text: text ?? "" }, newText);
   }
   return result;
 }
@@ -62,18 +67,22 @@ function isSameEdit(a: Edit, b: Edit): boolean {
 }
 
 /** Brings back deleted files, and those that they refer to. A file that was moved is moved back with its edits. */
-function restoreFiles(files: readonly string[], changed: ChangedTexts, changes: FileChanges): FileChanges | undefined {
-  const result = new Map(changes);
+function restoreFiles(
+  files: readonly string[],
+  changed: ChangedTexts,
+  changes: readonly FileEdits[],
+): readonly FileEdits[] | undefined {
+  let result = changes;
   const staleEntries: Edit[] = [];
   const pending = new Set(files);
   for (const file of pending) {
     const formerText = changed.formerTexts.get(file);
-    if (formerText === undefined || result.has(file)) continue;
+    if (formerText === undefined || result.some((edited) => edited.path === file)) continue;
     // A binary file, such as a packaged chart, was corrupted by being read as text, and cannot be restored.
     if (formerText.includes("\0") || formerText.includes("\uFFFD")) return undefined;
     const renamedFrom = findNewName(file, formerText, changed, result);
     const text = renamedFrom === undefined ? undefined : changed.texts.get(renamedFrom);
-    result.set(file, { text, newText: text ?? formerText, ...(renamedFrom !== undefined && { renamedFrom }) });
+    result = withFileText(result, { path: file, text: text ?? "", creation: { renamedFrom } }, text ?? formerText);
     if (renamedFrom !== undefined) staleEntries.push(...listNewEntries(renamedFrom, changed));
     const documents = parseDocuments(file, formerText)?.map(({ value }) => value);
     for (const target of listDeletedTargets(file, documents, changed)) pending.add(target);
@@ -86,9 +95,9 @@ function findNewName(
   file: string,
   formerText: string,
   { formerTexts, texts }: ChangedTexts,
-  changes: FileChanges,
+  changes: readonly FileEdits[],
 ): string | undefined {
-  const takenFiles = new Set([...changes.values()].map(({ renamedFrom }) => renamedFrom));
+  const takenFiles = new Set(changes.map(({ creation }) => creation?.renamedFrom));
   const newTexts = [...texts].filter(
     ([other]) => formerTexts.has(other) && formerTexts.get(other) === undefined && !takenFiles.has(other),
   );

@@ -182,7 +182,7 @@ function createFix(group: readonly [BrokenReference, ...BrokenReference[]], titl
   const edits = [...new Map(allEdits.map((edit) => [edit.range.start, edit])).values()];
   return allEdits.length < group.length
     ? []
-    : [{ id: "nearest-name", title: title.slice(0, 60), preferred: false, file, text, edits }];
+    : [{ id: "nearest-name", title: title.slice(0, 60), preferred: false, files: [{ path: file, text, edits }] }];
 }
 
 function createEdit(broken: BrokenReference): TextEdit | undefined {

@@ -13,17 +13,11 @@ import type { FileFinding, FileFix, FixRefusalHandler, UnownedFieldRemoval } fro
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle, hasRows } from "../views/review.ts";
 import type { LspHandlerContext } from "./feature.ts";
+import { toCodeAction, toFixAllAction } from "./fixActions.ts";
 import { listOfferActions } from "./offerActions.ts";
-import {
-  fixAllActionKind,
-  fromProtocolRange,
-  readRequestedActionKinds,
-  removeUnownedActionKind,
-  toCodeAction,
-  toCodeActionEdit,
-  toFixAllAction,
-} from "./protocol.ts";
+import { fixAllActionKind, fromProtocolRange, readRequestedActionKinds, removeUnownedActionKind } from "./protocol.ts";
 import { listRemoveAllActions, listSingleRemovalActions } from "./removalActions.ts";
+import { toCodeActionEdit } from "./workspaceEdits.ts";
 
 export function handleCodeActions(context: LspHandlerContext): void {
   const { connection, clientAbilities, documents, answer } = context;
@@ -68,7 +62,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
       : [];
     const otherFixes = (await session.fixesAt(uri, range, onRefusal))
       .filter(({ copies }) => copies === undefined || clientAbilities.isOwnExtension)
-      .filter(({ fileOperations }) => fileOperations === undefined || clientAbilities.supportsFileOperations);
+      .filter(
+        ({ files }) => files.every(({ creation }) => creation === undefined) || clientAbilities.supportsFileOperations,
+      );
     const toActions = (selected: readonly FileFix[]): readonly CodeAction[] =>
       selected.map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
     const fixes = [

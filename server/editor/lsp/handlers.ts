@@ -68,6 +68,7 @@ import {
   toAbortSignal,
 } from "./feature.ts";
 import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
+import { toCodeAction } from "./fixActions.ts";
 import { formatHoverLinks, formatQuestion } from "./hoverLinks.ts";
 import { createConnectionLog } from "./log.ts";
 import { migrateFiles } from "./migration.ts";
@@ -77,7 +78,6 @@ import { registerFieldOwnerHandlers } from "./owners.ts";
 import { handlePreviews } from "./preview.ts";
 import {
   toBeforeAfterPreview,
-  toCodeAction,
   toDryRunPlanResponse,
   toDryRunResponse,
   toProtocolRange,

@@ -10,8 +10,10 @@ import type { Resolution } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import type { ContestedFinding } from "./contestedFields.ts";
 import type { LspHandlerContext } from "./feature.ts";
+import { selectDiagnostics } from "./fixActions.ts";
 import { toOfferCommand } from "./offers.ts";
-import { fromProtocolRange, selectDiagnostics, toCodeActionEdit } from "./protocol.ts";
+import { fromProtocolRange } from "./protocol.ts";
+import { toCodeActionEdit } from "./workspaceEdits.ts";
 
 /** The fields per menu are limited, because simulating one field's offers may render its unit several times. */
 const maxFieldsPerMenu = 10;
@@ -42,16 +44,7 @@ export async function listOfferActions(
   ): Pick<CodeAction, "command" | "edit"> | undefined {
     if (clientAbilities.isOwnExtension) return { command: toOfferCommand(uri, finding, offer) };
     if (resolution === undefined || resolution.files.length === 0 || resolution.commands.length > 0) return undefined;
-    const ownFile = resolution.files.find((file) => file.uri === uri);
-    const [firstFile, ...furtherFiles] = resolution.files.toSorted(
-      (a, b) => Number(b === ownFile) - Number(a === ownFile),
-    );
-    const otherFile = ownFile === undefined ? firstFile : undefined;
-    return toCodeActionEdit(
-      document,
-      { edits: firstFile?.edits ?? [], version, furtherFiles, ...(otherFile && { otherFile }) },
-      clientAbilities,
-    );
+    return toCodeActionEdit(document, { files: resolution.files, version }, clientAbilities);
   }
 
   const actions: CodeAction[] = [];

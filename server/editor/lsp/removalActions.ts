@@ -11,7 +11,7 @@ import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle } from "../views/review.ts";
 import type { ContestedFinding } from "./contestedFields.ts";
 import type { LspHandlerContext } from "./feature.ts";
-import { toCodeActionEdit } from "./protocol.ts";
+import { toCodeActionEdit } from "./workspaceEdits.ts";
 
 interface ClickedFields {
   readonly document: TextDocument;
@@ -42,7 +42,7 @@ export async function listSingleRemovalActions(
   if (field.command !== undefined || (removal.unitName !== undefined && field.state !== "ticked"))
     return clientAbilities.isOwnExtension ? [toReviewAction(title, clicked, choices)] : [];
   const single = await session.getUnownedFields(document.uri, { offset, skipsRendering: true, review: { choices } });
-  if (single === undefined || single.edits.length === 0) return [];
+  if (single === undefined || single.files.length === 0) return [];
   return [{ title, kind: CodeActionKind.QuickFix, ...toCodeActionEdit(document, single, clientAbilities) }];
 }
 

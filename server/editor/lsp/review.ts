@@ -28,7 +28,7 @@ import { toFilePath } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
 import { describeOutcomeInFull } from "./fieldLenses.ts";
 import { listChoiceCommands } from "./offers.ts";
-import { toEditedFile } from "./protocol.ts";
+import { toEditedFiles } from "./workspaceEdits.ts";
 
 interface PlannedReview {
   readonly review: Review;
@@ -74,10 +74,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
       return { problem: "The file has changed. Open the review again" };
     const content = buildReviewContent(removal, path.basename(toFilePath(uri) ?? uri));
     if (content === undefined) return explainEmptyReview(removal, focus !== undefined);
-    const { edits, furtherFiles = [], sourceUris } = removal;
-    const files = [{ path: toFilePath(uri) ?? uri, uri, text, edits }, ...furtherFiles].filter(
-      (file) => file.edits.length > 0,
-    );
+    const { files, sourceUris } = removal;
     const fingerprint = takeFingerprint({
       fields: removal.disputes.map(({ id, finding: { dispute } }) => ({ id, dispute })),
       files,
@@ -89,7 +86,7 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
       removal,
       review: {
         ...(scope.removal === undefined ? content : narrowToRemovals(content, removal, scope.removal.clickedIds)),
-        files: files.map(toEditedFile),
+        files: toEditedFiles(files).toSorted((a, b) => Number(b.uri === uri) - Number(a.uri === uri)),
         sourceUris,
         steps: listReviewSteps(removal),
         commandFolder: commandFolder && toSanitizedLine(path.basename(commandFolder)),
@@ -140,7 +137,8 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const finding = await findFinding(session, params);
     const tried = finding && (await contestedFields.tryNow(session, uri, finding));
     if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
-    return tried.resolutions.find((resolution) => resolution.intent === intent)?.files.map(toEditedFile) ?? null;
+    const files = tried.resolutions.find((resolution) => resolution.intent === intent)?.files;
+    return files === undefined ? null : toEditedFiles(files);
   });
 
   handleRequest(context, compareFieldRequest, null, async (session, params) => {

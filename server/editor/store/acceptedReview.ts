@@ -27,7 +27,7 @@ export function followAcceptedReview(
   accepted: UnownedFieldRemoval,
   { readText, planAgain }: ProgressSources,
 ): () => Promise<ReviewProgress> {
-  const files = [...(accepted.basis?.files ?? []), ...(accepted.furtherFiles ?? []).map(({ path }) => path)];
+  const files = [...(accepted.basis?.files ?? []), ...accepted.files.map(({ path }) => path)];
   let savedTexts: readonly (string | undefined)[] | undefined;
   let wasApplied = false;
 

@@ -28,7 +28,7 @@ export function addCopyCommandFixes(
     copiedLines.add(command.line);
     const title = `Copy command to ${command.purpose}`;
     return [
-      { id: "copy-command", title, preferred: false, findings: [finding], edits: [], copies: command.line, version },
+      { id: "copy-command", title, preferred: false, findings: [finding], files: [], copies: command.line, version },
     ];
   });
   const runsFirst = ({ id, findings: [finding] }: FileFix): boolean =>
@@ -37,7 +37,7 @@ export function addCopyCommandFixes(
     (a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b),
   );
   return menu.map((fix) =>
-    fix.copies !== undefined && (fix.edits.length > 0 || runsFirst(fix))
+    fix.copies !== undefined && (fix.files.length > 0 || runsFirst(fix))
       ? { ...fix, copies: joinCommandsToRunFirst([fix.copies], listAllFindings()) }
       : fix,
   );

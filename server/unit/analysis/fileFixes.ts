@@ -11,7 +11,7 @@ import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile } from ".
 import { simulateEdits } from "../../checks/resolutions/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import type { FileFinding, FileFix, ObjectFinding, PlanFix } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { listObjectsOfFile } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
@@ -52,7 +52,7 @@ export function listFixesInRange(
       for (const objectFix of listObjectFixes({ ...target, ...context })) {
         if (isGenerated && objectFix.edits.length > 0) continue;
         const fix = locateFix(file, document, objectFix, findingsByKey);
-        fixesByKey.set(JSON.stringify([fix.title, fix.edits, fix.copies]), fix);
+        fixesByKey.set(JSON.stringify([fix.title, listFixEdits(fix), fix.copies]), fix);
       }
     }
   }
@@ -90,13 +90,19 @@ export function findSafeFix(
   );
 }
 
-/** Merges fixes into one; undefined if there are none. */
+/** Merges fixes of the same file into one; undefined if there are none. */
 export function mergeFixes(fixes: readonly FileFix[]): FileFix | undefined {
   const [firstFix] = fixes;
   // One fix can resolve several findings, and is then proposed by each of them.
   const findings = [...new Set(fixes.flatMap((fix) => fix.findings))];
   const title = `Fix all that is safe (${formatCount(findings.length, "finding")})`;
-  return firstFix && { ...firstFix, title, findings, edits: fixes.flatMap(({ edits }) => edits) };
+  const [file] = fixes.flatMap(({ files }) => files);
+  return firstFix && file && { ...firstFix, title, findings, files: [{ ...file, edits: fixes.flatMap(listFixEdits) }] };
+}
+
+/** The edits of a fix that changes at most one file. */
+export function listFixEdits({ files }: Pick<PlanFix, "files">): readonly TextEdit[] {
+  return files[0]?.edits ?? [];
 }
 
 function listFixTargets(

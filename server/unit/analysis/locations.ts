@@ -1,9 +1,11 @@
 /** Converts document-relative offsets to file offsets. */
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../shared/manifest/model.ts";
 import type { ObjectFix } from "../../checks/fixes/public.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { mapRangeToCurrentText } from "../openFiles/unfinished.ts";
+import type { FileEdits } from "../types/change.ts";
 import type { FileFinding, FileFix, ObjectFinding, RelatedLocation } from "../types/findings.ts";
 import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";
@@ -75,10 +77,14 @@ export function locateFix(
     ...(offer.drawback !== undefined && { drawback: offer.drawback }),
     preferred: offer.preferred,
     findings,
-    edits: shiftEdits(offer.edits, document.start),
+    files: toOpenFileEdits(file, shiftEdits(offer.edits, document.start)),
     ...(offer.copies !== undefined && { copies: offer.copies }),
     version: file.version,
   };
+}
+
+export function toOpenFileEdits({ uri, path = uri, text }: OpenFile, edits: readonly TextEdit[]): readonly FileEdits[] {
+  return edits.length === 0 ? [] : [{ path, uri, text, edits }];
 }
 
 function getFindingKey({ item, code, path }: Pick<ObjectFinding<FileFinding>, "item" | "code" | "path">): string {

@@ -52,6 +52,10 @@ export function createUnitFinding(
   text = "",
 ): UnitFinding | undefined {
   const finding = createFindingUnlessSuppressed({ levels, ignores, text }, rule, { ...statement, path: [] });
-  const planFixes = fixes.map((fix) => ({ ...fix, preferred: false, file }));
+  const planFixes = fixes.map(({ edits, ...fix }) => ({
+    ...fix,
+    preferred: false,
+    files: [{ path: file, text, edits }],
+  }));
   return finding && { ...finding, file, related: [], ...(planFixes.length > 0 && { fixes: planFixes }) };
 }

@@ -1,6 +1,6 @@
 /** Computes the texts and objects that result from edits that are not written yet. */
 
-import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
 import { splitDocuments } from "../../../shared/manifest/documents.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { simulateEdits } from "../../checks/resolutions/public.ts";
@@ -12,16 +12,11 @@ import type { UnitBuild } from "../builds/fileUnits.ts";
 import { keepObjects } from "../builds/fileUnits.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
-import type { FileEdits } from "../types/change.ts";
 import type { CandidateTexts } from "./candidate.ts";
 import { findCounterpart } from "./goals/fieldChange.ts";
 import { findSameObject } from "./goals/omitField.ts";
 import type { FixScope } from "./scope.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "./scope.ts";
-
-export function listEditedTexts(files: readonly FileEdits[]): CandidateTexts {
-  return new Map(files.map(({ path, text, edits }) => [path, applyEdits(text, edits)]));
-}
 
 interface EditedObject {
   readonly snapshot: Snapshot;

@@ -2,7 +2,6 @@
 
 import { explainGeneratedFile, isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { computeTextEdits } from "../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -10,6 +9,7 @@ import { getPlanFileName } from "../plan/fragment.ts";
 import type { QueryContext } from "../queries/context.ts";
 import type { FileEdits } from "../types/change.ts";
 import type { CandidateTexts } from "./candidate.ts";
+import { withFileText } from "./change.ts";
 import type { FieldToChange } from "./goals/fieldChange.ts";
 import { findSameObject } from "./goals/omitField.ts";
 import { type KeptValues, keepLiveValues } from "./goals/setFields.ts";
@@ -89,7 +89,14 @@ export function collectUnrenderedTexts(
   );
 }
 
-export function toFileEdits({ sources }: QueryContext, path: string, text: string, editedText: string): FileEdits {
-  const uri = sources.openFiles.listAll().find((file) => file.path === path && file.rendered === undefined)?.uri;
-  return { path, uri, text, edits: computeTextEdits(text, editedText) };
+/** Adds the texts that a search has found to the edits so far. */
+export function addFoundTexts(
+  { sources }: QueryContext,
+  files: readonly FileEdits[],
+  { texts, textsBefore }: { readonly texts: CandidateTexts; readonly textsBefore: CandidateTexts },
+): readonly FileEdits[] {
+  return [...texts].reduce((earlier, [path, text]) => {
+    const uri = sources.openFiles.listAll().find((file) => file.path === path && file.rendered === undefined)?.uri;
+    return withFileText(earlier, { path, uri, text: textsBefore.get(path) ?? "" }, text);
+  }, files);
 }

@@ -4,7 +4,7 @@
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { applyEdits, computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
@@ -12,11 +12,13 @@ import { formatCount } from "../../../shared/util/text.ts";
 import { addDrawbackToTitle, leaveFieldId } from "../../checks/fixes/public.ts";
 import { findTextRefusal, fitFieldIntoTitle, maxTitleLength } from "../../checks/resolutions/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
-import { findSafeFix, listFixesInRange } from "../analysis/fileFixes.ts";
+import { findSafeFix, listFixEdits, listFixesInRange } from "../analysis/fileFixes.ts";
+import { toOpenFileEdits } from "../analysis/locations.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import { withFileText } from "./change.ts";
 import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
 import { computeSourceFileEdits } from "./strategies/inPlace.ts";
 import { writeFixAsOverlayPatch } from "./strategies/overlayPatch.ts";
@@ -43,16 +45,16 @@ export function listFixesForSourceFile(source: BuildSource, range: Range): reado
   );
   return findingsInRange.slice(0, maxFindingsPerRange).flatMap(({ renderedFinding, sourceFinding }) => {
     const fixes = listFixesInRange(analysis, build.file, renderedFinding.range).flatMap((fix) =>
-      fix.edits.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
+      fix.files.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
     );
     // List edits of a shared file last, because they were simulated for this unit only.
-    const editsSharedFile = ({ edits, otherFile }: FileFix): boolean =>
-      edits.length > 0 && !otherFile && listOtherUnitsUsing(build, file).length > 0;
+    const editsSharedFile = ({ files }: FileFix): boolean =>
+      files[0]?.path === file.path && listOtherUnitsUsing(build, file).length > 0;
     const sortedEditFixes = fixes
-      .filter((fix) => fix.edits.length > 0)
+      .filter((fix) => fix.files.length > 0)
       .sort((a, b) => Number(editsSharedFile(a)) - Number(editsSharedFile(b)));
     return fixes.map((fix) => ({
-      ...((fix.edits.length > 0 && sortedEditFixes.shift()) || fix),
+      ...((fix.files.length > 0 && sortedEditFixes.shift()) || fix),
       findings: [sourceFinding],
       version: file.version,
     }));
@@ -69,7 +71,7 @@ function translateFixToSource(
   finding: ObjectFinding<FileFinding>,
   fix: FileFix,
 ): readonly FileFix[] {
-  const renderedFix = toRenderedObjectFix(analysis, build, finding.document, fix.edits);
+  const renderedFix = toRenderedObjectFix(analysis, build, finding.document, listFixEdits(fix));
   if (renderedFix === undefined) return [];
   const otherUnitNames = listOtherUnitsUsing(build, file);
   const inPlaceFix = buildSourceFileFix(renderedFix, file, finding.path, fix);
@@ -86,7 +88,7 @@ function translateFixToSource(
     isGeneratedFile(build.rendering.files.get(override.file)) ||
     (inPlaceFix && override.file === file.path)
       ? []
-      : [overlayOrValuesEditToFix(build, file, fix, override)];
+      : [overlayOrValuesEditToFix(build, fix, override)];
   if (inPlaceFix === undefined) return overrideFixes;
   const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
   const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
@@ -104,11 +106,16 @@ function buildSourceFileFix(
   const writesNull = renderedFix.changes.some(
     ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
   );
-  if (!writesNull) return { ...fix, edits };
+  if (!writesNull) return { ...fix, files: toOpenFileEdits(file, edits) };
   // Removing the field here means writing `null` in a patch. Offer that only for the preferred fix, which is for a
   // field that another manager sets on every cluster.
   if (!fix.preferred) return undefined;
-  return { ...fix, edits, link: "Write null", title: fitFieldIntoTitle(path, (name) => `Write null for ${name}`) };
+  return {
+    ...fix,
+    files: toOpenFileEdits(file, edits),
+    link: "Write null",
+    title: fitFieldIntoTitle(path, (name) => `Write null for ${name}`),
+  };
 }
 
 /** The edits of the source file, unless the gate refuses them. */
@@ -146,21 +153,17 @@ export function buildOverlayOrValuesEdit(
 
 function overlayOrValuesEditToFix(
   { rendering, findOpenFileUri }: UnitBuild,
-  file: OpenFile,
   fix: FileFix,
   override: OverlayOrValuesEdit,
 ): FileFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
   const title = addOtherUnitsToTitle({ title: addDrawbackToTitle(override, fix.drawback) }, otherAffectedUnits);
-  const oldText = rendering.files.get(path) ?? "";
-  const otherFile = path === file.path ? undefined : { path, uri: findOpenFileUri(path), text: oldText };
   return {
     ...fix,
     title,
     link: title,
     preferred: fix.preferred && otherAffectedUnits.length === 0,
-    edits: [computeSpanningEdit(oldText, text)],
-    ...(otherFile && { otherFile }),
+    files: withFileText([], { path, uri: findOpenFileUri(path), text: rendering.files.get(path) ?? "" }, text),
   };
 }
 
@@ -188,7 +191,7 @@ export function listSafeFixesForSourceFile(
     ([document, documentFindings]) => {
       const renderedFindings = documentFindings.map(({ renderedFinding }) => renderedFinding);
       const fix = findSafeFix(analysis, build.file, document, renderedFindings, isExplicitRequest);
-      const renderedFix = fix && toRenderedObjectFix(analysis, build, document, fix.edits);
+      const renderedFix = fix && toRenderedObjectFix(analysis, build, document, listFixEdits(fix));
       const edits = (renderedFix && computeAllowedEdits(renderedFix, file))?.filter(
         (edit) => !seenEdits.has(JSON.stringify(edit)),
       );
@@ -197,7 +200,7 @@ export function listSafeFixesForSourceFile(
       const findings = documentFindings.flatMap(({ renderedFinding, sourceFinding }) =>
         fix.findings.includes(renderedFinding) ? [sourceFinding] : [],
       );
-      return [{ ...fix, edits, findings, version: file.version }];
+      return [{ ...fix, files: toOpenFileEdits(file, edits), findings, version: file.version }];
     },
   );
 }

@@ -28,7 +28,8 @@ import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { FileEdits } from "../types/change.ts";
 import type { CandidateTexts } from "./candidate.ts";
-import { listEditedTexts, simulateEditedFile } from "./editedScope.ts";
+import { listEditedTexts } from "./change.ts";
+import { simulateEditedFile } from "./editedScope.ts";
 import {
   type LeavingResult,
   leaveFieldByLookup,
@@ -39,13 +40,13 @@ import {
 import { keepLiveValues } from "./goals/setFields.ts";
 import { listBuildSnapshots, nameNotableEffects } from "./judge/rendering.ts";
 import {
+  addFoundTexts,
   collectUnrenderedTexts,
   explainUnpatchedManifest,
   findUnitToEdit,
   hasUnitToEdit,
   isEditedInPlace,
   patchGeneratedManifest,
-  toFileEdits,
 } from "./scope.ts";
 import { findSourceFile } from "./sourceFiles.ts";
 import { describePatchPlace, describePinning, editsPatches } from "./strategies/postRendererEdits.ts";
@@ -97,27 +98,19 @@ export async function writeChoices(
   choices: readonly Choice[],
   earlierFiles: readonly FileEdits[],
 ): Promise<WrittenChoices | SimulationFailure> {
-  const texts = new Map(listEditedTexts(earlierFiles));
-  const filesByPath = new Map(earlierFiles.map((file) => [file.path, file]));
-  const originalTexts = new Map<string, string>();
+  let files = earlierFiles;
   const writtenChoices: WrittenChoice[] = [];
   for (const choice of choices) {
-    const change = await writeThroughGate(withoutOtherChoices(choice, choices), texts);
+    const change = await writeThroughGate(withoutOtherChoices(choice, choices), listEditedTexts(files));
     if ("failure" in change) return change;
     const { texts: editedTexts, textsBefore, ...written } = change;
-    for (const [path, text] of editedTexts) {
-      if (!originalTexts.has(path)) originalTexts.set(path, filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "");
-      texts.set(path, text);
-    }
+    files = addFoundTexts(choice.object.scope.context, files, change);
     const editedPaths = [...editedTexts.keys()].filter(
       (path) => path !== flagValuesName && editedTexts.get(path) !== textsBefore.get(path),
     );
     writtenChoices.push({ ...choice, ...written, editedPaths });
   }
-  const context = choices[0]?.object.scope.context;
-  for (const [path, text] of originalTexts)
-    if (context) filesByPath.set(path, toFileEdits(context, path, text, texts.get(path) ?? text));
-  return { files: [...filesByPath.values()], choices: writtenChoices };
+  return { files, choices: writtenChoices };
 }
 
 /** Uncouples the fields that a removal would leave too, if the user chose otherwise for them. */

@@ -2,10 +2,12 @@
  * The quick fix that turns an exported live object into a manifest. It covers the whole file, since one object that
  * keeps its server-set fields fails the next apply.
  */
+import { isDeepStrictEqual } from "node:util";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { exportFixLink, removeServerSetFields } from "../../checks/fixes/public.ts";
 import { maxTitleLength } from "../../checks/resolutions/public.ts";
+import { listFixEdits } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 import type { UnownedFieldRemoval } from "../types/review.ts";
@@ -35,14 +37,19 @@ export async function addExportFix(
   if (!findings.some(({ code, path }) => removeServerSetFields.findingCodes.includes(code) && path.length === 2))
     return fixes;
   const removal = await planRemovalInOpenFile(context, file, {});
-  const { isExportedLiveObject, edits, furtherFiles = [], copies, version } = removal;
+  const { isExportedLiveObject, files, copies, version } = removal;
   const removedFields = removal.fields.filter(({ state }) => state === "ticked");
   const resolvedFindings = findings.filter((finding) =>
     removedFields.some((field) => rangesTouch(field.range, finding.range)),
   );
   if (!isExportedLiveObject || version !== file.version || !resolvedFindings.some(isInRange)) return fixes;
   const objectFix = fixes.find(({ id }) => id === removeServerSetFields.id);
-  if (copies === undefined && JSON.stringify(objectFix?.edits) === JSON.stringify(edits)) return fixes;
+  if (
+    copies === undefined &&
+    objectFix !== undefined &&
+    isDeepStrictEqual(listFixEdits(objectFix), listFixEdits(removal))
+  )
+    return fixes;
   const fix: FileFix = {
     id: "export-to-manifest",
     title: composeTitle(removal),
@@ -50,8 +57,7 @@ export async function addExportFix(
     preferred:
       copies === undefined && removedFields.every(({ lack, name }) => lack === undefined || name === "replicas"),
     findings: resolvedFindings,
-    edits,
-    furtherFiles,
+    files,
     ...(copies !== undefined && { copies }),
     version,
   };

@@ -2,7 +2,7 @@
 
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
-import { listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
+import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
 import type { FixScope } from "../edits/scope.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
@@ -58,7 +58,7 @@ export async function findFixAll(
 function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
   const fixesByKey = new Map<string, FileFix>();
   for (const fix of fixes) {
-    const key = JSON.stringify([fix.title, fix.otherFile?.path, fix.edits, fix.copies]);
+    const key = JSON.stringify([fix.title, fix.files[0]?.path, listFixEdits(fix), fix.copies]);
     const earlierFix = fixesByKey.get(key);
     fixesByKey.set(
       key,

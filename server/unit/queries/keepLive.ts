@@ -33,20 +33,14 @@ import {
   listDisputes,
   type UnitObject,
 } from "../edits/unitObjects.ts";
-import type { FileRewrite, KeepLiveOutcome } from "../types/rewrites.ts";
+import type { KeepLiveOutcome, Rewrite } from "../types/rewrites.ts";
 import { tryAndKeepChoices } from "./resolutions/chooseMany.ts";
 
 /** Limits the choices for a rendered unit in one run, since each one renders the unit at least once. */
 const maxRenderedChoices = 50;
 
-/** The file name of a placeholder rewrite, which edits no file and only reports what became of the live values. */
-const noFile = "";
-
 /** `scope.file` is a plain manifest, or the rendered text of the build. */
-export async function planKeepLiveRewrites(
-  scope: FixScope,
-  pathTexts: readonly string[],
-): Promise<readonly FileRewrite[]> {
+export async function planKeepLiveRewrite(scope: FixScope, pathTexts: readonly string[]): Promise<Rewrite> {
   const { analysis } = scope.context;
   // Use `findManualEdits` and not the findings: suppressing a finding does not make a manual edit safe to overwrite.
   const editedObjects = listObjectsOfFile(analysis, scope.file).filter((object) => {
@@ -68,25 +62,16 @@ export async function planKeepLiveRewrites(
   const openConflict = findUndecidedConflict(objects, madeChoices);
   const untried = { failure: `only ${maxRenderedChoices} fields are tried at a time. Run the command again` };
   const outcomes = selections.flatMap(({ snapshot, chosen, omitted }) => [
-    ...omitted.map((field) => ({ file: noFile, outcome: describeOmitted(snapshot, field) })),
+    ...omitted.map((field) => describeOmitted(snapshot, field)),
     ...chosen.map((field) => {
       const result = results.get(field.dispute) ?? untried;
-      if ("failure" in result)
-        return {
-          file: noFile,
-          outcome: describeOmitted(snapshot, { ...field, reason: result.failure, isWanted: true }),
-        };
-      // One value may set several fields, so an earlier edit may have made this change too.
-      const file = result.editedPaths?.[0] ?? steps.files.at(-1)?.path ?? noFile;
-      return { file, outcome: describeKept(field, result, chosen, openConflict?.name) };
+      return "failure" in result
+        ? describeOmitted(snapshot, { ...field, reason: result.failure, isWanted: true })
+        : describeKept(field, result, chosen, openConflict?.name);
     }),
   ]);
-  const outcomesByFile = groupBy(outcomes, ({ file }) => file);
   const matchedPaths = selections.flatMap(({ matchedTexts }) => matchedTexts);
-  return [...steps.files, { path: noFile, text: "", edits: [] }].map(({ path: file, text, edits }) => {
-    const fileOutcomes = outcomesByFile.get(file)?.map(({ outcome }) => outcome) ?? [];
-    return { file, text, edits, fields: [], resolved: [], keptLive: { outcomes: fileOutcomes, matchedPaths } };
-  });
+  return { files: steps.files, keptLive: { outcomes, matchedPaths } };
 }
 
 /** Sorts an object's choices like its findings, so that new keys and patches get the order that `resolve` gives them. */

@@ -32,7 +32,7 @@ import type { QueryContext } from "./context.ts";
 import { listNamespaceGaps } from "./otherNamespaces.ts";
 import { placeAndDecide } from "./placeAndDecide.ts";
 import { resolveUnit } from "./resolutions/resolveUnit.ts";
-import { planFileRewrites } from "./rewrites.ts";
+import { planRewrite } from "./rewrites.ts";
 
 /** See `UnitPlanner.planUnit`. */
 export async function planUnit(
@@ -60,7 +60,7 @@ export async function planUnit(
     builtFile ??= build?.file;
     if (options.rewrite !== undefined)
       fragments.push({
-        rewrites: await planFileRewrites({ ...context, fileAt: planContext.fileAt }, file, build, options.rewrite),
+        rewrites: [await planRewrite({ context, file, build }, options.rewrite, planContext.fileAt)],
       });
     for (const fragment of build === undefined
       ? [planFile(planContext, file, options)]

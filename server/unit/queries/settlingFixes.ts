@@ -14,11 +14,11 @@ import { listObjectFindings } from "../analysis/fileObjects.ts";
 import { listFindingsFromFile } from "../builds/sourceLocations.ts";
 import { type ControllerFix, listControllerFixes } from "../edits/goals/settle.ts";
 import {
+  addFoundTexts,
   collectUnrenderedTexts,
   type FixScope,
   findUnitToEdit,
   maxFieldSearches,
-  toFileEdits,
 } from "../edits/scope.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 
@@ -35,14 +35,9 @@ export async function listSettlingFixes(scope: FixScope, range: Range): Promise<
   const fixes: FileFix[] = [];
   for (const unsettled of listUnsettledFindings(scope, range).slice(0, maxFieldSearches)) {
     if (file.version !== version) break;
-    for (const { id, title, texts, textsBefore } of await searchFixes(scope, unsettled)) {
-      const files = [...texts].map(([path, text]) => toFileEdits(context, path, textsBefore.get(path) ?? "", text));
-      const [firstFile, ...furtherFiles] = files.toSorted(
-        (a, b) => Number(b.path === file.path) - Number(a.path === file.path),
-      );
-      const otherFile = firstFile?.path === file.path ? undefined : firstFile;
-      const edit = { ...(otherFile && { otherFile }), edits: firstFile?.edits ?? [], furtherFiles };
-      fixes.push({ id, title, preferred: false, ...edit, findings: [unsettled.finding], version });
+    for (const fix of await searchFixes(scope, unsettled)) {
+      const files = addFoundTexts(context, [], fix);
+      fixes.push({ id: fix.id, title: fix.title, preferred: false, files, findings: [unsettled.finding], version });
     }
   }
   return fixes;

@@ -89,32 +89,17 @@ export interface RelatedLocation {
   readonly positionAt?: (offset: number) => Position;
 }
 
-/** A fix of a plan's finding. */
-export interface PlanFix extends Fix {
-  /** The file that `edits` change. */
-  readonly file: string;
-  /** The text that `edits` apply to, if the plan may not hold it. Must never be printed. */
-  readonly text?: string | undefined;
+/** A fix with the files that it edits. */
+export interface PlanFix extends Omit<Fix, "edits"> {
+  readonly files: readonly FileEdits[];
 }
 
 /** A fix in an open file, with edits for the text version at the time of the request. */
-export interface FileFix extends Fix {
+export interface FileFix extends PlanFix {
   /** The findings that this fix resolves. */
   readonly findings: readonly ObjectFinding<FileFinding>[];
-  /** The file that `edits` change, if it is not the file for which fixes were requested. */
-  readonly otherFile?: Omit<FileEdits, "edits">;
-  /** The edits of further files, made in the same undo step. */
-  readonly furtherFiles?: readonly FileEdits[];
-  /** The files to create or rename before the edits are made. */
-  readonly fileOperations?: readonly FileOperation[];
   readonly version: number;
 }
 
 /** Called for each fix that is left out because of what it would do to the rest of its unit. */
 export type FixRefusalHandler = (title: string, reason: string) => void;
-
-/** Creates an empty file at `path` or, if `renamedFrom` is set, renames that file to `path`. */
-export interface FileOperation {
-  readonly path: string;
-  readonly renamedFrom: string | undefined;
-}

@@ -3,20 +3,10 @@
  * can print their texts.
  */
 
-/** The new state of one file. Its texts must never be printed. */
-export interface FileChange {
-  /** The text that the plan saw. Undefined if the file has to be created. */
-  readonly text: string | undefined;
-  readonly newText: string;
-  /** If the change is a rename, the file's old path. `text` is then the content at that path. */
-  readonly renamedFrom?: string;
-}
-
-/** The changes to make, by file path. */
-export type FileChanges = ReadonlyMap<string, FileChange>;
+import type { FileEdits } from "./change.ts";
 
 /** Makes one edit on top of earlier ones. Undefined if it cannot be made safely. */
-export type FixStep = (changes: FileChanges) => FileChanges | undefined;
+export type FixStep = (files: readonly FileEdits[]) => readonly FileEdits[] | undefined;
 
 export interface LossFixes {
   /** Reverts the edit that causes the loss. Findings with the same cause share this function. */

@@ -20,7 +20,7 @@ import type { UnitFinding } from "./findings.ts";
 import type { UnitLinks } from "./links.ts";
 import type { PlannedObject } from "./plannedObject.ts";
 import type { Recipe } from "./resolutions.ts";
-import type { FileRewrite } from "./rewrites.ts";
+import type { Rewrite } from "./rewrites.ts";
 
 export interface Plan {
   readonly unit: ApplyUnit;
@@ -74,7 +74,7 @@ export interface Plan {
   /** The objects that the change edits or removes in the files, but that the apply leaves unchanged in the cluster. */
   readonly unapplied?: readonly UnappliedChange[];
   /** Proposed edits to the source files. Empty unless `PlanOptions.rewrite` is set. */
-  readonly rewrites?: readonly FileRewrite[];
+  readonly rewrites?: readonly Rewrite[];
   /**
    * The combined steps of the chosen resolutions. Present if `PlanOptions.resolutions` is set and the resolutions of at
    * least one dispute were simulated.

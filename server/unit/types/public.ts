@@ -5,7 +5,6 @@ export type { ChangedFile } from "./changedFiles.ts";
 export type {
   FileFinding,
   FileFix,
-  FileOperation,
   FixRefusalHandler,
   ObjectFinding,
   PlanFinding,
@@ -13,7 +12,7 @@ export type {
   UnitFinding,
 } from "./findings.ts";
 export type { FieldSite, LinkedReference, ObjectLinks } from "./links.ts";
-export type { FileChanges, FixStep, KeepFix, LossFixes } from "./lossFixes.ts";
+export type { FixStep, KeepFix, LossFixes } from "./lossFixes.ts";
 export type { Gap, InputChange, Plan, PredictedUnit, RuleSettings, SourceTexts, UnappliedChange } from "./plan.ts";
 export type {
   BeforeAfterStates,
@@ -33,7 +32,7 @@ export type {
   UnknownApplier,
   UnownedFieldRemoval,
 } from "./review.ts";
-export type { FileRewrite, KeepLiveOutcome } from "./rewrites.ts";
+export type { KeepLiveOutcome, Rewrite } from "./rewrites.ts";
 export type {
   BaseOfChange,
   FileAccountRequest,

@@ -1,7 +1,7 @@
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Reversion } from "../../../shared/intents.ts";
-import type { Range, TextEdit } from "../../../shared/manifest/model.ts";
+import type { Range } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
@@ -115,7 +115,7 @@ export interface ReviewedEdit {
 }
 
 /** The removal as seen from an open file. */
-export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
+export interface UnownedFieldRemoval extends UnitRemoval {
   /** The ID of the unit that is fixed. */
   readonly unit: string;
   /** The name of that unit; undefined for a plain manifest. */
@@ -123,10 +123,6 @@ export interface UnownedFieldRemoval extends Omit<UnitRemoval, "files"> {
   readonly isHelmRelease: boolean;
   /** Set if nothing is planned, because the user must first choose among these units. */
   readonly choices?: readonly UnitChoice[];
-  /** The edits that remove the ticked fields, in text order. */
-  readonly edits: readonly TextEdit[];
-  /** The edits in other files that must be made together with `edits`. */
-  readonly furtherFiles?: readonly FileEdits[];
   /**
    * The command to run before the next apply, if a ticked field needs one. It includes the commands that earlier edits
    * still need.

@@ -1,8 +1,8 @@
 /** The edits of source files that a plan proposes. */
 
-import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import type { LocatedUnownedField, UnitRemoval } from "./review.ts";
+import type { FileEdits } from "./change.ts";
+import type { UnitRemoval } from "./review.ts";
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
 export type RewriteKind = "preferred" | "unowned" | KeepLiveRewrite;
@@ -26,22 +26,14 @@ export interface KeepLiveOutcome {
   readonly publicTexts: readonly string[];
 }
 
-/**
- * The proposed edits of one file. `text` is not redacted, since it is written back: print it only through
- * `printFileRewrite`.
- */
-export interface FileRewrite {
-  readonly file: string;
-  readonly text: string;
-  readonly edits: readonly TextEdit[];
-  readonly fields: readonly LocatedUnownedField[];
-  readonly resolved: readonly Finding[];
-  /** Why the file's safe fixes are left out. There are no edits then. */
-  readonly refusal?: string;
+/** What `fix` does to one plain file or rendered unit. */
+export interface Rewrite {
+  readonly files: readonly FileEdits[];
+  readonly resolved?: readonly Finding[];
+  /** Remarks on the safe fixes of a file, such as why they are left out. */
+  readonly notes?: readonly { readonly file: string; readonly text: string }[];
   /** The result of a `KeepLiveRewrite`. `matchedPaths` are the entries of `keepLivePaths` that matched a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
   /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
-  readonly unowned?: Required<Pick<UnitRemoval, "disputes" | "verdict" | "unknownAppliers">> & {
-    readonly file: string | undefined;
-  };
+  readonly unowned?: UnitRemoval & { readonly file: string | undefined };
 }

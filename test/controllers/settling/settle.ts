@@ -247,17 +247,17 @@ function listFixes(
       await session.getDiagnostics(file);
       await session.waitForLiveReads(file);
       const finding = (await session.getDiagnostics(file)).find(saysOutOfSync);
-      const toFiles = ({ otherFile, edits, furtherFiles = [] }: MenuEntry): Files =>
+      const toFiles = ({ files }: MenuEntry): Files =>
         Object.fromEntries(
-          [{ path: otherFile?.path ?? file, edits }, ...furtherFiles].map((edited) => [
+          files.map((edited) => [
             relative(cwd, edited.path),
             applyEdits(readFileSync(edited.path, "utf8"), edited.edits),
           ]),
         );
       const fixes = finding && (await listMenu(session, file, finding.range));
       // A fix with a drawback, or a resolution such as pinning the autoscaler's value, says that it does not last.
-      const lasts = ({ edits, drawback, resolution }: MenuEntry): boolean =>
-        edits.length > 0 && !drawback && resolution?.nextApply !== "contested";
+      const lasts = ({ files, drawback, resolution }: MenuEntry): boolean =>
+        files.length > 0 && !drawback && resolution?.nextApply !== "contested";
       return fixes && new Map(fixes.filter(lasts).map((fix) => [fix.id, toFiles(fix)]));
     } finally {
       session.dispose();

@@ -2,7 +2,8 @@ import fs from "node:fs";
 import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { mergeRewrites, printFileRewrite, writeRewrites } from "../../../server/cli/fix/rewrites.ts";
+import { printFileRewrite, writeRewrites } from "../../../server/cli/fix/rewrites.ts";
+import { joinChanges } from "../../../server/unit/edits/change.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -87,7 +88,7 @@ test("a write that stops halfway leaves the old file and no other", async () => 
 function setUpTwoRewrites() {
   const { root, read } = setUp({ "a.yaml": "a: 1\n", "b.yaml": "b: 1\n" });
   const toRewrite = (name: string, newText = "2") => ({
-    file: path.join(root, name),
+    path: path.join(root, name),
     text: read(name),
     edits: [{ range: { start: 3, end: 4 }, newText }],
   });
@@ -200,20 +201,21 @@ spec:
 test("a rewrite that overlaps an earlier one is postponed, unless it changes nothing more", () => {
   const removeAt = (...offsets: readonly number[]) => {
     const edits = offsets.map((start) => ({ range: { start, end: start + 1 }, newText: "" }));
-    return { file: "a.yaml", text: "0123456789", edits, fields: [], resolved: [] };
+    return { files: [{ path: "a.yaml", text: "0123456789", edits }] };
   };
-  const plans = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)].map((rewrite) => ({ rewrites: [rewrite] }));
-  expect(mergeRewrites(plans)).toEqual({ rewrites: [removeAt(0, 8)], overlappingRewrites: [removeAt(0, 4)] });
+  const rewrites = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)];
+  expect(joinChanges(rewrites)).toEqual({ ...removeAt(0, 8), postponed: [removeAt(0, 4)] });
 });
 
-test("an edit that two units share resolves the findings of both", () => {
-  const rewrite = { file: "a.yaml", text: "01", edits: [{ range: { start: 0, end: 1 }, newText: "" }], fields: [] };
-  const plans = ["prod", "staging"].map((code) => ({
-    rewrites: [{ ...rewrite, resolved: [{ code, severity: "error" } as never] }],
-  }));
-  expect(mergeRewrites(plans).rewrites).toMatchObject([
-    { edits: rewrite.edits, resolved: [{ code: "prod" }, { code: "staging" }] },
-  ]);
+test("a unit that overlaps another in one file is written in none", () => {
+  const edit = (name: string, newText: string) => ({
+    path: name,
+    text: "0",
+    edits: [{ range: { start: 0, end: 1 }, newText }],
+  });
+  const first = { files: [edit("a.yaml", "1")] };
+  const second = { files: [edit("b.yaml", "2"), edit("a.yaml", "2")] };
+  expect(joinChanges([first, second])).toEqual({ ...first, postponed: [second] });
 });
 
 test.each([
@@ -223,7 +225,7 @@ test.each([
 ])("the diff of the values %j shows the written value and no other", (text, expectedLine) => {
   const start = text.indexOf("1.10");
   const edits = [{ range: { start, end: start + 4 }, newText: "1.20" }];
-  const diff = printFileRewrite({ file: "prod.yaml", text, edits }, "prod.yaml", [], false, ["web:1.10", "web:1.20"]);
+  const diff = printFileRewrite({ path: "prod.yaml", text, edits }, "prod.yaml", [], false, ["web:1.10", "web:1.20"]);
   expect(diff.split("\n")).toContain(expectedLine);
   expect(diff).not.toContain("planted");
 });
@@ -231,7 +233,7 @@ test.each([
 /** The diff of appending a line to the text. */
 function printAppendDiff(text: string): string {
   const edits = [{ range: { start: text.length, end: text.length }, newText: "added: true\n" }];
-  return printFileRewrite({ file: "prod.yaml", text, edits }, "prod.yaml", [], false);
+  return printFileRewrite({ path: "prod.yaml", text, edits }, "prod.yaml", [], false);
 }
 
 const application = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: shop}\nspec:\n";
@@ -263,6 +265,6 @@ test("the diff hides a Secret's removed value, even if it is part of a public te
   const kept = "apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData:\n  user: app\n";
   const text = `${kept}  password: planted\n`;
   const edits = [{ range: { start: kept.length, end: text.length }, newText: "" }];
-  const diff = printFileRewrite({ file: "db.yaml", text, edits }, "db.yaml", [], false, ["planted:1"]);
+  const diff = printFileRewrite({ path: "db.yaml", text, edits }, "db.yaml", [], false, ["planted:1"]);
   expect(diff).toMatch(/^- {2}password: •+$/m);
 });

@@ -88,7 +88,7 @@ test.each([
   const findings = await session.getDiagnostics("web.yaml");
   const { range } = findings.find(({ code }) => code === "unknown-field") ?? expect.unreachable();
   const fixes = await session.fixesAt("web.yaml", range);
-  expect(fixes.filter(({ id, edits }) => id === "rename-field" && edits.length > 0)).toHaveLength(count);
+  expect(fixes.filter(({ id, files }) => id === "rename-field" && files.length > 0)).toHaveLength(count);
 });
 
 test.each(commands)("%s does not edit the generated template of a chart", async (command) => {

@@ -24,19 +24,15 @@ export function addPlannedFixes(
     if (finding.file !== file || !rangesTouch(finding.range, range)) continue;
     const shown = toShownFinding(finding, plan);
     const common = { version, preferred: false, findings: shown.object === undefined ? [] : [shown] };
-    for (const { id, title, edits, file: editedFile, text } of finding.fixes ?? []) {
-      const otherFile =
-        editedFile === file || text === undefined ? undefined : { path: editedFile, uri: undefined, text };
-      if ((editedFile === file || otherFile) && !fixes.some((fix) => fix.title === title))
-        fixes.push({ ...common, id, title, edits, ...(otherFile && { otherFile }) });
-    }
+    for (const { id, title, files } of finding.fixes ?? [])
+      if (!fixes.some((fix) => fix.title === title)) fixes.push({ ...common, id, title, files });
     const command = getStandaloneCommand(finding);
     if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
       fixes.push({
         ...common,
         id: "copy-command",
         title: `Copy command to ${command.purpose}`,
-        edits: [],
+        files: [],
         copies: command.line,
       });
   }

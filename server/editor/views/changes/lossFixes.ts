@@ -4,15 +4,13 @@
  */
 
 import { basename } from "node:path";
-import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { findRestatedLosses, listOccurrences, losesData } from "../../../unit/plan/public.ts";
 import type {
-  FileChanges,
+  FileEdits,
   FileFix,
-  FileOperation,
   FixStep,
   LensStep,
   LocatedHover,
@@ -48,8 +46,8 @@ export function listLossFixes(
     .filter((shown) => shown.object !== undefined);
   const undoSteps = [...new Set(losses.flatMap(({ lossFixes }) => lossFixes?.undo ?? []))];
   const toFix = (id: string, title: string, steps: readonly FixStep[]): readonly FileFix[] => {
-    const changes = runSteps(steps);
-    return changes === undefined ? [] : [{ id, title, version, preferred: false, findings, ...toEdits(changes, file) }];
+    const files = runSteps(steps);
+    return files.length === 0 ? [] : [{ id, title, version, preferred: false, findings, files }];
   };
   const keep = combineKeepFixes(
     losses.filter((loss) => !restated.has(loss)),
@@ -118,22 +116,8 @@ function combineKeepFixes(
   return { title, steps: [...(needsUndo ? undoSteps : []), ...keepFixes.flatMap(({ steps }) => steps)] };
 }
 
-function runSteps(steps: readonly FixStep[]): FileChanges | undefined {
-  if (steps.length > maxSteps) return undefined;
-  const changes = steps.reduce<FileChanges | undefined>((earlier, step) => earlier && step(earlier), new Map());
-  return changes?.size === 0 ? undefined : changes;
-}
-
-function toEdits(changes: FileChanges, openFile: string): Pick<FileFix, "edits" | "furtherFiles" | "fileOperations"> {
-  const editedFiles = [...changes].flatMap(([path, { text = "", newText }]) =>
-    text === newText ? [] : { path, uri: undefined, text, edits: [computeSpanningEdit(text, newText)] },
-  );
-  const fileOperations = [...changes].flatMap(([path, { text, renamedFrom }]): readonly FileOperation[] =>
-    text === undefined || renamedFrom !== undefined ? [{ path, renamedFrom }] : [],
-  );
-  return {
-    edits: editedFiles.find(({ path }) => path === openFile)?.edits ?? [],
-    furtherFiles: editedFiles.filter(({ path }) => path !== openFile),
-    ...(fileOperations.length > 0 && { fileOperations }),
-  };
+/** Empty if a step cannot be made. */
+function runSteps(steps: readonly FixStep[]): readonly FileEdits[] {
+  if (steps.length > maxSteps) return [];
+  return steps.reduce<ReturnType<FixStep>>((earlier, step) => earlier && step(earlier), []) ?? [];
 }

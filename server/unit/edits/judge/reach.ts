@@ -14,7 +14,7 @@ import { findDeployer, readIdentity, readIgnoring } from "../../../repository/de
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { CandidateTexts } from "../candidate.ts";
-import { listEditedTexts } from "../editedScope.ts";
+import { listEditedTexts } from "../change.ts";
 import { findSameObject } from "../goals/omitField.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "../scope.ts";
 import type { WrittenChoice, WrittenChoices } from "../writeChoices.ts";

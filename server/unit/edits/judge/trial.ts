@@ -38,10 +38,11 @@ import { findCommandHarm } from "../../../checks/rules/public.ts";
 import { flagValuesName } from "../../../repository/render/public.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
-import type { FileEdits } from "../../types/change.ts";
+import type { Change } from "../../types/change.ts";
 import type { DryRunReport, PlannedObject } from "../../types/plannedObject.ts";
 import type { PlanOptions } from "../../types/planOptions.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
+import { noChange } from "../change.ts";
 import { describeNeededFlags, explainNeededFlags } from "../neededFlags.ts";
 import { addPostRendererSteps } from "../postRendererSteps.ts";
 import type { Choice, UnitDispute, UnitObject } from "../unitObjects.ts";
@@ -61,20 +62,10 @@ export interface Trial {
   readonly destroysOthersData: boolean;
   /** Whether some conflict has no chosen resolution. A forced apply would take over that field too. */
   readonly hasOpenConflict: boolean;
-  readonly steps: Steps;
+  readonly steps: Change;
   /** If dry runs were asked for, their reports for the objects that the choices change. */
   readonly dryRuns: ReadonlyMap<PlannedObject, DryRunReport>;
 }
-
-/** What is done before an apply, and its options. */
-export interface Steps {
-  readonly files: readonly FileEdits[];
-  /** The commands to run before the apply, keyed by the ID of the object that they change. */
-  readonly commands: ReadonlyMap<string, readonly AdvisedCommand[]>;
-  readonly options: readonly ApplyOption[];
-}
-
-export const noSteps: Steps = { files: [], commands: new Map(), options: [] };
 
 export interface TriedChoice extends WrittenChoice, Outcome {}
 
@@ -89,7 +80,7 @@ export async function tryChoices(
   unitObjects: readonly UnitObject[],
   choices: readonly Choice[],
   coversWholeApply: boolean,
-  earlier: Steps = noSteps,
+  earlier: Change = noChange,
   onDryRun: PlanOptions["onDryRun"] = undefined,
 ): Promise<Trial | SimulationFailure> {
   const contradiction = findContradiction(choices);
@@ -232,7 +223,7 @@ function tryObject(
     edited,
     earlier,
     options,
-  }: { readonly edited: EditedObjects; readonly earlier: Steps; readonly options: readonly ApplyOption[] },
+  }: { readonly edited: EditedObjects; readonly earlier: Change; readonly options: readonly ApplyOption[] },
   choices: readonly WrittenChoice[],
   keepsConflictsOpen: boolean,
 ): ObjectTrial | SimulationFailure | undefined {

@@ -1,11 +1,13 @@
 /** Makes as many of a command's choices as pass their trial, so that one that fails does not hold up the others. */
 
 import type { Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
-import { noSteps, type Steps, type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
+import { noChange } from "../../edits/change.ts";
+import { type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
 import type { Choice, UnitObject } from "../../edits/unitObjects.ts";
+import type { Change } from "../../types/change.ts";
 
 export interface ChoiceResults {
-  readonly steps: Steps;
+  readonly steps: Change;
   /** The result for each choice: the choice as it was written, or why it was left out. */
   readonly results: ReadonlyMap<Dispute, TriedChoice | SimulationFailure>;
 }
@@ -19,8 +21,8 @@ export async function tryAndKeepChoices(
   choices: readonly Choice[],
 ): Promise<ChoiceResults> {
   const results = new Map<Dispute, TriedChoice | SimulationFailure>();
-  const stepsAtFailure = new Map<Choice, Steps>();
-  let steps = noSteps;
+  const stepsAtFailure = new Map<Choice, Change>();
+  let steps = noChange;
 
   async function add(group: readonly Choice[]): Promise<void> {
     const [first] = group;

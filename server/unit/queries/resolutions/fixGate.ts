@@ -7,15 +7,14 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { causesNewFailure } from "../../../checks/resolutions/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
+import { listFixEdits } from "../../analysis/fileFixes.ts";
 import { readEditedObjects } from "../../edits/judge/objects.ts";
 import { explainNeededFlags } from "../../edits/neededFlags.ts";
 import { type FixScope, maxFieldSearches } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
 import { getSnapshot } from "../../edits/unitObjects.ts";
-import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { FileFix, FixRefusalHandler } from "../../types/findings.ts";
-import type { FileRewrite } from "../../types/rewrites.ts";
 
 /** Caches verdicts, since editors ask for quick fixes whenever the cursor moves. */
 const getVerdictCache = memoize((_rendering: Rendering) => new Map<string, Promise<string | undefined>>());
@@ -26,55 +25,26 @@ export async function selectHarmlessFixes(
   fixes: readonly FileFix[],
   onRefusal?: FixRefusalHandler,
 ): Promise<readonly FileFix[]> {
-  const { file, build } = scope;
+  const { build } = scope;
   if (build === undefined) return fixes;
   const verdicts = getVerdictCache(build.rendering);
   const selected: FileFix[] = [];
   let trialCount = 0;
   for (const fix of fixes) {
-    const edited = { path: getPlanFileName(file), uri: file.uri, text: file.text, ...fix.otherFile, edits: fix.edits };
-    const key = JSON.stringify([edited.path, fix.edits]);
-    if (fix.edits.length > 0 && !verdicts.has(key) && ++trialCount > maxFieldSearches) {
+    const key = JSON.stringify([fix.files[0]?.path, listFixEdits(fix)]);
+    if (fix.files.length > 0 && !verdicts.has(key) && ++trialCount > maxFieldSearches) {
       onRefusal?.(fix.title, "there are too many fixes to try. Select fewer lines");
       continue;
     }
-    const tryFix = () => findRefusal({ ...scope, file: build.file }, fix.findings, [edited]);
-    const refusal = fix.edits.length === 0 ? undefined : await getOrCompute(verdicts, key, tryFix);
+    const tryFix = () => findFixRefusal({ ...scope, file: build.file }, fix.findings, fix.files);
+    const refusal = fix.files.length === 0 ? undefined : await getOrCompute(verdicts, key, tryFix);
     if (refusal === undefined) selected.push(fix);
     else onRefusal?.(fix.title, refusal);
   }
   return selected;
 }
 
-/** The edits of one file, with the findings of rendered objects that they fix. */
-export interface FixRewrite extends FileRewrite {
-  readonly resolved: FileFix["findings"];
-}
-
-/** Replaces the edits of each refused rewrite with the reason. `scope.file` is the rendered text. */
-export async function withdrawHarmfulRewrites(
-  scope: FixScope,
-  rewrites: readonly FixRewrite[],
-): Promise<readonly FixRewrite[]> {
-  const tryRewrites = (tried: readonly FixRewrite[]): Promise<string | undefined> =>
-    findRefusal(
-      scope,
-      tried.flatMap(({ resolved }) => resolved),
-      tried.map(({ file, text, edits }) => ({ path: file, uri: undefined, text, edits })),
-    );
-  const jointRefusal = rewrites.length === 0 ? undefined : await tryRewrites(rewrites);
-  if (jointRefusal === undefined) return rewrites;
-  const selected: FixRewrite[] = [];
-  const withdrawn: FixRewrite[] = [];
-  for (const rewrite of rewrites) {
-    const refusal = rewrites.length === 1 ? jointRefusal : await tryRewrites([...selected, rewrite]);
-    if (refusal === undefined) selected.push(rewrite);
-    else withdrawn.push({ ...rewrite, edits: [], resolved: [], refusal });
-  }
-  return [...selected, ...withdrawn];
-}
-
-async function findRefusal(
+export async function findFixRefusal(
   scope: FixScope,
   findings: FileFix["findings"],
   files: readonly FileEdits[],

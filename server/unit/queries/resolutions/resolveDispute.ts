@@ -29,12 +29,13 @@ import {
 } from "../../../checks/resolutions/public.ts";
 import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
-import type { Steps, Trial, TriedChoice } from "../../edits/judge/trial.ts";
+import type { Trial, TriedChoice } from "../../edits/judge/trial.ts";
 import { tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
 import { canAdviseValuesUntried } from "../../edits/strategies/valuesAdvice.ts";
 import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
 import { deletesToo, findUndecidedConflict, listDisputes } from "../../edits/unitObjects.ts";
+import type { Change } from "../../types/change.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
 
@@ -60,7 +61,7 @@ export async function resolveDispute(
   objects: readonly UnitObject[],
   target: UnitDispute,
   request: DisputeRequest,
-  earlier?: Steps,
+  earlier?: Change,
 ): Promise<ResolvedDispute> {
   const { dispute, finding } = target;
   const passed = new Map<Intent, TriedResolution>();
@@ -187,7 +188,7 @@ async function tryIntent(
   objects: readonly UnitObject[],
   target: UnitDispute & Pick<Choice, "isUnasked">,
   intent: Intent,
-  earlier: Steps | undefined,
+  earlier: Change | undefined,
 ): Promise<TriedResolution | SimulationFailure> {
   let firstFailure: SimulationFailure | undefined;
   for (const proposal of listProposals(target.dispute, intent)) {

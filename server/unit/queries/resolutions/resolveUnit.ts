@@ -3,7 +3,8 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { applyFails } from "../../../checks/rules/public.ts";
 import { createSemaphore } from "../../../io/async/public.ts";
-import { noSteps, type Trial, tryChoices } from "../../edits/judge/trial.ts";
+import { noChange } from "../../edits/change.ts";
+import { type Trial, tryChoices } from "../../edits/judge/trial.ts";
 import type { Choice, PlannedScope, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
 import {
   decidesToo,
@@ -44,7 +45,7 @@ export async function resolveUnit(
   const trial =
     completedFindings.size === 0
       ? undefined
-      : await tryChoices(objects, listChoices(resolved), true, noSteps, request.verifiesResult && onDryRun);
+      : await tryChoices(objects, listChoices(resolved), true, noChange, request.verifiesResult && onDryRun);
   return {
     complete(object) {
       const verified = trial && "dryRuns" in trial ? trial.dryRuns.get(object) : undefined;

@@ -2,8 +2,8 @@
 
 import type { Finding } from "../../../../shared/ownership/model/finding.ts";
 import { chooseForUnowned, identifyDispute } from "../../../checks/resolutions/public.ts";
-import type { Steps } from "../../edits/judge/trial.ts";
 import { listDisputes, type UnitDispute, type UnitObject } from "../../edits/unitObjects.ts";
+import type { Change } from "../../types/change.ts";
 import type { LocatedUnownedField } from "../../types/review.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
 import type { LineRemovalOptions } from "./lineRemovals.ts";
@@ -50,7 +50,7 @@ export async function chooseUnasked(
   unitObjects: readonly UnitObject[],
   target: UnitDispute,
   row: LocatedUnownedField | undefined,
-  earlier: Steps,
+  earlier: Change,
   { skipsCommands }: LineRemovalOptions,
 ): Promise<ResolvedDispute> {
   const wanted = chooseForUnowned(target.dispute, row?.isSafeToRemove === true);

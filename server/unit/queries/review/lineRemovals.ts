@@ -6,6 +6,7 @@ import { sortEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest/dropFields.ts";
 import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
+import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey, formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
@@ -92,7 +93,8 @@ export function mergeLineRemovals(removals: readonly LineRemoval[]): LineRemoval
 }
 
 export interface LineRemoval
-  extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "edits" | "problems" | "unknownAppliers"> {
+  extends Pick<UnownedFieldRemoval, "isExportedLiveObject" | "fields" | "problems" | "unknownAppliers"> {
+  readonly edits: readonly TextEdit[];
   readonly pending: readonly PendingField[];
 }
 

@@ -161,9 +161,8 @@ async function listChoices(scopes: readonly FixScope[]): Promise<readonly UnitCh
 }
 
 /** `version` is the one that the scope's file had when planning began. */
-function toOpenFileRemoval(scope: FixScope, version: number, { files, ...removal }: UnitRemoval): UnownedFieldRemoval {
+function toOpenFileRemoval(scope: FixScope, version: number, removal: UnitRemoval): UnownedFieldRemoval {
   const { context, file, build } = scope;
-  const path = getPlanFileName(file);
   const commandLines = removal.fields.flatMap(({ state, command }) =>
     state === "ticked" && command !== undefined ? [command.line] : [],
   );
@@ -175,8 +174,6 @@ function toOpenFileRemoval(scope: FixScope, version: number, { files, ...removal
     unit: getUnitId(scope),
     unitName: build?.name,
     isHelmRelease: build?.release !== undefined,
-    edits: files.find((edited) => edited.path === path)?.edits ?? [],
-    furtherFiles: files.filter((edited) => edited.path !== path),
     sourceUris: [
       file.uri,
       ...[...(build?.rendering.files.keys() ?? [])].flatMap((source) => build?.findOpenFileUri(source) ?? []),

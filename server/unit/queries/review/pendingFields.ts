@@ -6,10 +6,10 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { removeChoice } from "../../../../shared/protocol/review.ts";
 import { type FieldToLeave, keepsWritingField } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
-import { listEditedTexts } from "../../edits/editedScope.ts";
+import { listEditedTexts } from "../../edits/change.ts";
 import { leaveFieldToOwner } from "../../edits/goals/leaveField.ts";
 import { listBuildSnapshots } from "../../edits/judge/rendering.ts";
-import { collectUnrenderedTexts, findUnitToEdit, maxFieldSearches, toFileEdits } from "../../edits/scope.ts";
+import { addFoundTexts, collectUnrenderedTexts, findUnitToEdit, maxFieldSearches } from "../../edits/scope.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, ReviewRequest } from "../../types/review.ts";
@@ -40,13 +40,13 @@ export async function leavePendingFields(
   { review, skipsCommands }: RemoveUnownedFieldsOptions,
 ): Promise<{ readonly rowsById: ReadonlyMap<string, LocatedUnownedField>; readonly files: readonly FileEdits[] }> {
   const rowsById = new Map<string, LocatedUnownedField>();
-  const filesByPath = new Map(earlierEdits.filter(({ edits }) => edits.length > 0).map((file) => [file.path, file]));
+  let files = earlierEdits;
   const isKeptWriting = ({ snapshot, field }: PendingField): boolean => keepsWritingField(snapshot, field);
   const sortedFields = pendingFields.toSorted((a, b) => Number(isKeptWriting(b)) - Number(isKeptWriting(a)));
   for (const [index, pending] of sortedFields.entries()) {
     const { row, field, snapshot, file, build } = pending;
     const unit = index < maxFieldSearches ? await findUnitToEdit({ context, file, build }, snapshot) : undefined;
-    const editedTexts = listEditedTexts([...filesByPath.values()]);
+    const editedTexts = listEditedTexts(files);
     const reason =
       index < maxFieldSearches
         ? "its deployer's files cannot be rendered"
@@ -64,7 +64,7 @@ export async function leavePendingFields(
       rowsById.set(row.id, { ...row, state: "locked", reason: `${row.reason}; ${result.reason}` });
       continue;
     }
-    const { instruction, drawback, command, texts, textsBefore, keepsField } = result;
+    const { instruction, drawback, command, keepsField } = result;
     const isSafeToRemove = row.isSafeToRemove && drawback === undefined && !(command && skipsCommands);
     const isTicked = isRemovalChosen(review, row.id, isSafeToRemove);
     rowsById.set(row.id, {
@@ -76,11 +76,7 @@ export async function leavePendingFields(
       command,
       lack: keepsField ? undefined : row.lack,
     });
-    if (!isTicked) continue;
-    for (const [path, text] of texts) {
-      const originalText = filesByPath.get(path)?.text ?? textsBefore.get(path) ?? "";
-      filesByPath.set(path, toFileEdits(context, path, originalText, text));
-    }
+    if (isTicked) files = addFoundTexts(context, files, result);
   }
-  return { rowsById, files: [...filesByPath.values()] };
+  return { rowsById, files };
 }

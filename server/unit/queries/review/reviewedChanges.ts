@@ -9,8 +9,8 @@ import { type Intent, intents } from "../../../../shared/intents.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import { listPossibleAppliers } from "../../../checks/fixes/public.ts";
 import { identifyDispute, listProposals } from "../../../checks/resolutions/public.ts";
-import type { Steps } from "../../edits/judge/trial.ts";
 import { decidesToo, getCoupledIntent, type UnitDispute, type UnitObject } from "../../edits/unitObjects.ts";
+import type { Change } from "../../types/change.ts";
 import type { ReviewRequest } from "../../types/review.ts";
 import { type ResolvedDispute, resolveDispute } from "../resolutions/resolveDispute.ts";
 import { isInScope } from "./disputeChoices.ts";
@@ -24,7 +24,7 @@ export interface ChosenDispute extends ResolvedDispute {
 export async function chooseInReview(
   unitObjects: readonly UnitObject[],
   targets: readonly UnitDispute[],
-  earlier: Steps,
+  earlier: Change,
   options: LineRemovalOptions & { readonly review: ReviewRequest },
   preselect: (target: UnitDispute) => Intent | "recommended" | undefined,
 ): Promise<readonly ChosenDispute[]> {

@@ -13,14 +13,15 @@ import { formatList } from "../../../../shared/util/text.ts";
 import { explainNotLeaving, toWrittenPath } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
-import { noSteps, type Steps, tryChoices } from "../../edits/judge/trial.ts";
+import { noChange } from "../../edits/change.ts";
+import { tryChoices } from "../../edits/judge/trial.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
 import { findSourceFile } from "../../edits/sourceFiles.ts";
 import { getSnapshot, type UnitDispute, type UnitObject } from "../../edits/unitObjects.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { FileEdits } from "../../types/change.ts";
+import type { Change, FileEdits } from "../../types/change.ts";
 import type { LocatedUnownedField, ReviewRequest, UnitRemoval } from "../../types/review.ts";
 import { composeApplyLine } from "../resolutions/applyLine.ts";
 import { composeHelmLine } from "../resolutions/helmLine.ts";
@@ -117,13 +118,13 @@ function getDisputedFieldId({ object, dispute }: UnitDispute): string {
   return getFieldId(object.located, toWrittenPath(dispute.snapshot, dispute.field.path));
 }
 
-function toSteps({ fields, files }: UnitRemoval): Steps {
+function toSteps({ fields, files }: UnitRemoval): Change {
   const commands = fields.flatMap(({ state, objectId, command }) =>
     state === "ticked" && command ? { objectId, command } : [],
   );
   const groups = [...groupBy(commands, ({ objectId }) => objectId)];
   return {
-    ...noSteps,
+    ...noChange,
     files,
     commands: new Map(groups.map(([id, group]) => [id, group.map(({ command }) => command)])),
   };
@@ -165,7 +166,7 @@ async function combineSteps(
   extent: ReviewExtent,
   objects: readonly UnitObject[],
   resolved: readonly ChosenDispute[],
-  removed: Steps,
+  removed: Change,
   review: ReviewRequest | undefined,
 ): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">> {
   const isReviewed = review !== undefined;
@@ -239,7 +240,9 @@ export async function removeFields(
   options: LineRemovalOptions,
 ): Promise<UnitRemoval> {
   const { isExportedLiveObject, fields, problems, unknownAppliers, pending } = mergeLineRemovals(lineRemovals);
-  const lineEdits = lineRemovals.map(({ path, uri, text, edits }) => ({ path, uri, text, edits }));
+  const lineEdits = lineRemovals.flatMap(({ path, uri, text, edits }) =>
+    edits.length === 0 ? [] : { path, uri, text, edits },
+  );
   const { rowsById, files } = await leavePendingFields(
     context,
     options.skipsRendering ? [] : pending,

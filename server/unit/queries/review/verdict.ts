@@ -15,8 +15,8 @@ import { deletionLosesData } from "../../../checks/rules/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { summarizeOutcome } from "../../analysis/objectOutcome.ts";
 import { createSingleFileUnit } from "../../builds/fileUnits.ts";
-import { listEditedTexts, renderScope, simulateEditedFile } from "../../edits/editedScope.ts";
-import type { Steps } from "../../edits/judge/trial.ts";
+import { listEditedTexts } from "../../edits/change.ts";
+import { renderScope, simulateEditedFile } from "../../edits/editedScope.ts";
 import { fetchPendingLiveObjects } from "../../edits/liveReads.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { createScopePlanContext, planScope } from "../../edits/scopePlan.ts";
@@ -26,7 +26,7 @@ import { planDeletions } from "../../plan/planDeletions.ts";
 import { runUnit } from "../../plan/runUnit.ts";
 import { isUnitFailure } from "../../plan/summary.ts";
 import { toPlan } from "../../plan/toPlan.ts";
-import type { FileEdits } from "../../types/change.ts";
+import type { Change, FileEdits } from "../../types/change.ts";
 import type { Plan } from "../../types/plan.ts";
 import type { ObjectOutcome, PlannedObject } from "../../types/plannedObject.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
@@ -63,7 +63,7 @@ type SnapshotFinder = (object: LocatedObject) => Snapshot | undefined;
 export async function judgeApply(
   scope: FixScope,
   { siblings, name }: ReviewExtent,
-  steps: Steps,
+  steps: Change,
   options: readonly OptionText[],
   effects: readonly ObjectEffects[] = [],
 ): Promise<VerdictAfterEdits> {
@@ -118,7 +118,7 @@ function listLostObjects({ context, file }: FixScope): readonly string[] {
 /** Undefined if the edited files cannot be rendered. */
 async function simulateAfterEdits(
   scope: FixScope,
-  steps: Steps,
+  steps: Change,
   deletions: PlanFragment,
 ): Promise<SimulatedApply | undefined> {
   const { context, file, build } = scope;
@@ -150,7 +150,7 @@ function decidePlan({ context, file, build }: FixScope, fragments: readonly Plan
 
 function simulateApply(
   scope: FixScope,
-  steps: Steps,
+  steps: Change,
   deletions: PlanFragment,
   getEditedSnapshot: SnapshotFinder,
 ): SimulatedApply {

@@ -7,9 +7,9 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import { describeOptionStep, type OptionText } from "../../../checks/resolutions/public.ts";
-import type { Steps } from "../../edits/judge/trial.ts";
 import { isUnitFailure, listReasonsNotChecked, listSkippedInputs, summarize } from "../../plan/summary.ts";
 import { describeSummary, describeUnexpectedVerdict } from "../../plan/verdicts.ts";
+import type { Change } from "../../types/change.ts";
 import type { Plan } from "../../types/plan.ts";
 
 /** The problems that keep a unit's apply from succeeding, or from being fully checked. */
@@ -22,7 +22,7 @@ export interface Obstacles {
   readonly doubts: readonly string[];
 }
 
-export function composeSubject({ files, commands }: Steps, unitName: string | undefined): string {
+export function composeSubject({ files, commands }: Change, unitName: string | undefined): string {
   const apply = `apply${unitName === undefined ? "" : ` of ${unitName}`}`;
   if ([...commands.values()].flat().length > 0) return `After these steps, the ${apply}`;
   return files.length > 0 ? `After these edits, the ${apply}` : `The ${apply}`;

@@ -11,7 +11,7 @@ import type { FileFinding, ObjectFinding } from "../../../../server/unit/types/f
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { cases, has, readCase, sessionOf } from "../../../cases/page.ts";
-import { listMenu, listOptions } from "../../../support/menu.ts";
+import { editsOf, listMenu, listOptions } from "../../../support/menu.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
 
 const applies = path.resolve(import.meta.dirname, "../../../data/applies");
@@ -91,13 +91,14 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
     }),
   );
   for (const whole of [await session.getFixAll(uri, true), await session.getUnownedFields(uri, {})]) {
-    if (whole === undefined || whole.edits.length === 0) continue;
-    const after = await findingsIn(fixture, applyEdits(text, whole.edits));
+    if (whole === undefined || editsOf(whole).length === 0) continue;
+    const after = await findingsIn(fixture, applyEdits(text, editsOf(whole)));
     expect(errorsOf(before), text).toEqual(expect.arrayContaining(errorsOf(after)));
   }
   for (const { key, fixes } of menus) {
     for (const [position, fix] of fixes.entries()) {
-      const { id, title, edits, drawback } = fix;
+      const { id, title, drawback } = fix;
+      const edits = editsOf(fix);
       const where = `"${title}" for ${key} in\n${text}`;
       if (position === 0) expect(drawback, where).not.toBe("pinsValue");
       if (edits.length === 0) continue;
@@ -121,10 +122,10 @@ async function checkSequence(fixture: SessionFixture, text: string): Promise<voi
   while (texts.length <= 3) {
     const menus = await Promise.all(findings.map(({ range }) => listMenu(fixture.session, uri, range)));
     const [fix] =
-      menus.findLast(([first]) => first?.edits.length && first.id !== "apply-as" && first.id !== "record-partial") ??
+      menus.findLast(([first]) => first?.files.length && first.id !== "apply-as" && first.id !== "record-partial") ??
       [];
     if (fix === undefined) return;
-    const fixed = applyEdits(texts.at(-1) ?? "", fix.edits);
+    const fixed = applyEdits(texts.at(-1) ?? "", editsOf(fix));
     expect(texts, `"${fix.title}" undoes an earlier fix`).not.toContain(fixed);
     texts.push(fixed);
     findings = await findingsIn(fixture, fixed);

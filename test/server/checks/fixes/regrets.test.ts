@@ -12,7 +12,7 @@ import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { checkDiagnostics, fixIds } from "../../../support/check.ts";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
-import { listMenu, listOptions } from "../../../support/menu.ts";
+import { editsOf, listMenu, listOptions } from "../../../support/menu.ts";
 import { readMenu as readFixtureMenu } from "../../../support/resolutions.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
 
@@ -94,7 +94,7 @@ describe("the user replaces a list item while an operator has added one", () => 
       ["Merge: keep both changes to users", "--force-conflicts"],
       ["Take theirs: drop your edit of users"],
     ]);
-    expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual(["checkout", "refunds", "monitoring"]);
+    expect(listUsers(applyEdits(edited, editsOf(fixes[0])))).toEqual(["checkout", "refunds", "monitoring"]);
   });
 
   test("an untrusted workspace runs no git, and without a base no item is attributed", async () => {
@@ -105,12 +105,7 @@ describe("the user replaces a list item while an operator has added one", () => 
     expect(message).toContain(
       '"mq-operator" set users as a whole, and the file is missing the items "ledger" and "monitoring"',
     );
-    expect(listUsers(applyEdits(edited, fixes[0]?.edits ?? []))).toEqual([
-      "checkout",
-      "refunds",
-      "ledger",
-      "monitoring",
-    ]);
+    expect(listUsers(applyEdits(edited, editsOf(fixes[0])))).toEqual(["checkout", "refunds", "ledger", "monitoring"]);
   });
 });
 

@@ -125,7 +125,7 @@ const printFile = (objects: readonly Json[], isList: boolean): string =>
 async function listFirstEdits(editor: ModelEditor): Promise<readonly MenuEntry[]> {
   const menus = await Promise.all((await editor.findings()).map(editor.fixes));
   for (const { title } of menus.flat()) expect(title.length, title).toBeLessThanOrEqual(60);
-  return menus.flatMap(([first]) => (first?.edits.length ? [first] : []));
+  return menus.flatMap(([first]) => (first?.files.length ? [first] : []));
 }
 
 async function takeFirstEdits(editor: ModelEditor): Promise<void> {

@@ -5,7 +5,7 @@ import path from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { checkFixAll, fixIds } from "../../../support/check.ts";
-import { listMenu } from "../../../support/menu.ts";
+import { editsOf, listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const read = (name: string): string => readFileSync(path.resolve(import.meta.dirname, "../../../data", name), "utf8");
@@ -30,7 +30,7 @@ test("a flag with another value is one changed item", async () => {
   const { fixes, ids } = await askAt("args:", manifest);
   expect(ids).toContain("take-theirs");
   expect(fixes[0]?.findings[0]?.message).toContain('"--log=debug" to "--log=info"');
-  expect(applyEdits(manifest, fixes.find(({ id }) => id === "take-theirs")?.edits ?? [])).toBe(
+  expect(applyEdits(manifest, editsOf(fixes.find(({ id }) => id === "take-theirs")))).toBe(
     manifest.replace("--log=info", "--log=debug"),
   );
 });

@@ -15,6 +15,7 @@ import { applied, checkDiagnostics, offersAt } from "../../../support/check.ts";
 import { cli } from "../../../support/cli.ts";
 import { readFixture, withFixtureDefaults } from "../../../support/fixture.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { editsOf } from "../../../support/menu.ts";
 import { readMenu } from "../../../support/resolutions.ts";
 
 const folder = path.resolve(import.meta.dirname, "../../../data/rules");
@@ -24,7 +25,9 @@ const codes = rules.map(({ code }) => code);
 async function findTitle(source: string, after: string): Promise<string> {
   const fixture = readFixture(source);
   const isContested = fixture.snapshots.flatMap(checkSnapshot).some(({ contested }) => contested !== undefined);
-  const menu = isContested ? await readMenu(source) : offersAt(fixture);
+  const menu = isContested
+    ? (await readMenu(source)).map((fix) => ({ ...fix, edits: editsOf(fix) }))
+    : offersAt(fixture);
   return (
     menu.find(({ edits }) => applied(fixture.text, edits) === withFixtureDefaults(after))?.title ??
     expect.unreachable(after)

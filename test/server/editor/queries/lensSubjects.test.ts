@@ -5,7 +5,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
-import { listMenu } from "../../../support/menu.ts";
+import { editsOf, listMenu } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const configMap = (name: string, color: string): string =>
@@ -121,5 +121,5 @@ test("a rotated password that the file would put back is a loss on the lens and 
   expect(JSON.stringify(await session.getStatus("db.yaml"))).toMatch(/data loss/i);
   const start = text.indexOf("password");
   const fix = (await listMenu(session, "db.yaml", { start, end: start })).find(({ id }) => id === "leave");
-  expect(applyEdits(text, fix?.edits ?? [])).toBe(text.replace("  password: placeholder\n", ""));
+  expect(applyEdits(text, editsOf(fix))).toBe(text.replace("  password: placeholder\n", ""));
 });

@@ -139,7 +139,7 @@ test("findings, hovers and fixes are located at the value or the template line",
   const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
   expect(fixes.find(({ id }) => id === "take-theirs")).toMatchObject({
     title: "Take theirs: set replicas to 5, for now",
-    edits: [{ range: rangeOf(prod, "3"), newText: "5" }],
+    files: [{ edits: [{ range: rangeOf(prod, "3"), newText: "5" }] }],
   });
 });
 

@@ -60,7 +60,7 @@ test("with the siblings, force waits for their choices, and the edits and the co
   expect(listAppliedFiles(forced.applyLine)).toEqual(["web.yaml", "api.yaml"]);
   const edited = await review({ web: "take-theirs", api: "take-theirs" }, true);
   expect(edited.verdict?.text).toBe("After these edits, the apply of web.yaml and api.yaml will succeed");
-  expect(edited.furtherFiles?.map((file) => path.basename(file.path))).toEqual(["api.yaml"]);
+  expect(edited.files.map((file) => path.basename(file.path))).toEqual(["web.yaml", "api.yaml"]);
   expect((await session.compareField("web.yaml", { field: getRowId("api") }))?.theirs).toContain("theirs");
 });
 

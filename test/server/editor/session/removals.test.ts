@@ -4,6 +4,7 @@
  */
 import { expect, test } from "vitest";
 import type { Session } from "../../../../server/editor/session/model.ts";
+import { editsOf } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const keys = ["a", "b", "c", "d", "e"];
@@ -52,7 +53,9 @@ test("another manager gets one conditional note for all fields", async () => {
 
 test("the note's fixes record either answer", async () => {
   const fixes = await start(dropped).fixesAt("web.yaml", { start: 0, end: dropped.length });
-  const results = await Promise.all(fixes.map(({ edits }) => messagesOf(start(`${edits[0]?.newText}${dropped}`))));
+  const results = await Promise.all(
+    fixes.map(editsOf).map((edits) => messagesOf(start(`${edits[0]?.newText}${dropped}`))),
+  );
   expect(results).toEqual([[], [definite]]);
 });
 

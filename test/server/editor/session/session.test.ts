@@ -110,7 +110,7 @@ test("finding and fix offsets account for preceding documents", async () => {
   const [fix] = await listMenu(session, "web.yaml", { start, end: start });
   expect(fix).toMatchObject({
     preferred: true,
-    edits: [{ range: { start: above.length + manifest.indexOf("  replicas") }, newText: "" }],
+    files: [{ edits: [{ range: { start: above.length + manifest.indexOf("  replicas") }, newText: "" }] }],
   });
   expect(fix?.findings).toHaveLength(1);
   session.dispose();

@@ -22,9 +22,9 @@ async function listFixes(applicationText: string) {
     (await session.getDiagnostics("app/all.yaml")).find(({ code }) => code === "stays-out-of-sync") ??
     expect.unreachable();
   const fixes = await session.fixesAt("app/all.yaml", finding.range);
-  return fixes.map(({ title, otherFile, edits }) => ({
+  return fixes.map(({ title, files: [file] }) => ({
     title,
-    application: otherFile && parse(applyEdits(otherFile.text, edits)),
+    application: file?.text.includes("kind: Application") ? parse(applyEdits(file.text, file.edits)) : undefined,
   }));
 }
 

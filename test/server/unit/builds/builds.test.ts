@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { applied } from "../../../support/check.ts";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { eventually } from "../../../support/eventually.ts";
-import { listMenu } from "../../../support/menu.ts";
+import { editsOf, listMenu } from "../../../support/menu.ts";
 import { listObjectReports } from "../../../support/objectReports.ts";
 import { listSkipped } from "../../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
@@ -155,8 +155,9 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
     const start = text.indexOf(word);
     const fixes = await listMenu(it.session, name, { start, end: start });
     return fixes
-      .filter(({ edits }) => edits.length > 0)
-      .map(({ edits }) =>
+      .map(editsOf)
+      .filter((edits) => edits.length > 0)
+      .map((edits) =>
         edits
           .toReversed()
           .reduce((now, { range, newText }) => now.slice(0, range.start) + newText + now.slice(range.end), text),
@@ -182,7 +183,7 @@ test("a rendered object has a verdict lens and fix all", async () => {
   expect(await it.session.getLenses(prod)).toMatchObject([{ title: "Preview overlays/prod: 2 apply conflicts" }]);
   const all = await it.session.getFixAll(base, true);
   expect(all?.title).toBe("Fix all that is safe (1 finding)");
-  expect(applied(deployment, all?.edits ?? [])).toBe(deployment.replace("  replicas: 3\n", ""));
+  expect(applied(deployment, editsOf(all))).toBe(deployment.replace("  replicas: 3\n", ""));
   expect(await it.session.getFixAll(base, false)).toBeUndefined();
 });
 
@@ -202,7 +203,7 @@ test("a source shared by several objects gets a fix only if it suits all of them
     await it.session.waitForLiveReads(prod);
     const start = text.indexOf("newTag");
     const fixes = (await listMenu(it.session, prod, { start, end: start })).filter(({ id }) => id === "take-theirs");
-    return [...new Set(fixes.map(({ edits }) => applied(text, edits)))];
+    return [...new Set(fixes.map(editsOf).map((edits) => applied(text, edits)))];
   };
   expect(await fixed("1.4.1")).toEqual([overlay("1.4.1", "shop")]);
   expect(await fixed("1.3.0")).toEqual([]);
@@ -376,7 +377,7 @@ spec:
   ]);
   const start = ks.indexOf("newTag");
   expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toMatch(/kubectl/);
-  const edits = (await listMenu(it.session, "ks.yaml", { start, end: start })).flatMap((fix) => fix.edits);
+  const edits = (await listMenu(it.session, "ks.yaml", { start, end: start })).flatMap((fix) => editsOf(fix));
   expect(applied(ks, edits)).toBe(ks.replace("1.5.0", "1.4.1"));
   it.session.dispose();
 });
@@ -505,7 +506,7 @@ test("the fix restores a removed field in the base", async () => {
   it.open("base/one.yaml", settingsMap);
   await it.session.waitForLiveReads("base/one.yaml");
   const fixes = await listMenu(it.session, "base/one.yaml", { start: 0, end: settingsMap.length });
-  expect(fixes.map(({ edits }) => applied(settingsMap, edits))).toEqual([`${settingsMap}  d: x\n`]);
+  expect(fixes.map(editsOf).map((edits) => applied(settingsMap, edits))).toEqual([`${settingsMap}  d: x\n`]);
   it.session.dispose();
 });
 

@@ -2,6 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import type { Session } from "../../../../server/editor/session/model.ts";
 import { applied } from "../../../support/check.ts";
+import { editsOf } from "../../../support/menu.ts";
 import { startSession } from "../../../support/session.ts";
 
 const open: Session[] = [];
@@ -32,8 +33,8 @@ test("an object with generateName gets schema fixes", async () => {
   const session = sessionWith(generated);
   const at = generated.indexOf("backoffLimit");
   const [fix] = await session.fixesAt("a.yaml", { start: at, end: at });
-  expect(applied(generated, fix?.edits ?? [])).toBe(generated.replace('"3"', "3"));
-  expect((await session.getFixAll("a.yaml", true))?.edits).toEqual(fix?.edits);
+  expect(applied(generated, editsOf(fix))).toBe(generated.replace('"3"', "3"));
+  expect(editsOf(await session.getFixAll("a.yaml", true))).toEqual(editsOf(fix));
 });
 
 const configMap = (name: string, data: string): string =>
@@ -45,7 +46,7 @@ test("fix all edits each affected document and leaves the others unchanged", asy
   const text = [configMap("one", odd), configMap("two", plain), configMap("three", odd)].join("---\n");
   const all = await sessionWith(text).getFixAll("a.yaml", true);
   expect(all?.title).toBe("Fix all that is safe (4 findings)");
-  expect(applied(text, all?.edits ?? [])).toBe(text.replaceAll("a: 1", 'a: "1"').replaceAll("b: yes", 'b: "yes"'));
+  expect(applied(text, editsOf(all))).toBe(text.replaceAll("a: 1", 'a: "1"').replaceAll("b: yes", 'b: "yes"'));
 });
 
 test("fix all on save covers edits that are still debounced", async () => {
@@ -60,7 +61,7 @@ test("fix all on save covers edits that are still debounced", async () => {
   const typed = `${text}  b: yes\n`;
   session.change("a.yaml", typed, 2);
   expect(await session.getDiagnostics("a.yaml")).toEqual([]);
-  expect(applied(typed, (await session.getFixAll("a.yaml", false))?.edits ?? [])).toBe(typed.replace("yes", '"yes"'));
+  expect(applied(typed, editsOf(await session.getFixAll("a.yaml", false)))).toBe(typed.replace("yes", '"yes"'));
 });
 
 test("no fix all for a broken file or one without findings", async () => {

@@ -1,0 +1,3 @@
+/** What other groups may use of this folder. */
+
+export { joinChanges, listEditedTexts, withFileText } from "./change.ts";
