@@ -1,5 +1,6 @@
 /** The diffs of a pull request comment. A change that several objects share is shown once. */
 
+import { hasKustomizeHash } from "../../../shared/manifest/generatedNames.ts";
 import { groupBy, memoize } from "../../../shared/util/collections.ts";
 import type { PlanAction } from "../../unit/types/public.ts";
 import { type DiffBlock, printBlocks } from "./diffBlocks.ts";
@@ -85,9 +86,7 @@ const changesOnlyHashes = memoize(({ blocks }: SharedChange): boolean => {
   const texts = blocks.flatMap(({ lines }) => lines.map(({ text }) => text)).filter((text) => !text.startsWith(" "));
   const printSide = (sign: string): string =>
     texts.flatMap((text) => (text.startsWith(sign) ? text.slice(1, -10) : [])).join("\n");
-  return (
-    texts.length > 0 && texts.every((text) => /-[24-9bcdfghkmt]{10}$/.test(text)) && printSide("-") === printSide("+")
-  );
+  return texts.length > 0 && texts.every(hasKustomizeHash) && printSide("-") === printSide("+");
 });
 
 function groupSharedChanges(diffs: readonly ReportedObjectDiff[]): readonly SharedChange[] {

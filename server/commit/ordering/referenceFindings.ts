@@ -1,6 +1,7 @@
 /** Words the broken references of a commit, each at the line that breaks it, with the nearest name as a fix. */
 
 import { computeSpanningEdit } from "../../../shared/manifest/applyEdits.ts";
+import { withoutKustomizeHash } from "../../../shared/manifest/generatedNames.ts";
 import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { OfferedObject, Target } from "../../../shared/ownership/refusals/references.ts";
@@ -92,9 +93,7 @@ export function findNearestTarget(
  * Removes a kustomize generator's hash suffix from a name. References are written without it, and kustomize adds it.
  */
 export function toWrittenName<T extends Name>({ unit }: PredictedUnit, target: T): T {
-  return unit.source.kind === "chart"
-    ? target
-    : { ...target, name: target.name.replace(/-[2456789bcdfghkmt]{10}$/, "") };
+  return unit.source.kind === "chart" ? target : { ...target, name: withoutKustomizeHash(target.name) };
 }
 
 /** Returns the findings by the key of the planned object that they belong to. */

@@ -1,3 +1,4 @@
+import { hasKustomizeHash, withoutKustomizeHash } from "../../../shared/manifest/generatedNames.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { getGroupKind } from "../../../shared/schema/kindNames.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -105,7 +106,7 @@ export function indexObjectKeys(
 /** Returns an object's identity without kustomize's content hash suffix, which changes with each edit. */
 export function getIdentityWithoutHash(key: ObjectKey): string {
   const isGenerated = key.kind === "ConfigMap" || key.kind === "Secret";
-  return `${getGroupKind(key)} ${isGenerated ? key.name.replace(/-[24-9bcdfghkmt]{10}$/, "-") : key.name}`;
+  return `${getGroupKind(key)} ${isGenerated && hasKustomizeHash(key.name) ? `${withoutKustomizeHash(key.name)}-` : key.name}`;
 }
 
 function getGroupKindAndName(key: ObjectKey): string {

@@ -10,11 +10,11 @@ import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/fileUnits.ts";
 import { keepObjects } from "../builds/fileUnits.ts";
+import { findSameObject } from "../builds/sameObject.ts";
 import type { LocatedObject, OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { CandidateTexts } from "./candidate.ts";
-import { findCounterpart } from "./goals/fieldChange.ts";
-import { findSameObject } from "./goals/omitField.ts";
+import { pairRenderedObjects } from "./compareRenderings.ts";
 import type { FixScope } from "./scope.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "./scope.ts";
 
@@ -78,8 +78,8 @@ async function keepSameObjects(
 ): Promise<RenderedUnit> {
   const { objects } = build.rendering;
   if (objects.length >= edited.rendering.objects.length) return edited;
-  const counterparts = new Set(objects.map((_, index) => findCounterpart(build, index, edited)));
-  if (counterparts.has(undefined)) return edited;
+  const counterparts = new Set(pairRenderedObjects(build, edited).counterparts.values());
+  if (counterparts.size < objects.length) return edited;
   const unedited = build.release && (await build.renderEdited({ texts: unsavedTexts, trace: "objects" }));
   const isAdded = ({ value }: RenderedObject): boolean =>
     unedited !== undefined && findSameObject(unedited, value) === undefined;

@@ -4,6 +4,7 @@ import { explainGeneratedFile, isGeneratedFile } from "../../../shared/manifest/
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { UnitBuild } from "../builds/builds.ts";
+import { findSameObject } from "../builds/sameObject.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { QueryContext } from "../queries/context.ts";
@@ -11,7 +12,6 @@ import type { FileEdits } from "../types/change.ts";
 import type { CandidateTexts } from "./candidate.ts";
 import { withFileText } from "./change.ts";
 import type { FieldToChange } from "./goals/fieldChange.ts";
-import { findSameObject } from "./goals/omitField.ts";
 import { type KeptValues, keepLiveValues } from "./goals/setFields.ts";
 import { findSourceFile } from "./sourceFiles.ts";
 

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import path from "node:path";
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { asMap, isCollection, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { hasKustomizeHash } from "../../../../shared/manifest/generatedNames.ts";
 import type { UnknownTemplateInput } from "../../../../shared/ownership/model/renderFacts.ts";
 import { findReadRefusal, type GitSource, mayBeMissingOnlyHere } from "../../../io/files/public.ts";
 import { getFields, type LocatedValue, listItems, locateValueOnly } from "../locatedValues.ts";
@@ -76,7 +77,7 @@ export function withUnknownSecretValues(rendering: Rendering, inputs: readonly U
   const unknownTextsByInput = new Map<UnreadSecretInput, readonly string[]>();
   for (const input of inputs) {
     const secrets = rendering.objects.filter(
-      ({ value }) => holdsStandIn(value, input) && /-[24-9bcdfghkmt]{10}$/.test(readName(value)),
+      ({ value }) => holdsStandIn(value, input) && hasKustomizeHash(readName(value)),
     );
     for (const secret of secrets) hashedSecrets.add(secret);
     if (secrets.length > 0) gaps.push(input.problem);

@@ -5,6 +5,7 @@
 
 import { appendToPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isMap, listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { withoutKustomizeHash } from "../../../../shared/manifest/generatedNames.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import { memoize } from "../../../../shared/util/collections.ts";
 import type { ScalarNode, ScalarStyle } from "../../../../shared/yaml/node.ts";
@@ -53,7 +54,7 @@ export function attachFieldSources(
 function getBuildIndependentObjectId(object: Value, withoutHash: boolean): string {
   const name = stringAt(object, "metadata", "name") ?? "";
   const parts = [stringAt(object, "apiVersion"), stringAt(object, "kind"), stringAt(object, "metadata", "namespace")];
-  return [...parts, withoutHash ? name.replace(/-[a-z0-9]{10}$/, "") : name].join(" ");
+  return [...parts, withoutHash ? withoutKustomizeHash(name) : name].join(" ");
 }
 
 /** A field of the plain build, with its counterpart in the sentinel build. */

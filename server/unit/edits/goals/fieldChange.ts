@@ -1,6 +1,6 @@
 /** Defines a change of one rendered field, and the candidate edits that may carry it out. */
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import type { FieldChange } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
@@ -9,8 +9,8 @@ import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { CandidateTexts } from "../candidate.ts";
+import { pairRenderedObjects } from "../compareRenderings.ts";
 import type { SideEffect } from "../judge/rendering.ts";
-import { findSameObject } from "./omitField.ts";
 
 export interface FieldToChange {
   readonly snapshot: Snapshot;
@@ -75,11 +75,6 @@ export function renderWithEdits(
  * changes.
  */
 export function findCounterpart(build: UnitBuild, objectIndex: number, unit: RenderedUnit): RenderedObject | undefined {
-  const known = build.rendering.objects[objectIndex]?.value;
-  if (known === undefined) return undefined;
-  const identifyWithoutHash = (value: Value): string =>
-    `${stringAt(value, "kind")} ${stringAt(value, "metadata", "namespace")} ${stringAt(value, "metadata", "name")?.replace(/-[a-z\d]{10}$/, "")}`;
-  const sameObject = findSameObject(unit, known);
-  if (sameObject !== undefined || stringAt(known, "kind") !== "ConfigMap") return sameObject;
-  return unit.rendering.objects.find(({ value }) => identifyWithoutHash(value) === identifyWithoutHash(known));
+  const known = build.rendering.objects[objectIndex];
+  return known && pairRenderedObjects(build, unit).counterparts.get(known);
 }

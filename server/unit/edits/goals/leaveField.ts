@@ -32,17 +32,12 @@ import {
 import { describeRemovalHarm, isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { explainNeededFlags } from "../neededFlags.ts";
 import { searchLookupEdit } from "../strategies/lookupEdits.ts";
 import { type PlaceholderRequest, searchDisablingValue, searchInstallOnlyEdit } from "./leaveRequiredField.ts";
-import {
-  type FoundEdit,
-  findSameObject,
-  type SearchRequest,
-  type SearchResult,
-  searchLeavingEdit,
-} from "./omitField.ts";
+import { type FoundEdit, type SearchRequest, type SearchResult, searchLeavingEdit } from "./omitField.ts";
 
 export interface FieldLeaving extends FoundEdit {
   /** The command to run before the next apply. */

@@ -9,10 +9,12 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { toWrittenPath } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import { type CandidateEdit, type CandidateTexts, findGeneratedFile } from "../candidate.ts";
-import { type AffectedField, findChartSideEffects, nameNotableEffects } from "../judge/rendering.ts";
+import type { AffectedField } from "../compareRenderings.ts";
+import { findChartSideEffects, nameNotableEffects } from "../judge/rendering.ts";
 import { listInstallOnlyEdits, listValueEdits } from "../strategies/chartEdits.ts";
-import { findRenderedField, findSameObject, hasNewProblem, lacksField, type SearchResult } from "./omitField.ts";
+import { findRenderedField, hasNewProblem, lacksField, type SearchResult } from "./omitField.ts";
 
 export interface PlaceholderRequest {
   readonly snapshot: Snapshot;

@@ -7,7 +7,7 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { equalPaths, type FieldPath, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
-import { asMap, isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { asMap, isMap, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
@@ -15,14 +15,13 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { predictObjectAfterApply, withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { keepsLiveValue } from "../../../checks/resolutions/public.ts";
 import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { resolveApplyPolicy } from "../../../repository/deployers/public.ts";
-import { findFieldSource, type NeededFlags, type RenderedObject } from "../../../repository/render/public.ts";
-import { findSameValue, printObjectIdentity } from "../../builds/sameObject.ts";
+import { findFieldSource, type NeededFlags } from "../../../repository/render/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,
@@ -30,7 +29,9 @@ import {
   findGeneratedFile,
   type RenderedField,
 } from "../candidate.ts";
-import { type AffectedField, findChartSideEffects, isMinorSideEffect, nameNotableEffects } from "../judge/rendering.ts";
+import type { AffectedField, RenderedObjectDiff } from "../compareRenderings.ts";
+import { compareRenderings, isMinorSideEffect } from "../compareRenderings.ts";
+import { findChartSideEffects, nameNotableEffects } from "../judge/rendering.ts";
 import {
   listInstallOnlyEdits,
   listTemplateEdits,
@@ -425,35 +426,8 @@ function changesMoreThanField(
         ...[[path], samePaths].map((paths) => withoutFields(object.value, paths, snapshot.kind.type)),
         withValueAtKeyPath(object.value, keys.slice(0, -1), emptiedParent),
       ];
-  const before = indexObjects(unit);
-  const after = indexObjects(edited);
-  return [...new Set([...before.keys(), ...after.keys()])].some((id) => {
-    const oldObject = before.get(id);
-    const newObject = after.get(id);
-    if (oldObject === undefined || newObject === undefined) return true;
-    return !(oldObject === object ? expectedValues : [oldObject.value]).some((value) =>
-      equalValues(value, newObject.value),
-    );
-  });
+  const { changed, removed, added } = compareRenderings(unit, edited);
+  const isExpected = (diff: RenderedObjectDiff): boolean =>
+    diff.object === object && expectedValues.some((value) => equalValues(value, diff.edited));
+  return removed.length + added.length > 0 || !changed.every(isExpected);
 }
-
-function indexObjects({ rendering }: RenderedUnit): ReadonlyMap<string, RenderedObject> {
-  return new Map(rendering.objects.map((object) => [printObjectIdentity(object.value), object]));
-}
-
-export function findSameObject(
-  { rendering }: Pick<RenderedUnit, "rendering">,
-  value: Value,
-): RenderedObject | undefined {
-  const namesakes = indexByName(rendering.objects).get(stringAt(value, "metadata", "name")) ?? [];
-  const sameValue = findSameValue(
-    namesakes.map((object) => object.value),
-    value,
-  );
-  return namesakes.find((object) => object.value === sameValue);
-}
-
-/** Memoized, since comparing two renderings looks up each of their objects. */
-const indexByName = memoize((objects: readonly RenderedObject[]) =>
-  groupBy(objects, ({ value }) => stringAt(value, "metadata", "name")),
-);

@@ -57,7 +57,7 @@ export async function searchEdit(
     if (hasNewProblem(unit, edited) || editedObject === undefined) continue;
     const movesFlags = !hasWantedValue(change, editedObject);
     if (movesFlags && !printsWantedFlags(change, editedObject)) continue;
-    const effects = await judgeSideEffects(scope, change, texts, candidate, edited);
+    const effects = await judgeSideEffects(scope, change, candidate, edited);
     if ("reason" in effects) {
       reason ??= effects.reason;
       continue;

@@ -4,9 +4,8 @@
  * the unit still renders the same objects.
  */
 
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
 import {
@@ -18,10 +17,12 @@ import { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle } from "../../../
 import { findDryRunOption, hasPendingEdit } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateTexts } from "../candidate.ts";
+import type { RenderedObjectDiff } from "../compareRenderings.ts";
+import { compareRenderings } from "../compareRenderings.ts";
 import { addToController, setInController } from "../strategies/controllerEdits.ts";
 import { toTargetObject } from "../strategies/targets.ts";
-import { findSameObject } from "./omitField.ts";
 
 export interface ControllerFix {
   readonly id: "server-side-diff" | "ignore-difference";
@@ -122,11 +123,10 @@ function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefi
 
 function rendersSameObjects(before: RenderedUnit, after: RenderedUnit): boolean {
   // Skip objects of the deployer's own kind: an Application that manages itself would differ by the edit being tried.
-  const listValues = ({ rendering, deployer }: RenderedUnit): Value =>
-    rendering.objects
-      .map(({ value }) => value)
-      .filter((value) => stringAt(value, "kind") !== stringAt(deployer?.value, "kind"));
-  return after.rendering.refusal === undefined && equalValues(listValues(before), listValues(after));
+  const { changed, removed, added } = compareRenderings(before, after);
+  const isDeployer = ({ edited }: RenderedObjectDiff): boolean =>
+    stringAt(edited, "kind") === stringAt(before.deployer?.value, "kind");
+  return after.rendering.refusal === undefined && removed.length + added.length === 0 && changed.every(isDeployer);
 }
 
 function endsDifference(snapshot: Snapshot, { path }: UnsettledField, { deployer }: RenderedUnit): boolean {

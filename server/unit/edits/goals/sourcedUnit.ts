@@ -6,8 +6,8 @@ import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { applyEditToRendering } from "../../../repository/render/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateTexts } from "../candidate.ts";
-import { findSameObject } from "./omitField.ts";
 
 /**
  * Renders the unit from the edited texts. Tracing a chart takes several runs of Helm, so its objects keep the sources

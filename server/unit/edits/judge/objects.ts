@@ -3,7 +3,6 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
-import type { ObjectKey } from "../../../../shared/manifest/model.ts";
 import { listIgnoredPaths } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
@@ -15,14 +14,15 @@ import { isSameJson } from "../../../io/caching/graph.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { NeededFlags } from "../../../repository/render/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
-import type { LocatedObject } from "../../openFiles/openFile.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { listEditedTexts } from "../change.ts";
+import { pairByKey } from "../compareRenderings.ts";
 import { renderScope, simulateEditedFile } from "../editedScope.ts";
-import { findSameObject, readIgnorePolicy } from "../goals/omitField.ts";
+import { readIgnorePolicy } from "../goals/omitField.ts";
 import { fetchPendingLiveObjects } from "../liveReads.ts";
 import { type FixScope, hasUnitToEdit } from "../scope.ts";
 import type { UnitObject } from "../unitObjects.ts";
@@ -99,11 +99,15 @@ async function readRenderedScope(
   if (unit === undefined || unit.rendering.refusal !== undefined)
     return { failure: "the edited files could not be rendered" };
   return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects | SimulationFailure> => {
-    const unmatched = new Set(listObjectsOfFile(analysis, file));
+    const { counterparts, renamed, added } = pairByKey(
+      new Map(objects.map((object) => [object, object.located.summary.key])),
+      new Map(listObjectsOfFile(analysis, file).map((located) => [located, located.summary.key])),
+    );
+    const unmatched = [...added, ...[...renamed].flatMap((object) => counterparts.get(object) ?? [])];
     const isDeployedAlike = scope.build && createDeployerComparison(scope.build, unit);
     // An edit leaves most objects of a unit as they are, and analyzing those again would take longer than rendering.
     const changed = objects
-      .map((object) => ({ object, counterpart: takeCounterpart(unmatched, object.planned.object) }))
+      .map((object) => ({ object, counterpart: renamed.has(object) ? undefined : counterparts.get(object) }))
       .filter(
         ({ object, counterpart }) =>
           counterpart?.yamlDocument.text !== object.located.yamlDocument.text || !isDeployedAlike?.(object),
@@ -120,15 +124,13 @@ async function readRenderedScope(
       else if (before !== undefined && after !== undefined && !isAppliedAlike(before, after))
         snapshots.set(object, after);
     }
-    const dropped = objects.find(
-      (object) => snapshots.get(object) === "renamed" && !hasGeneratedSuccessor(object.planned.object, unmatched),
-    );
+    const dropped = objects.find((object) => !counterparts.has(object) && !givenUp.has(object));
     if (dropped !== undefined)
       return { failure: `its edit would also remove ${formatObjectKey(dropped.planned.object)}` };
-    const refused = [...unmatched].find((located) => isRefusedAddition(scope, analysis.getSnapshot(located)));
+    const refused = unmatched.find((located) => isRefusedAddition(scope, analysis.getSnapshot(located)));
     if (refused !== undefined)
       return { failure: `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail` };
-    const newObjects = [...unmatched].filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
+    const newObjects = unmatched.filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
     const created = newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] }));
     return { snapshots, created, neededFlags: unit.rendering.neededFlags };
   });
@@ -151,29 +153,6 @@ function isRefusedAddition({ build }: FixScope, snapshot: Snapshot | undefined):
 }
 
 const creation: Consequence = { category: "value", path: [], text: "creates the object" };
-
-/**
- * Finds the candidate with this kind and name, and removes it from the set. The namespace only breaks ties, since a
- * plain manifest may lack the one that its deployer's rendering has.
- */
-function takeCounterpart(
-  candidates: Set<LocatedObject>,
-  { kind, name, namespace }: ObjectKey,
-): LocatedObject | undefined {
-  const namesakes = [...candidates].filter(({ summary: { key } }) => key.kind === kind && key.name === name);
-  const counterpart = namesakes.find(({ summary: { key } }) => key.namespace === namespace) ?? namesakes[0];
-  if (counterpart !== undefined) candidates.delete(counterpart);
-  return counterpart;
-}
-
-/** Whether a new object has this name with another hash suffix, as a kustomize generator gives it after a change. */
-function hasGeneratedSuccessor({ kind, name }: ObjectKey, newObjects: ReadonlySet<LocatedObject>): boolean {
-  const withoutHash = (text: string): string => text.slice(0, text.lastIndexOf("-") + 1);
-  return (
-    name.includes("-") &&
-    [...newObjects].some(({ summary: { key } }) => key.kind === kind && withoutHash(key.name) === withoutHash(name))
-  );
-}
 
 function isAppliedAlike(before: Snapshot, after: Snapshot): boolean {
   const printIgnoredPaths = (snapshot: Snapshot): string =>

@@ -5,20 +5,19 @@
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
-import { splitDifference } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
-import { deducedType } from "../../../../shared/schema/deduced.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, readIdentity, readIgnoring } from "../../../repository/deployers/public.ts";
+import type { RenderedObject } from "../../../repository/render/public.ts";
+import { findSameObject } from "../../builds/sameObject.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { listEditedTexts } from "../change.ts";
-import { findSameObject } from "../goals/omitField.ts";
+import { compareRenderings, isDerivedField } from "../compareRenderings.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "../scope.ts";
 import type { WrittenChoice, WrittenChoices } from "../writeChoices.ts";
-import { isDerivedField } from "./rendering.ts";
 
 /** Limits the other units that are rendered. Those beyond the limit are named as a whole. */
 const maxOtherUnits = 6;
@@ -93,23 +92,19 @@ async function listChangedObjects(
   const after = await unit.renderEdited({ texts: texts.after, trace: "objects" });
   if (before.rendering.refusal !== undefined || after.rendering.refusal !== undefined) return undefined;
   const own = ownObject === undefined ? undefined : findSameObject(before, ownObject);
-  const candidates = before.rendering.objects.filter((object) => object !== own).map(({ value }) => value);
-  const changed = candidates.filter((value) => isChanged(value, before, after));
-  if (changed.length === 0 || before.release === undefined) return changed.map(nameObject);
-  // An object that also changes when only a blank line is added has random values. The line bypasses the render cache.
-  const [path = ""] = texts.editedPaths;
-  const padded = new Map(texts.before).set(path, `${before.rendering.files.get(path) ?? ""}\n`);
-  const again = await unit.renderEdited({ texts: padded, trace: "objects" });
-  return changed.filter((value) => !isChanged(value, before, again)).map(nameObject);
-}
-
-function isChanged(object: Value, before: RenderedUnit, after: RenderedUnit): boolean {
-  const edited = findSameObject(after, object)?.value;
-  if (edited === undefined) return true;
-  if (!equalValues(readIgnoringOf(before, object), readIgnoringOf(after, edited))) return true;
-  if (equalValues(object, edited) || isOwnDeployer(before, object)) return false;
-  const differences = splitDifference({ path: [], before: object, after: edited }, deducedType, () => true);
-  return [...differences].some(({ path }) => !isDerivedField(path));
+  const { changed, removed } = compareRenderings(before, after);
+  const differing = changed
+    .filter(
+      ({ object, fields }) => !isOwnDeployer(before, object.value) && fields.some(({ path }) => !isDerivedField(path)),
+    )
+    .map(({ object }) => object);
+  const isReached = (object: RenderedObject): boolean =>
+    removed.includes(object) ||
+    differing.includes(object) ||
+    !equalValues(readIgnoringOf(before, object.value), readIgnoringOf(after, object.value));
+  return before.rendering.objects
+    .filter((object) => object !== own && isReached(object))
+    .map(({ value }) => nameObject(value));
 }
 
 function readIgnoringOf({ deployer: controller }: RenderedUnit, object: Value): Value {

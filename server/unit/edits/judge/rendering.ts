@@ -5,36 +5,19 @@
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
-import { equalPaths, type FieldPath, fieldPath, getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
-import { isMap, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
-import { timeInputName } from "../../../../shared/ownership/model/renderFacts.ts";
+import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import {
-  type DifferingField,
-  splitDifference,
-} from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
-import { deducedType } from "../../../../shared/schema/deduced.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { causesNewError } from "../../../checks/resolutions/public.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { RenderedObject } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
-import { findSameValue } from "../../builds/sameObject.ts";
-
-/** A field that differs between two renderings. */
-export interface AffectedField extends DifferingField {
-  /** The object before the edit. */
-  readonly object: RenderedObject;
-  /** Undefined if the object was not analyzed. */
-  readonly snapshot: Snapshot | undefined;
-}
+import type { AffectedField } from "../compareRenderings.ts";
+import { compareRenderings, isDerivedField } from "../compareRenderings.ts";
 
 /** Something else that an edit changes. */
 export interface SideEffect {
@@ -69,31 +52,15 @@ export function findChartSideEffects(
   snapshots: readonly Snapshot[],
   isIntended: (field: AffectedField) => boolean,
 ): ChartSideEffects {
-  const editedValues = after.rendering.objects.map(({ value }) => value);
-  const snapshotsByValue = new Map(snapshots.map((snapshot) => [snapshot.object.value, snapshot]));
+  const { changed, removed, added } = compareRenderings(before, after, snapshots);
   const fields: AffectedField[] = [];
-  const counterparts = new Set<Value>();
-  let obstacle: string | undefined;
-  for (const [index, object] of before.rendering.objects.entries()) {
-    const atSameIndex = editedValues[index] ?? null;
-    const edited = equalValues(atSameIndex, object.value) ? atSameIndex : findSameValue(editedValues, object.value);
-    if (edited === undefined) {
-      obstacle ??= `remove ${formatKindAndName(object.value)}`;
-      continue;
-    }
-    counterparts.add(edited);
-    if (edited === atSameIndex && equalValues(edited, object.value)) continue;
-    const snapshot = snapshotsByValue.get(findSameValue([...snapshotsByValue.keys()], object.value) ?? null);
-    const type = snapshot?.kind.type ?? deducedType;
-    const changedFields = [...splitDifference({ path: [], before: object.value, after: edited }, type, () => true)]
-      .map((difference) => ({ ...difference, object, snapshot }))
-      .filter(
-        (field) => !isIntended(field) && !getsLiveValue(field) && !isVolatile(field) && !dropsEmptyMetadata(field),
-      );
-    fields.push(...changedFields);
-    obstacle ??= findHarm(changedFields, edited);
+  let obstacle = removed[0] && `remove ${formatKindAndName(removed[0].value)}`;
+  for (const { fields: allFields, edited, isRenamed } of changed) {
+    const otherFields = allFields.filter((field) => !isIntended(field) && !getsLiveValue(field));
+    fields.push(...otherFields);
+    if (!isRenamed) obstacle ??= findHarm(otherFields, edited);
   }
-  const addedObjects = editedValues.filter((value) => !counterparts.has(value));
+  const addedObjects = added.map(({ value }) => value);
   const sideEffects = [
     ...nameFields(fields),
     ...addedObjects.map((value) => ({ name: `the release by adding ${formatKindAndName(value)}` })),
@@ -104,19 +71,6 @@ export function findChartSideEffects(
 function getsLiveValue({ path, after, snapshot }: AffectedField): boolean {
   const live = snapshot && valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
   return after !== undefined && live !== undefined && equalValues(after, live);
-}
-
-/** Kustomize drops `annotations` that hold nothing from every object that passes through a post-renderer. */
-function dropsEmptyMetadata({ path, before = null, after }: AffectedField): boolean {
-  const isEmpty = before === null || (isMap(before) && before.size === 0);
-  return after === undefined && isEmpty && equalPaths(path.slice(-2), fieldPath("metadata", "annotations"));
-}
-
-/** Whether the field differs between any two renderings, because it prints the time. */
-function isVolatile({ object, path, snapshot, after }: AffectedField): boolean {
-  const pointer = toJsonPointer(toKeyPath(object.value, path, snapshot?.kind.type ?? deducedType) ?? []);
-  const inputs = after === undefined ? [] : (object.unknownInputs ?? []);
-  return inputs.some(({ name, fields }) => name === timeInputName && fields.includes(pointer));
 }
 
 function findHarm(fields: readonly AffectedField[], edited: Value): string | undefined {
@@ -147,21 +101,4 @@ function nameFields(fields: readonly AffectedField[]): readonly SideEffect[] {
 /** Names the side effects that the user must accept, which are all but the digests. */
 export function nameNotableEffects(sideEffects: readonly SideEffect[]): readonly string[] {
   return sideEffects.filter(({ isDerived }) => !isDerived).map(({ name }) => name);
-}
-
-/** Whether a field holds only a digest of other content, by its key or by the name of its environment variable. */
-export function isDerivedField(path: FieldPath): boolean {
-  const key = getFieldName(path.at(-1));
-  const item = path.at(key === "value" ? -2 : -1);
-  const names = item?.kind === "key" ? item.keys.map(({ value }) => value) : [key];
-  return names.some((name) => typeof name === "string" && digestKeyPattern.test(name));
-}
-
-/** Matches `checksum/config`, `configHash` and `CONFIG_HASH`, but not `vault.hashicorp.com/role`. */
-const digestKeyPattern = /[Cc]hecksum|CHECKSUM|[Hh]ash(?![a-z])|HASH(?![A-Z])/;
-
-/** Whether a side effect follows from the field itself: a checksum, or a label that repeats the image's version. */
-export function isMinorSideEffect({ path, after }: AffectedField): boolean {
-  const isVersionLabel = getFieldName(path.at(-2)) === "labels" && getFieldName(path.at(-1))?.endsWith("version");
-  return after !== undefined && (isDerivedField(path) || isVersionLabel === true);
 }

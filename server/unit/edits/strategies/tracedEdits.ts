@@ -6,7 +6,8 @@ import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { CandidateTexts } from "../candidate.ts";
-import { type Candidate, findCounterpart, type KeepScope, type PendingChange } from "../goals/fieldChange.ts";
+import { pairRenderedObjects } from "../compareRenderings.ts";
+import type { Candidate, KeepScope, PendingChange } from "../goals/fieldChange.ts";
 import { searchLeavingEdit } from "../goals/omitField.ts";
 import { listBuildSnapshots } from "../judge/rendering.ts";
 import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
@@ -67,7 +68,8 @@ function listTracedEdits(
   const { unit, object, snapshot, field, fixedObject } = change;
   const { files } = unit.rendering;
   const isChart = build.release !== undefined;
-  const objects = build.rendering.objects.map((known, index) => findCounterpart(build, index, unit) ?? known);
+  const { counterparts } = pairRenderedObjects(build, unit);
+  const objects = build.rendering.objects.map((known) => counterparts.get(known) ?? known);
   const editedBuild: UnitBuild = {
     ...build,
     ...(unit.release && { release: unit.release }),
