@@ -226,6 +226,17 @@ test("only findBase reads commits and records to learn what was applied", () => 
   );
 });
 
+test("only the judge approves edits, and no strategy asks it", () => {
+  const judge = "server/unit/edits/judge";
+  const listMatching = (pattern: RegExp): string[] =>
+    sources.filter((file) => pattern.test(readFileSync(path.join(root, file), "utf8"))).sort();
+  expect(listMatching(/\bas Approved\b/)).toEqual([`${judge}/approve.ts`]);
+  expect(listMatching(/import \{[^}]*\bapprove\b/)).toEqual([`${judge}/objects.ts`, `${judge}/trial.ts`]);
+  const strategies = sources.filter((file) => file.startsWith("server/unit/edits/strategies/"));
+  expect(strategies).not.toEqual([]);
+  expect(strategies.flatMap(importsOf).filter((file) => file.startsWith(judge))).toEqual([]);
+});
+
 test("rules reach source text only through writtenText.ts, which withholds Secret values", () => {
   // The runner reads the text for positions and ignore comments, and quotes none of it.
   const runner = ["check", "locateFinding", "missingFields"].map((name) => `server/checks/rules/${name}.ts`);

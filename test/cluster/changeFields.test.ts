@@ -47,7 +47,7 @@ test("an overlay renders the intended object, and a shared base stays as it is",
         change: field,
         live: expected,
       });
-      expect(result).toMatchObject({ sideEffects: [] });
+      expect(result).toMatchObject({ effects: [] });
       expect(withoutEmptyValues(after ?? null), JSON.stringify(texts)).toEqual(expected);
       expect(isShared && "base/web.yaml" in texts).toBe(false);
     }),

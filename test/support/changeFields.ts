@@ -5,7 +5,8 @@ import { findNamedPaths } from "../../server/checks/fixes/keepLive/namedPaths.ts
 import type { FieldChange } from "../../server/checks/resolutions/public.ts";
 import { openWorkspace } from "../../server/commit/planner/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
-import { type KeepResult, keepLiveValues } from "../../server/unit/edits/goals/setFields.ts";
+import type { SetResult } from "../../server/unit/edits/goals/setFields.ts";
+import { setFields } from "../../server/unit/edits/goals/setFields.ts";
 import { createUnitSession } from "../../server/unit/session/session.ts";
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/model/snapshot.ts";
@@ -24,7 +25,7 @@ export interface UnitChange {
 }
 
 interface ChangedUnit {
-  readonly result: KeepResult | undefined;
+  readonly result: SetResult;
   /** The edited files by name. */
   readonly texts: Readonly<Record<string, string>>;
   /** The object as the edited unit renders it. */
@@ -69,12 +70,13 @@ export async function changeFieldInUnit({
             live: change.value === undefined ? undefined : fromPlainJson(change.value),
           };
     const scope = { analysis, build, fileAt: sources.openFiles.createDetached, earlierTexts: new Map() };
-    const kept = await keepLiveValues(scope, [{ snapshot, objectIndex, field }]);
-    const edited = await build.renderEdited({ texts: kept.texts, trace: "objects" });
+    const result = await setFields({ ...scope, policy: "unasked" }, [{ snapshot, objectIndex, field }]);
+    const editedTexts = "reason" in result ? new Map<string, string>() : result.texts;
+    const edited = await build.renderEdited({ texts: editedTexts, trace: "objects" });
     return {
-      result: kept.results[0],
+      result,
       texts: Object.fromEntries(
-        [...kept.texts].map(([name, text]) => [path.relative(root, name).replaceAll("\\", "/"), text]),
+        [...editedTexts].map(([name, text]) => [path.relative(root, name).replaceAll("\\", "/"), text]),
       ),
       after: edited.rendering.objects[objectIndex]?.value,
     };

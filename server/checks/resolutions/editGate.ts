@@ -3,29 +3,15 @@
  * choice passes it in `unit/edits/writeChoices.ts`, and every quick fix in `checks/fixes/fixes.ts`.
  * Proposals that it would refuse are not offered. Each refusal is phrased to end a sentence.
  *
- * It judges an edit twice. `findWriteRefusal` looks at the values, before any file is chosen. `findTextRefusal` looks
- * at the edited texts, since a patch or a chart's value may repeat much more than the value that changes.
+ * It looks at the values, before any file is chosen. `unit/edits/judge/texts.ts` looks at the edited texts.
  */
 
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import type { PrivateInput } from "../../../shared/masking/privateInputs.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findAdmissionChange, mayDifferByAdmission } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { findValueMark, type ValueMark } from "../../../shared/ownership/prediction/valueMarks.ts";
 import type { Dispute, Proposal } from "./model.ts";
-
-interface EditedFile {
-  readonly file: string;
-  readonly before: string;
-  readonly after: string;
-}
-
-/** The inputs of a rendering whose values are in no file that Git tracks. */
-interface UnpublishedValues {
-  readonly privateInputs?: readonly PrivateInput[];
-  readonly passedValues?: Pick<PrivateInput, "name" | "isCopiedBy">;
-}
 
 /** Says why one of these values must not be written; undefined if all may be. */
 export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValueWrite[]): string | undefined {
@@ -54,18 +40,6 @@ function findAdmissionRefusal(
   return !isNamedByUser && writes.some(({ path }) => mayDifferByAdmission(snapshot, path))
     ? "it may come from admission"
     : undefined;
-}
-
-/** Says why these edits of a rendered unit's files must not be made; undefined if they may be. */
-export function findTextRefusal(
-  { privateInputs = [], passedValues }: UnpublishedValues,
-  changes: readonly EditedFile[],
-): string | undefined {
-  const publicChanges = changes.filter(({ file }) => !privateInputs.some((input) => input.file === file));
-  const copied = [...privateInputs, passedValues].find((input) =>
-    publicChanges.some(({ before, after }) => input?.isCopiedBy(before, after)),
-  );
-  return copied && `the edit would copy a value from ${copied.name}. Change it by hand`;
 }
 
 /** Of a Secret, only the labels are known to be public. */

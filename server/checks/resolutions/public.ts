@@ -46,7 +46,7 @@ export { checkSnapshot } from "./checkSnapshot.ts";
 export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
-export { findProposalRefusal, findTextRefusal } from "./editGate.ts";
+export { findProposalRefusal } from "./editGate.ts";
 export { describeOptionStep, describeRemovalForOwner, droppedEditWords, getIntentWords } from "./intentWords.ts";
 export {
   type FieldToLeave,

@@ -8,7 +8,7 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { createDiffLineRedactor } from "../../../shared/masking/rewriteDiffs.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
-import type { FileEdits, ObjectFinding, PlanFinding } from "../../unit/types/public.ts";
+import type { Approved, FileEdits, ObjectFinding, PlanFinding } from "../../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 
 /**
@@ -68,7 +68,7 @@ interface Replacement {
 }
 
 /** Writes all rewrites or none. Resolves to an empty list on success, and otherwise to the files that prevented it. */
-export async function writeRewrites(rewrites: readonly FileEdits[]): Promise<readonly WriteProblem[]> {
+export async function writeRewrites(rewrites: Approved): Promise<readonly WriteProblem[]> {
   const problems: WriteProblem[] = [];
   // A symbolic link gives one file two names, and the second write would undo the first.
   const replacementsByRealPath = new Map<string, Replacement>();

@@ -1,7 +1,6 @@
 /** The edits that keep the data which a finding would lose. */
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
-import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { endOfLine, startOfLine } from "../../../shared/manifest/lineIndex.ts";
 import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 import type { Protection } from "../../../shared/ownership/model/applyPolicy.ts";
@@ -40,11 +39,9 @@ export function createProtectionStep(
 
 /**
  * Finds an object's document, although an overlay may have changed its namespace or added a prefix or suffix to its
- * name. Undefined for a document that SOPS has encrypted, since an edit would break its checksum, and for a
- * generated file.
+ * name. Undefined for a document that SOPS has encrypted, since an edit would break its checksum.
  */
 function findManifest(file: string, text: string, { kind, namespace, name }: ObjectName): LocatedValue | undefined {
-  if (isGeneratedFile(text)) return undefined;
   const readMetadata = ({ value }: LocatedValue, key: string): string | undefined => stringAt(value, "metadata", key);
   const documents = parseDocuments(file, text)?.filter(({ value }) => stringAt(value, "kind") === kind) ?? [];
   const namesakes = documents.filter((document) => readMetadata(document, "name") === name);
@@ -72,7 +69,7 @@ export function retainScaledClaims({ file, range }: SourceLocation, text: string
   const line = { start: startOfLine(text, range.start), end: endOfLine(text, range.start) };
   const written = text.slice(line.start, line.end);
   const retaining = written.replace(/(whenScaled: ["']?)Delete\b/, "$1Retain");
-  if (retaining === written || isGeneratedFile(text)) return undefined;
+  if (retaining === written) return undefined;
   const edited = { path: file, text, edits: [{ range: line, newText: retaining }] };
   const step: FixStep = (changes) => (changes.some(({ path }) => path === file) ? undefined : [...changes, edited]);
   return { title: "Keep the claims: set whenScaled to Retain", needsUndo: false, steps: [step] };

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { CodeAction, CreateFile, RenameFile, TextDocumentEdit, TextEdit } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import type { EditedFile } from "../../../shared/protocol/review.ts";
-import type { FileEdits, FileFix } from "../../unit/types/public.ts";
+import type { Approved, FileEdits, FileFix } from "../../unit/types/public.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { toProtocolRange } from "./protocol.ts";
@@ -44,7 +44,7 @@ export function listDocumentEdits(
     });
 }
 
-export function toEditedFiles(files: FileFix["files"]): readonly EditedFile[] {
+export function toEditedFiles(files: Approved): readonly EditedFile[] {
   return files.map((file) => {
     const document = toEditedDocument(file);
     return { uri: document.uri, text: file.text, edits: toProtocolEdits(document, file) };

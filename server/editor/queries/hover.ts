@@ -18,6 +18,7 @@ import {
   listFindingsFromFile,
   type UnitBuild,
 } from "../../unit/builds/public.ts";
+import { approveUnrendered } from "../../unit/edits/public.ts";
 import { toSavedAnswer, usesEmbeddedManagedFields } from "../../unit/liveState/public.ts";
 import {
   hasUnparsedRanges,
@@ -41,7 +42,7 @@ import {
   type QueryContext,
   type ReadObject,
 } from "../../unit/queries/public.ts";
-import type { DryRunReport, FileFix, LocatedHover } from "../../unit/types/public.ts";
+import type { DryRunReport, LocatedHover, ProposedFix } from "../../unit/types/public.ts";
 import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
 import { buildDetailedHover } from "./originDetails.ts";
@@ -222,7 +223,7 @@ function buildObjectHover(
       yamlDocument.start,
     );
     if (locatedHover.actions.includes("resolve")) return { ...locatedHover, fixLinksOffset: start };
-    const fixes = listFixesInRange(analysis, file, { start, end: start }, listHoverLinkFixes);
+    const fixes = listFixesInRange(analysis, file, { start, end: start }, listHoverLinkFixes).filter(approveUnrendered);
     return { ...locatedHover, fixes: selectHoverLinkFixes(fixes), fixLinksOffset: start };
   }
   const document = sources.documentCache.document(yamlDocument);
@@ -252,7 +253,7 @@ function buildObjectHover(
  * Selects the fixes that a hover offers as links. A link normally identifies its fix by the fix's title. The fix that
  * cleans up an exported file is identified by its link text instead, since a hover does not compute whole-file fixes.
  */
-function selectHoverLinkFixes(fixes: readonly FileFix[]): LocatedHover["fixes"] {
+function selectHoverLinkFixes(fixes: readonly ProposedFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) =>
     link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }],
   );

@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
-import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { hasSecretValues } from "../../../shared/masking/writtenText.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -11,7 +10,7 @@ import { type FindingToFix, fixAll, listSimulatedFixes, type SavedFile } from ".
 import { simulateEdits } from "../../checks/resolutions/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
-import type { FileFinding, FileFix, ObjectFinding, PlanFix } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, PlanFix, ProposedFix } from "../types/findings.ts";
 import type { FileAnalyzer } from "./analysis.ts";
 import { listObjectsOfFile } from "./fileObjects.ts";
 import { indexFindings, locateDocumentFindings, locateFix } from "./locations.ts";
@@ -31,9 +30,8 @@ export function listFixesInRange(
   file: OpenFile,
   range: Range,
   listObjectFixes: typeof listSimulatedFixes = listSimulatedFixes,
-): readonly FileFix[] {
-  const fixesByKey = new Map<string, FileFix>();
-  const isGenerated = isGeneratedFile(file.text);
+): readonly ProposedFix[] {
+  const fixesByKey = new Map<string, ProposedFix>();
   const documentAnalyses = analysis.getFileAnalysis(file);
   const hasConflictInFile = documentAnalyses.some(({ outcomes }) =>
     outcomes.some((outcome) => outcome?.verdict === "conflict"),
@@ -50,7 +48,6 @@ export function listFixesInRange(
     if (findingsInRange.length === 0) continue;
     for (const target of listFixTargets(analysis, file, document, findingsInRange)) {
       for (const objectFix of listObjectFixes({ ...target, ...context })) {
-        if (isGenerated && objectFix.edits.length > 0) continue;
         const fix = locateFix(file, document, objectFix, findingsByKey);
         fixesByKey.set(JSON.stringify([fix.title, listFixEdits(fix), fix.copies]), fix);
       }
@@ -60,7 +57,7 @@ export function listFixesInRange(
 }
 
 /** Returns a file's safe fixes, grouped by document. */
-export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit: boolean): readonly FileFix[] {
+export function listSafeFixes(analysis: FileAnalyzer, file: OpenFile, isExplicit: boolean): readonly ProposedFix[] {
   const documentAnalyses = analysis.getFileAnalysis(file);
   return file.parts.flatMap(
     (document, index) =>
@@ -81,9 +78,9 @@ export function findSafeFix(
   documentIndex: number,
   findings: readonly ObjectFinding<FileFinding>[],
   isExplicit: boolean,
-): FileFix | undefined {
+): ProposedFix | undefined {
   const yamlDocument = file.parts[documentIndex];
-  if (yamlDocument === undefined || findings.length === 0 || isGeneratedFile(file.text)) return undefined;
+  if (yamlDocument === undefined || findings.length === 0) return undefined;
   const fix = fixAll(listFixTargets(analysis, file, yamlDocument, findings), isExplicit);
   return (
     fix && locateFix(file, yamlDocument, { ...fix, id: "fix-all", title: "", preferred: true }, indexFindings(findings))
@@ -91,7 +88,7 @@ export function findSafeFix(
 }
 
 /** Merges fixes of the same file into one; undefined if there are none. */
-export function mergeFixes(fixes: readonly FileFix[]): FileFix | undefined {
+export function mergeFixes(fixes: readonly ProposedFix[]): ProposedFix | undefined {
   const [firstFix] = fixes;
   // One fix can resolve several findings, and is then proposed by each of them.
   const findings = [...new Set(fixes.flatMap((fix) => fix.findings))];

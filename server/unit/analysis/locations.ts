@@ -6,7 +6,7 @@ import type { ObjectFix } from "../../checks/fixes/public.ts";
 import type { OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { mapRangeToCurrentText } from "../openFiles/unfinished.ts";
 import type { FileEdits } from "../types/change.ts";
-import type { FileFinding, FileFix, ObjectFinding, RelatedLocation } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, ProposedFix, RelatedLocation } from "../types/findings.ts";
 import type { DocumentAnalysis } from "./analysis.ts";
 import type { ObjectLocation } from "./applySet.ts";
 
@@ -64,7 +64,7 @@ export function locateFix(
   document: YamlDocument,
   offer: ObjectFix,
   findingsByKey: ReadonlyMap<string, ObjectFinding<FileFinding>>,
-): FileFix {
+): ProposedFix {
   const findings = offer.resolves.flatMap(
     ({ snapshot, code, path }) =>
       findingsByKey.get(getFindingKey({ item: snapshot.document.objects.indexOf(snapshot.object), code, path })) ?? [],

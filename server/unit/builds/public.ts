@@ -3,10 +3,6 @@
  *
  * A rendered unit is a hidden open file (`buildFiles.ts`), so every rule sees what is really applied. Its text is
  * parsed only to locate a finding (`shared/manifest/printedDocument.ts`).
- *
- * `fixes/leave` searches the edit that leaves a rendered field to its owner. It renders, so it runs only when fixes are
- * requested or typing has paused, and no hover, lens or diagnostic waits for it. `fixes/keep` serves `fix --keep-live`:
- * it makes the edits of "Take theirs" one after another, and keeps each only if the unit then renders the live value.
  */
 
 export { listRenderProblems } from "./buildFailures.ts";

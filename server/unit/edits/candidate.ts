@@ -1,10 +1,6 @@
-/**
- * Defines the candidate edits that may leave a field to the manager that owns it. The other modules in this folder
- * propose such edits, and `search.ts` tests each by rendering the unit.
- */
+/** The edits that strategies propose, as whole texts for a renderer to try. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
@@ -26,17 +22,26 @@ export interface RenderedField {
   readonly name: string;
 }
 
-export interface CandidateEdit {
+export interface Candidate {
+  /** The whole new text of each edited file. */
+  readonly texts: CandidateTexts;
+  /**
+   * Set if the field was not traced to the edited place. An edit of a kustomization is then accepted only if its side
+   * effects are checksums.
+   */
+  readonly isGuess?: boolean;
+  /** An edited file that other units also use, but whose edit does not change what those units render. */
+  readonly neutralFile?: string | undefined;
+}
+
+/** A candidate that stops a unit from sending a field. */
+export interface CandidateEdit extends Candidate {
   /** Set if lines of a template are removed or put under a condition. */
   readonly editsTemplate?: boolean;
   /** The edit as an instruction: "set autoscaling.external: true in values.yaml". */
   readonly instruction: string;
   /** Set if `instruction` is "remove it" followed by these words, so that a caller can name the field instead. */
   readonly removalPlace?: string;
-  /** The whole new text of each edited file. */
-  readonly texts: CandidateTexts;
-  /** An edited file that other units also use, but whose edit does not change what those units render. */
-  readonly neutralFile?: string;
   /** The list items that the edit adds to the deployer's object. */
   readonly additions?: readonly ListAddition[];
   /** Set if the field is still rendered, and the deployer ignores it. */
@@ -49,7 +54,7 @@ export interface CandidateEdit {
   readonly switchWrite?: ValueWrite;
 }
 
-/** Adds the edit of one file to earlier edits; undefined if that edit cannot be made, or the file is generated. */
+/** Adds the edit of one file to earlier edits; undefined if that edit cannot be made. */
 export function editFile(
   { rendering }: RenderedUnit,
   texts: CandidateTexts,
@@ -57,15 +62,21 @@ export function editFile(
   edit: (text: string) => string | undefined,
 ): CandidateTexts | undefined {
   const text = texts.get(file) ?? rendering.files.get(file);
-  const editedText = text === undefined || isGeneratedFile(text) ? undefined : edit(text);
+  const editedText = text === undefined ? undefined : edit(text);
   return editedText === undefined || editedText === text ? undefined : new Map(texts).set(file, editedText);
-}
-
-export function findGeneratedFile({ rendering }: RenderedUnit, { texts }: CandidateEdit): string | undefined {
-  return [...texts.keys()].find((file) => isGeneratedFile(rendering.files.get(file)));
 }
 
 /** Words an edit that removes the field. `place` follows "remove it": "from web.yaml". */
 export function describeRemoval(place: string): Pick<CandidateEdit, "instruction" | "removalPlace"> {
   return { instruction: `remove it ${place}`, removalPlace: place };
+}
+
+export interface EditedText {
+  readonly file: string;
+  /** The whole new text of the file. */
+  readonly text: string;
+}
+
+export function toGuess({ file, text }: EditedText): Candidate {
+  return { texts: new Map([[file, text]]), isGuess: true };
 }

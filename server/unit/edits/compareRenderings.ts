@@ -54,13 +54,28 @@ export function compareRenderings(
     const edited = counterparts.get(object)?.value;
     if (edited === undefined || equalValues(object.value, edited)) return [];
     const snapshot = snapshotsByValue.get(findSameValue([...snapshotsByValue.keys()], object.value) ?? null);
-    const type = snapshot?.kind.type ?? deducedType;
-    const fields = [...splitDifference({ path: [], before: object.value, after: edited }, type, () => true)]
+    const fields = listDifferingValues(object.value, edited, snapshot)
       .map((difference) => ({ ...difference, object, edited, snapshot }))
       .filter((field) => !isVolatile(field) && !dropsEmptyMetadata(field));
     return { object, edited, isRenamed: renamed.has(object), snapshot, fields };
   });
   return { changed, removed: before.rendering.objects.filter((object) => !counterparts.has(object)), added };
+}
+
+export function listDifferingValues(
+  before: Value,
+  after: Value,
+  snapshot: Snapshot | undefined,
+): readonly DifferingField[] {
+  return [...splitDifference({ path: [], before, after }, snapshot?.kind.type ?? deducedType, () => true)];
+}
+
+/** Whether no object comes or goes, and each that differs is expected to. */
+export function changesOnly(
+  { changed, removed, added }: RenderingDiff,
+  isExpected: (diff: RenderedObjectDiff) => boolean,
+): boolean {
+  return removed.length + added.length === 0 && changed.every(isExpected);
 }
 
 interface ObjectPairs<Before, After> {

@@ -23,8 +23,3 @@ export function describeNeededFlags({ values, keepsStoredValues }: NeededFlags):
     enablesEdits: "values",
   };
 }
-
-/** Why a command that only edits files cannot make such an edit, phrased to end a sentence. */
-export function explainNeededFlags(flags: NeededFlags): string {
-  return `the upgrade needs ${describeNeededFlags(flags).text}. Use resolve`;
-}

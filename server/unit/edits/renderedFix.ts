@@ -15,6 +15,7 @@ import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPat
 import type { FieldSource, RenderedObject } from "../../repository/render/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import type { UnitBuild } from "../builds/builds.ts";
+import type { EditedText } from "./candidate.ts";
 
 export interface RenderedObjectFix {
   readonly analysis: FileAnalyzer;
@@ -34,12 +35,6 @@ export interface ValueChange {
   readonly value: Value | undefined;
   /** True if the field is added or a list or map is replaced, so that there is no scalar to edit. */
   readonly isAdditionOrCollection: boolean;
-}
-
-export interface EditedText {
-  readonly file: string;
-  /** The whole new text of the file. */
-  readonly text: string;
 }
 
 /** A fix that is written to an overlay's patch or to chart values, instead of to the file that sets the field. */

@@ -4,25 +4,23 @@
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
-import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { addDrawbackToTitle, leaveFieldId } from "../../checks/fixes/public.ts";
-import { findTextRefusal, fitFieldIntoTitle, maxTitleLength } from "../../checks/resolutions/public.ts";
+import { fitFieldIntoTitle, maxTitleLength } from "../../checks/resolutions/public.ts";
 import type { FileAnalyzer } from "../analysis/analysis.ts";
 import { findSafeFix, listFixEdits, listFixesInRange } from "../analysis/fileFixes.ts";
 import { toOpenFileEdits } from "../analysis/locations.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, ProposedFix } from "../types/findings.ts";
 import { withFileText } from "./change.ts";
+import { judgeTexts } from "./judge/texts.ts";
 import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
 import { computeSourceFileEdits } from "./strategies/inPlace.ts";
-import { writeFixAsOverlayPatch } from "./strategies/overlayPatch.ts";
-import { writeFixAsChartValues } from "./strategies/valuesOverride.ts";
+import { buildOverlayOrValuesEdit } from "./strategies/tracedEdits.ts";
 
 /**
  * The maximum number of findings in one range that get fixes. A range can have many findings, because all findings of a
@@ -38,7 +36,7 @@ interface BuildSource {
 }
 
 /** Lists the fixes for the findings in a range of a source file. */
-export function listFixesForSourceFile(source: BuildSource, range: Range): readonly FileFix[] {
+export function listFixesForSourceFile(source: BuildSource, range: Range): readonly ProposedFix[] {
   const { analysis, build, file } = source;
   const findingsInRange = pairFindingsWithSources(analysis, build, file).filter(({ sourceFinding }) =>
     rangesTouch(sourceFinding.range, range),
@@ -48,7 +46,7 @@ export function listFixesForSourceFile(source: BuildSource, range: Range): reado
       fix.files.length === 0 ? [fix] : translateFixToSource(source, renderedFinding, fix),
     );
     // List edits of a shared file last, because they were simulated for this unit only.
-    const editsSharedFile = ({ files }: FileFix): boolean =>
+    const editsSharedFile = ({ files }: ProposedFix): boolean =>
       files[0]?.path === file.path && listOtherUnitsUsing(build, file).length > 0;
     const sortedEditFixes = fixes
       .filter((fix) => fix.files.length > 0)
@@ -69,8 +67,8 @@ export function listOtherUnitsUsing(build: UnitBuild, file: OpenFile): readonly 
 function translateFixToSource(
   { analysis, build, file }: BuildSource,
   finding: ObjectFinding<FileFinding>,
-  fix: FileFix,
-): readonly FileFix[] {
+  fix: ProposedFix,
+): readonly ProposedFix[] {
   const renderedFix = toRenderedObjectFix(analysis, build, finding.document, listFixEdits(fix));
   if (renderedFix === undefined) return [];
   const otherUnitNames = listOtherUnitsUsing(build, file);
@@ -84,11 +82,11 @@ function translateFixToSource(
       ? buildOverlayOrValuesEdit(renderedFix, build.rendering.files)
       : undefined;
   const overrideFixes =
-    override === undefined ||
-    isGeneratedFile(build.rendering.files.get(override.file)) ||
-    (inPlaceFix && override.file === file.path)
+    override === undefined || (inPlaceFix && override.file === file.path)
       ? []
-      : [overlayOrValuesEditToFix(build, fix, override)];
+      : [overlayOrValuesEditToFix(build, fix, override)].filter(
+          ({ files }) => judgeTexts(files, build.rendering).length === 0,
+        );
   if (inPlaceFix === undefined) return overrideFixes;
   const title = addOtherUnitsToTitle(inPlaceFix, otherUnitNames);
   const preferred = fix.preferred && otherUnitNames.length + overrideFixes.length === 0;
@@ -99,9 +97,9 @@ function buildSourceFileFix(
   renderedFix: RenderedObjectFix,
   file: OpenFile,
   path: FieldPath,
-  fix: FileFix,
-): FileFix | undefined {
-  const edits = isGeneratedFile(file.text) ? undefined : computeAllowedEdits(renderedFix, file);
+  fix: ProposedFix,
+): ProposedFix | undefined {
+  const edits = computeAllowedEdits(renderedFix, file);
   if (edits === undefined) return undefined;
   const writesNull = renderedFix.changes.some(
     ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
@@ -118,44 +116,25 @@ function buildSourceFileFix(
   };
 }
 
-/** The edits of the source file, unless the gate refuses them. */
+/** Undefined if the judge would refuse these edits by their texts, so that an override can take their place. */
 function computeAllowedEdits(fix: RenderedObjectFix, file: OpenFile): readonly TextEdit[] | undefined {
   const edits = computeSourceFileEdits(fix, file);
-  if (edits === undefined) return undefined;
-  const edited = { file: file.path ?? "", before: file.text, after: applyEdits(file.text, edits) };
-  return findTextRefusal(fix.build.rendering, [edited]) === undefined ? edits : undefined;
+  return judgeTexts(toOpenFileEdits(file, edits ?? []), fix.build.rendering).length === 0 ? edits : undefined;
 }
 
 /**
  * Whether a fix is right only for the current cluster. A typo fix, in contrast, is right for every overlay and belongs
  * in the file that sets the field.
  */
-export function isClusterSpecificFix({ id }: FileFix): boolean {
+export function isClusterSpecificFix({ id }: ProposedFix): boolean {
   return ["use-live-value", "keep-field", leaveFieldId].includes(id);
-}
-
-/**
- * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Returns undefined for
- * a Secret, whose rendered values an override would repeat, and if the gate refuses the edit. `texts` holds the unit's
- * files, including the overrides that earlier fixes wrote.
- */
-export function buildOverlayOrValuesEdit(
-  fix: RenderedObjectFix,
-  texts: ReadonlyMap<string, string>,
-): OverlayOrValuesEdit | undefined {
-  if (fix.snapshot.object.hasMaskedValues) return undefined;
-  const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
-  const override = isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
-  if (override === undefined) return undefined;
-  const edited = { file: override.file, before: texts.get(override.file) ?? "", after: override.text };
-  return findTextRefusal(fix.build.rendering, [edited]) === undefined ? override : undefined;
 }
 
 function overlayOrValuesEditToFix(
   { rendering, findOpenFileUri }: UnitBuild,
-  fix: FileFix,
+  fix: ProposedFix,
   override: OverlayOrValuesEdit,
-): FileFix {
+): ProposedFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
   const title = addOtherUnitsToTitle({ title: addDrawbackToTitle(override, fix.drawback) }, otherAffectedUnits);
   return {
@@ -168,7 +147,7 @@ function overlayOrValuesEditToFix(
 }
 
 function addOtherUnitsToTitle(
-  { title, shortTitle = title }: Pick<FileFix, "title" | "shortTitle">,
+  { title, shortTitle = title }: Pick<ProposedFix, "title" | "shortTitle">,
   otherUnitNames: readonly string[],
 ): string {
   if (otherUnitNames.length === 0) return title;
@@ -183,8 +162,8 @@ function addOtherUnitsToTitle(
 export function listSafeFixesForSourceFile(
   { analysis, build, file }: BuildSource,
   isExplicitRequest: boolean,
-): readonly FileFix[] {
-  if (isGeneratedFile(file.text) || listOtherUnitsUsing(build, file).length > 0) return [];
+): readonly ProposedFix[] {
+  if (listOtherUnitsUsing(build, file).length > 0) return [];
   const mappedFindings = pairFindingsWithSources(analysis, build, file);
   const seenEdits = new Set<string>();
   return [...groupBy(mappedFindings, ({ renderedFinding }) => renderedFinding.document)].flatMap(

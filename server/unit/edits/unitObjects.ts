@@ -11,6 +11,7 @@ import { findOpenConflict, type OpenConflict } from "../../checks/rules/public.t
 import { getObjectId } from "../../repository/deployers/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
+import type { EditPolicy } from "../types/change.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 import type { FixScope } from "./scope.ts";
@@ -36,11 +37,7 @@ export interface UnitDispute {
 /** A choice for an object of a unit. */
 export interface Choice extends DisputeChoice {
   readonly object: UnitObject;
-  /**
-   * Set if nobody reviews the edit, as with `fix`. It may then not change a file of other units, add a need for force, or
-   * add a post-renderer.
-   */
-  readonly isUnasked?: true | undefined;
+  readonly policy: EditPolicy;
 }
 
 /** Whether a choice also decides the field of another dispute. */

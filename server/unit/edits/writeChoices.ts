@@ -1,12 +1,9 @@
-/**
- * Turns the chosen proposals into edits of the user's files, each on the texts that the choices before it produced.
- * Invariants: every edit passes the gate of `checks/resolutions/editGate.ts`. An edit of a rendered unit counts only
- * once rendering has shown that it does what the proposal says.
- */
+/** Turns the chosen proposals into edits of the user's files, each on the texts that the choices before it produced. */
 
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { explainGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
 import { postRendererScript } from "../../../shared/manifest/postRendererTexts.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
@@ -16,7 +13,6 @@ import {
   buildLiveValueEdits,
   type FieldChange,
   findProposalRefusal,
-  findTextRefusal,
   getIntentWords,
   type Proposal,
   type SimulationFailure,
@@ -24,32 +20,26 @@ import {
 import { getPostRendererFiles } from "../../io/files/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { flagValuesName } from "../../repository/render/public.ts";
+import { findSameObject } from "../builds/sameObject.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { FileEdits } from "../types/change.ts";
 import type { CandidateTexts } from "./candidate.ts";
 import { listEditedTexts } from "./change.ts";
 import { simulateEditedFile } from "./editedScope.ts";
-import {
-  type LeavingResult,
-  leaveFieldByLookup,
-  leaveFieldToOwner,
-  leaveKeysAfterInstall,
-  leaveWholeObject,
-} from "./goals/leaveField.ts";
-import { keepLiveValues } from "./goals/setFields.ts";
-import { listBuildSnapshots, nameNotableEffects } from "./judge/rendering.ts";
-import {
-  addFoundTexts,
-  collectUnrenderedTexts,
-  explainUnpatchedManifest,
-  findUnitToEdit,
-  hasUnitToEdit,
-  isEditedInPlace,
-  patchGeneratedManifest,
-} from "./scope.ts";
+import type { FieldToChange } from "./goals/fieldChange.ts";
+import { describeLeavingEffects, leaveFieldToOwner } from "./goals/leaveField.ts";
+import { leaveFieldByLookup, leaveKeysAfterInstall, leaveWholeObject } from "./goals/leaveRequiredField.ts";
+import type { SetResult } from "./goals/setFields.ts";
+import { setFields } from "./goals/setFields.ts";
+import type { Effect } from "./judge/policy.ts";
+import { hasHazard, listAffectedNames, toFieldEffects } from "./judge/policy.ts";
+import { judgePinning } from "./judge/texts.ts";
+import type { FixScope } from "./scope.ts";
+import { addFoundTexts, createSearchScope, findUnitToEdit, hasUnitToEdit, isEditedInPlace } from "./scope.ts";
+import type { SearchResult } from "./search.ts";
 import { findSourceFile } from "./sourceFiles.ts";
-import { describePatchPlace, describePinning, editsPatches } from "./strategies/postRendererEdits.ts";
+import { describePatchPlace, describePinning } from "./strategies/postRendererEdits.ts";
 import { type Choice, decidesToo, type UnitDispute } from "./unitObjects.ts";
 
 export interface WrittenChoices {
@@ -68,27 +58,15 @@ export interface WrittenChoice extends Choice {
    * An instruction that describes the edit that leaves the field to its owner. Set if that edit was found by rendering.
    */
   readonly instruction?: string;
-  /**
-   * Set if the edit also changes other units, which are not simulated, or other fields, which may hold an edit of the
-   * user's.
-   */
-  readonly hasSideEffects?: true;
-  /** Set if a post-renderer's patch overrides the chart's value from then on. */
-  readonly pinsValue?: true;
+  readonly effects: readonly Effect[];
   /** The texts of the rules and patches that it adds to a deployer's object. They name objects and fields, and no value. */
   readonly addedTexts?: readonly string[];
   /** The files in which it adds a `lookup`. */
   readonly lookupFiles?: readonly string[];
-  /** The names of the other fields that writing its values changes. */
-  readonly otherChanges?: readonly string[];
   readonly editedPaths?: readonly string[];
-  /** Set if `editText` names something else that the user must accept, such as one reset of the value. */
-  readonly hasDrawback?: true;
-  /** Set if the apply takes the live value away, and its owner is not known to write it again at once. */
-  readonly mayLoseValue?: true;
 }
 
-interface TextChange extends Omit<WrittenChoice, keyof UnitDispute> {
+interface TextChange extends Omit<WrittenChoice, keyof UnitDispute | "policy"> {
   readonly texts: CandidateTexts;
   readonly textsBefore: CandidateTexts;
 }
@@ -101,7 +79,7 @@ export async function writeChoices(
   let files = earlierFiles;
   const writtenChoices: WrittenChoice[] = [];
   for (const choice of choices) {
-    const change = await writeThroughGate(withoutOtherChoices(choice, choices), listEditedTexts(files));
+    const change = await writeChoice(withoutOtherChoices(choice, choices), listEditedTexts(files));
     if ("failure" in change) return change;
     const { texts: editedTexts, textsBefore, ...written } = change;
     files = addFoundTexts(choice.object.scope.context, files, change);
@@ -124,25 +102,13 @@ function withoutOtherChoices(choice: Choice, choices: readonly Choice[]): Choice
   return { ...choice, proposal: { ...proposal, coupled } };
 }
 
-async function writeThroughGate(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
-  const { proposal, dispute, object } = choice;
-  const writeRefusal = findProposalRefusal(dispute, proposal);
-  if (writeRefusal !== undefined) return { failure: writeRefusal };
-  const change = await writeChoice(choice, texts);
-  const rendering = object.scope.build?.rendering;
-  if ("failure" in change || rendering === undefined) return change;
-  const editedFiles = [...change.texts]
-    .filter(([file]) => file !== flagValuesName)
-    .map(([file, after]) => ({ file, before: change.textsBefore.get(file) ?? "", after }));
-  const textRefusal = findTextRefusal(rendering, editedFiles);
-  return textRefusal === undefined ? change : { failure: textRefusal };
-}
-
 async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
-  const { proposal, object } = choice;
+  const { proposal, dispute, object } = choice;
+  const refusal = findProposalRefusal(dispute, proposal);
+  if (refusal !== undefined) return { failure: refusal };
   if (proposal.writes === undefined && proposal.leaving === undefined) {
     const unchangedTexts = listTextsThatPassPostRenderer(choice);
-    return { proposal, texts: unchangedTexts, textsBefore: unchangedTexts };
+    return { proposal, texts: unchangedTexts, textsBefore: unchangedTexts, effects: [] };
   }
   const isInPlace = isEditedInPlace(object.scope);
   if (isInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
@@ -182,6 +148,7 @@ function editPlainFile(choice: Choice, texts: CandidateTexts): TextChange | Simu
   return {
     proposal,
     editText: describeEdit(choice),
+    effects: [],
     texts: new Map([[path, text]]),
     textsBefore: new Map([[path, textBefore]]),
   };
@@ -204,39 +171,24 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     .slice(0, targets.length - displaced.length)
     .map((target, index) => (index === writes.length - 1 ? { ...target, displaced } : target));
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
-  const isReviewed = !choice.isUnasked;
-  const kept = await (build === undefined
+  const made = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
-    : keepLiveValues(
-        {
-          analysis: context.analysis,
-          build,
-          fileAt,
-          earlierTexts,
-          mayEditSharedFiles: isReviewed,
-          mayMoveFlags: isReviewed,
-          mayPostRender: isReviewed,
-        },
-        joinedTargets,
-      ));
-  if (kept === undefined) return { failure: explainUnpatchedManifest(file) };
-  const { results, texts, textsBefore } = kept;
-  const refusal = results.find((result) => "reason" in result);
-  if (refusal !== undefined) return { failure: refusal.reason };
-  const sideEffects = nameNotableEffects(results.flatMap((result) => ("reason" in result ? [] : result.sideEffects)));
-  const pinsValue = build !== undefined && editsPatches(build, texts);
-  const description = pinsValue
-    ? describePinning(`${describeEdit(choice)} ${describePatchPlace(build, build.rendering.objects[objectIndex])}`)
-    : describeEdit(choice) + (texts.has(flagValuesName) ? " with a flag" : "");
-  const change = { proposal, editText: description, texts, textsBefore, ...(pinsValue && { pinsValue }) };
-  if (sideEffects.length === 0) return change;
-  const movesFlags = results.some((result) => "movesFlags" in result);
+    : setFields({ analysis: context.analysis, build, fileAt, earlierTexts, policy: choice.policy }, joinedTargets));
+  if (made === undefined) return { failure: explainUnpatchedManifest(file) };
+  if ("reason" in made) return { failure: made.reason };
+  const { texts, textsBefore } = made;
+  const effects = [...made.effects, ...(build === undefined ? [] : judgePinning(build, texts))];
+  const description =
+    build !== undefined && hasHazard(effects, "pinsValue")
+      ? describePinning(`${describeEdit(choice)} ${describePatchPlace(build, build.rendering.objects[objectIndex])}`)
+      : describeEdit(choice) + (texts.has(flagValuesName) ? " with a flag" : "");
+  const [remark] = toFieldEffects(listAffectedNames(effects));
   return {
-    ...change,
-    proposal: movesFlags ? withMovedFlags(choice) : proposal,
-    editText: `${description} (the edit also changes ${formatList(sideEffects)})`,
-    hasSideEffects: true,
-    otherChanges: sideEffects,
+    proposal: effects.some(({ needsForce }) => needsForce) ? withMovedFlags(choice) : proposal,
+    editText: remark === undefined ? description : `${description} (${remark.text})`,
+    effects,
+    texts,
+    textsBefore,
   };
 }
 
@@ -252,53 +204,48 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   if (unit === undefined) return { failure: "its deployer's files cannot be rendered" };
   const result = await searchLeaving(choice, unit, earlierTexts);
   if ("reason" in result) return { failure: result.reason };
-  const { texts, textsBefore, keepsField, instruction, removalPlace, drawback, otherUnitNames, sideEffects } = result;
+  const { texts, textsBefore, keepsField, instruction, removalPlace } = result;
+  const drawback = describeLeavingEffects(result.effects);
   const written: Proposal = keepsField
     ? { intent: proposal.intent, leaving: "ignore-rule" }
     : { ...proposal, leaving: proposal.leaving === "ignore-rule" ? "removal" : (proposal.leaving ?? "removal") };
   const isJointEdit = written.leaving === "install-only" || written.leaving === "object";
   // The edit of the first placeholder has left the others too.
-  if (isJointEdit && texts.size === 0) return { proposal, texts, textsBefore };
+  if (isJointEdit && texts.size === 0) return { proposal, texts, textsBefore, effects: [] };
   // Fields that are left together get the same words, which are then said once.
   const fellows = isJointEdit || removalPlace !== undefined ? (proposal.coupled ?? []) : [];
   const name = formatList([field.path, ...fellows].map(formatShortFieldPath).sort());
   const remark = drawback === undefined ? "" : ` (${drawback})`;
   const edit = (removalPlace === undefined ? `for ${name}, ${instruction}` : `remove ${name} ${removalPlace}`) + remark;
-  // Taking a removal over pins the field's absence, whereas `leave` hands the field to its owner.
-  const pinsValue = proposal.intent === "take-theirs" && editsPatches(unit, texts);
+  const effects = [...result.effects, ...(proposal.intent === "take-theirs" ? judgePinning(unit, texts) : [])];
+  if (written.leaving === "lookup") effects.push({ hazard: "drawback", text: "the chart would read the cluster" });
   return {
     proposal: written,
-    editText: pinsValue ? describePinning(edit) : edit,
-    ...(pinsValue && { pinsValue }),
+    editText: hasHazard(effects, "pinsValue") ? describePinning(edit) : edit,
+    effects,
     instruction: instruction + remark,
     addedTexts: (result.additions ?? []).flatMap(({ item }) => listScalarTexts(item)),
     ...(written.leaving === "lookup" && { lookupFiles: [...texts.keys()] }),
-    ...((drawback !== undefined || written.leaving === "lookup") && { hasDrawback: true }),
-    ...(result.mayLoseValue && { mayLoseValue: true }),
-    ...(otherUnitNames.length + sideEffects.length > 0 && { hasSideEffects: true }),
     texts,
     textsBefore,
   };
 }
 
-function searchLeaving(choice: Choice, unit: RenderedUnit, earlierTexts: CandidateTexts): Promise<LeavingResult> {
-  const { proposal, dispute, object, isUnasked } = choice;
+async function searchLeaving(choice: Choice, unit: RenderedUnit, earlierTexts: CandidateTexts): Promise<SearchResult> {
+  const { proposal, dispute, object, policy } = choice;
   const { snapshot, field } = dispute;
-  const { context, build } = object.scope;
-  const texts = new Map([...collectUnrenderedTexts(context, unit), ...earlierTexts]);
-  const unitSnapshots = listBuildSnapshots(context.analysis, build);
-  const placeholders = { snapshot, paths: [field.path, ...(proposal.coupled ?? [])], unitSnapshots };
+  const scope = createSearchScope(object.scope, unit, earlierTexts, policy);
   switch (proposal.leaving) {
     case "lookup":
-      return leaveFieldByLookup(unit, snapshot, field, texts, unitSnapshots);
+      return leaveFieldByLookup(scope, snapshot, field.path);
     case "install-only":
-      return leaveKeysAfterInstall(unit, placeholders, texts);
+      return leaveKeysAfterInstall(scope, snapshot, [field.path, ...(proposal.coupled ?? [])]);
     case "object":
-      return isUnasked
-        ? Promise.resolve({ reason: "the whole object must leave the release. Use resolve" })
-        : leaveWholeObject(unit, placeholders, texts);
+      return policy === "chosen"
+        ? leaveWholeObject(scope, snapshot)
+        : { reason: "the whole object must leave the release. Use resolve" };
     default:
-      return leaveFieldToOwner(unit, snapshot, field, texts, unitSnapshots, { mayPostRender: !isUnasked });
+      return leaveFieldToOwner(scope, snapshot, field);
   }
 }
 
@@ -307,4 +254,31 @@ function describeEdit({ dispute, proposal }: Choice): string {
   const edit = getIntentWords(dispute, proposal).long.edit?.(names) ?? `write ${names}`;
   const { displaced } = proposal;
   return displaced === undefined ? edit : `${edit} and remove ${formatList(displaced.map(formatShortFieldPath))}`;
+}
+
+/**
+ * Writes values of a generated plain manifest as patches, in the unit that applies it. Undefined if no unit renders the
+ * manifest's objects.
+ */
+async function patchGeneratedManifest(
+  scope: FixScope,
+  changes: readonly Omit<FieldToChange, "objectIndex">[],
+  earlierTexts: CandidateTexts,
+): Promise<SetResult | undefined> {
+  const { context, file } = scope;
+  const unit = changes[0] && (await findUnitToEdit(scope, changes[0].snapshot));
+  if (unit === undefined) return undefined;
+  const fields = changes.map((change) => {
+    const object = findSameObject(unit, change.snapshot.object.value);
+    return { ...change, objectIndex: object === undefined ? -1 : unit.rendering.objects.indexOf(object) };
+  });
+  const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
+  return context.builds.withTemporaryBuild(unit, file, (build) =>
+    setFields({ analysis: context.analysis, build, fileAt, earlierTexts, policy: "unasked" }, fields),
+  );
+}
+
+/** Why a generated manifest that no unit patches cannot be changed, phrased to end a sentence. */
+function explainUnpatchedManifest(file: OpenFile): string {
+  return `${explainGeneratedFile(getPlanFileName(file))}. Change what generates it, or patch it in a kustomization`;
 }

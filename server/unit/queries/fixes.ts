@@ -1,16 +1,21 @@
 /** The quick fixes offered in an open file. */
 
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
-import { addCopyCommandFixes } from "../analysis/commandFixes.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
+import type { Rendering } from "../../repository/render/public.ts";
 import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
 import { listBuilds } from "../builds/fileUnits.ts";
+import { approveUnrendered } from "../edits/judge/approve.ts";
+import { approveFix } from "../edits/judge/objects.ts";
 import type { FixScope } from "../edits/scope.ts";
+import { maxFieldSearches } from "../edits/scope.ts";
 import { listFixesForSourceFile, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
-import type { FileFix, FixRefusalHandler } from "../types/findings.ts";
+import type { EditPolicy } from "../types/change.ts";
+import type { FileFix, FixRefusalHandler, ProposedFix } from "../types/findings.ts";
+import { addCopyCommandFixes } from "./commandFixes.ts";
 import type { QueryContext } from "./context.ts";
 import { addExportFix } from "./exportFix.ts";
-import { selectHarmlessFixes } from "./resolutions/fixGate.ts";
 import { listSettlingFixes } from "./settlingFixes.ts";
 import { listFindingsInSameCluster, listShownFindings, listUnitFindingsIn } from "./shownFindings.ts";
 
@@ -26,13 +31,13 @@ export async function listQuickFixes(
   for (const build of [builds.getBuild(file), ...listBuilds(builds.listUnits(file), "candidate", "configures")]) {
     const scope = { context, file, build };
     fixes.push(
-      ...(await selectHarmlessFixes(scope, listFixesInScope(scope, range), onRefusal)),
-      ...(await listSettlingFixes(scope, range)),
+      ...(await selectApprovedFixes(scope, listFixesInScope(scope, range), "quickFix", onRefusal)),
+      ...(await selectApprovedFixes(scope, await listSettlingFixes(scope, range), "quickFix", onRefusal)),
     );
   }
   for (const finding of listUnitFindingsIn(context, file))
     if (rangesTouch(finding.range, range))
-      fixes.push(...(finding.fixes ?? []).map((fix) => ({ ...fix, findings: [], version })));
+      fixes.push(...(finding.fixes ?? []).flatMap((fix) => approveUnrendered({ ...fix, findings: [], version }) ?? []));
   if (file.version !== version) return [];
   const findings = listShownFindings(context, file);
   const menu = await addExportFix(context, file, range, findings, mergeEqualFixes(fixes));
@@ -47,11 +52,58 @@ export async function findFixAll(
 ): Promise<FileFix | undefined> {
   const { analysis, builds } = context;
   const build = builds.getBuild(file);
-  if (build === undefined) return mergeFixes(listSafeFixes(analysis, file, isExplicit));
-  if (builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
-  const fix = mergeFixes(listSafeFixesForSourceFile({ analysis, build, file }, isExplicit));
-  const [harmlessFix] = await selectHarmlessFixes({ context, file, build }, fix === undefined ? [] : [fix], onRefusal);
-  return harmlessFix?.version === file.version ? harmlessFix : undefined;
+  if (build !== undefined && builds.isStaleBuildKeptWhileTyping(build.file)) return undefined;
+  const fix = mergeFixes(
+    build === undefined
+      ? listSafeFixes(analysis, file, isExplicit)
+      : listSafeFixesForSourceFile({ analysis, build, file }, isExplicit),
+  );
+  if (fix === undefined) return undefined;
+  const [approved] = await selectApprovedFixes(
+    { context, file, build },
+    [fix],
+    isExplicit ? "unasked" : "silent",
+    onRefusal,
+  );
+  return approved?.version === file.version ? approved : undefined;
+}
+
+/** Caches the judge's answers, since editors ask for quick fixes whenever the cursor moves. */
+const getApprovalCache = memoize((_rendering: Rendering) => new Map<string, ReturnType<typeof approveFix>>());
+
+/** `scope.file` is the source file in which the fixes were asked for. */
+async function selectApprovedFixes(
+  scope: FixScope,
+  fixes: readonly ProposedFix[],
+  policy: EditPolicy,
+  onRefusal?: FixRefusalHandler,
+): Promise<readonly FileFix[]> {
+  const { build } = scope;
+  const applied = { ...scope, file: build?.file ?? scope.file };
+  const cache = build && getApprovalCache(build.rendering);
+  const selected: FileFix[] = [];
+  let trialCount = 0;
+  for (const fix of fixes) {
+    const { files, findings } = fix;
+    const key = JSON.stringify([policy, files.map(({ path, uri, edits }) => [path, uri, edits])]);
+    if (files.length > 0 && cache?.has(key) === false && ++trialCount > maxFieldSearches) {
+      onRefusal?.(fix.title, "there are too many fixes to try. Select fewer lines");
+      continue;
+    }
+    const judge = () => approveFix(applied, { files, targetIds: listFixedIds(applied, findings) }, policy);
+    const approval = await (cache === undefined ? judge() : getOrCompute(cache, key, judge));
+    if ("failure" in approval) onRefusal?.(fix.title, approval.failure);
+    else selected.push({ ...fix, files: approval.files });
+  }
+  return selected;
+}
+
+/** The IDs of the objects that have these findings. `scope.file` is the applied file. */
+export function listFixedIds({ context, file }: FixScope, findings: ProposedFix["findings"]): ReadonlySet<string> {
+  const documents = new Set(findings.flatMap(({ document }) => file.parts[document] ?? []));
+  return new Set(
+    [...documents].flatMap((document) => context.analysis.listObjects(file, document)).map(({ summary }) => summary.id),
+  );
 }
 
 /** Merges identical fixes into one. A template line may cause several findings, which then have the same fixes. */
@@ -69,7 +121,7 @@ function mergeEqualFixes(fixes: readonly FileFix[]): readonly FileFix[] {
 }
 
 /** Lists the quick fixes that need no rendering. */
-export function listFixesInScope({ context, file, build }: FixScope, range: Range): readonly FileFix[] {
+export function listFixesInScope({ context, file, build }: FixScope, range: Range): readonly ProposedFix[] {
   const { analysis, builds } = context;
   if (build === undefined) return listFixesInRange(analysis, file, range);
   if (builds.isStaleBuildKeptWhileTyping(build.file)) return [];

@@ -23,6 +23,7 @@ import {
 } from "../../checks/fixes/public.ts";
 import { describeOption, describeOptionStep } from "../../checks/resolutions/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
+import { listAffectedNames } from "../edits/judge/policy.ts";
 import type { TriedChoice } from "../edits/judge/trial.ts";
 import { type FixScope, isEditedInPlace } from "../edits/scope.ts";
 import { listScopeObjects } from "../edits/scopePlan.ts";
@@ -54,7 +55,7 @@ export async function planKeepLiveRewrite(scope: FixScope, pathTexts: readonly s
     return snapshot === undefined ? [] : { object, snapshot, ...selectLiveFields(snapshot, pathTexts) };
   });
   const choices = selections.flatMap(({ object, chosen }) => toChoices(object, chosen));
-  const { steps, results } = await tryAndKeepChoices(
+  const { files, results } = await tryAndKeepChoices(
     objects,
     isEditedInPlace(scope) ? choices : choices.slice(0, maxRenderedChoices),
   );
@@ -71,7 +72,7 @@ export async function planKeepLiveRewrite(scope: FixScope, pathTexts: readonly s
     }),
   ]);
   const matchedPaths = selections.flatMap(({ matchedTexts }) => matchedTexts);
-  return { files: steps.files, keptLive: { outcomes, matchedPaths } };
+  return { files, keptLive: { outcomes, matchedPaths } };
 }
 
 /** Sorts an object's choices like its findings, so that new keys and patches get the order that `resolve` gives them. */
@@ -82,12 +83,12 @@ function toChoices(object: UnitObject, fields: readonly ChosenField[]): readonly
   return [...groupBy(fields, ({ dispute }) => dispute).values()]
     .map(([field]) => ({ field, rank: getRank(field) }))
     .sort((a, b) => a.rank - b.rank)
-    .map(({ field: { dispute, proposal } }) => ({ object, dispute, proposal, isUnasked: true }));
+    .map(({ field: { dispute, proposal } }) => ({ object, dispute, proposal, policy: "unasked" }));
 }
 
 function describeKept(
   { path, live, sent, managers, isMoving }: ChosenField,
-  { dispute: { snapshot }, proposal, otherChanges = [] }: TriedChoice,
+  { dispute: { snapshot }, proposal, effects }: TriedChoice,
   chosen: readonly ChosenField[],
   openConflictName: string | undefined,
 ): KeepLiveOutcome {
@@ -96,7 +97,7 @@ function describeKept(
   const unchosenPaths = [...coupled, ...displaced].filter(
     (other) => !chosen.some((field) => equalPaths(field.path, other)),
   );
-  const changedNames = [...unchosenPaths.map(formatShortFieldPath), ...otherChanges];
+  const changedNames = [...unchosenPaths.map(formatShortFieldPath), ...listAffectedNames(effects)];
   const warnings = options.map((option) =>
     openConflictName === undefined
       ? describeOptionStep(describeOption(snapshot, option, options))

@@ -4,7 +4,7 @@
  * An open file has one list of units (`FileUnit`), and one plan for each. The status, lenses and hovers read an outline
  * of these plans, which reuses the objects of unchanged documents.
  *
- * `resolutions` writes and tries the proposals of `checks/resolutions`. `unowned` plans Remove Fields I Don't Own, for
+ * `resolutions` tries and ranks the proposals of `checks/resolutions`. `review` plans Remove Fields I Don't Own, for
  * the editor's review and for `fix --unowned`: it removes the fields that nobody contests, and writes the chosen
  * resolutions on top. `client/review` only shows its answer.
  */

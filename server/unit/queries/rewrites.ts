@@ -1,6 +1,5 @@
 /** "Fix all", "Remove Fields I Don't Own" and `fix --keep-live` for every file of a unit. */
 
-import { isGeneratedFile } from "../../../shared/manifest/generatedFiles.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
 import { listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
@@ -10,17 +9,23 @@ import type { UnitBuild } from "../builds/builds.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import { listEditedTexts, withFileText } from "../edits/change.ts";
 import { listControllerFixes } from "../edits/goals/settle.ts";
+import type { Approval } from "../edits/judge/approve.ts";
+import { noEdits } from "../edits/judge/approve.ts";
+import { approveFix } from "../edits/judge/objects.ts";
+import { listAffectedNames, toFieldEffects } from "../edits/judge/policy.ts";
+import { judgeTexts } from "../edits/judge/texts.ts";
 import { toRenderedObjectFix } from "../edits/renderedFix.ts";
 import type { FixScope } from "../edits/scope.ts";
 import { addFoundTexts } from "../edits/scope.ts";
-import { buildOverlayOrValuesEdit, isClusterSpecificFix, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
+import { isClusterSpecificFix, listSafeFixesForSourceFile } from "../edits/sourceFixes.ts";
+import { buildOverlayOrValuesEdit } from "../edits/strategies/tracedEdits.ts";
 import { getPlanFileName, type PlanContext } from "../plan/fragment.ts";
 import type { FileEdits } from "../types/change.ts";
-import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, ProposedFix } from "../types/findings.ts";
 import type { Rewrite, RewriteKind } from "../types/rewrites.ts";
 import type { QueryContext } from "./context.ts";
+import { listFixedIds } from "./fixes.ts";
 import { planKeepLiveRewrite } from "./keepLive.ts";
-import { findFixRefusal } from "./resolutions/fixGate.ts";
 import { planUnitRemoval } from "./review/unitRemoval.ts";
 
 /** The safe fixes of a rendered unit, and the findings that the edits of each file resolve. */
@@ -41,7 +46,7 @@ export async function planRewrite(scope: FixScope, kind: RewriteKind, fileAt: Pl
     };
   }
   const { analysis } = context;
-  if (build === undefined) return selectHarmlessFiles(scope, toSafeFixes([listSafeFixes(analysis, file, true)]));
+  if (build === undefined) return selectApprovedFiles(scope, toSafeFixes([listSafeFixes(analysis, file, true)]));
   const sources = [...build.rendering.files]
     .filter(([path]) => build.rendering.objects.some((object) => hasFieldSetInFile(object, path)))
     .map(([path, text]) => fileAt(path, text));
@@ -52,10 +57,10 @@ export async function planRewrite(scope: FixScope, kind: RewriteKind, fileAt: Pl
     .flatMap((source) => pairFindingsWithSources(analysis, build, source))
     .map(({ renderedFinding }) => renderedFinding);
   const withOverrides = addOverrides(context, build, findings, inPlace);
-  return selectHarmlessFiles(scope, await addServerSideDiff(context, build, findings, withOverrides));
+  return selectApprovedFiles(scope, await addServerSideDiff(context, build, findings, withOverrides));
 }
 
-function toSafeFixes(fixesByFile: readonly (readonly FileFix[])[]): SafeFixes {
+function toSafeFixes(fixesByFile: readonly (readonly ProposedFix[])[]): SafeFixes {
   const fixes = fixesByFile.flatMap((fileFixes) => mergeFixes(fileFixes) ?? []);
   return {
     files: fixes.flatMap(({ files }) => files),
@@ -65,26 +70,28 @@ function toSafeFixes(fixesByFile: readonly (readonly FileFix[])[]): SafeFixes {
   };
 }
 
-function listUnresolved(findings: FileFix["findings"], { resolved }: SafeFixes): FileFix["findings"] {
+function listUnresolved(findings: ProposedFix["findings"], { resolved }: SafeFixes): ProposedFix["findings"] {
   const paths = new Set(resolved.map(({ finding }) => finding.path));
   return findings.filter(({ path }) => !paths.has(path));
 }
 
 /** Tries all files together. If that fails, adds one at a time, and notes why the others are left out. */
-async function selectHarmlessFiles(scope: FixScope, { files, resolved }: SafeFixes): Promise<Rewrite> {
-  const listResolved = (tried: readonly FileEdits[]): FileFix["findings"] =>
+async function selectApprovedFiles(scope: FixScope, { files, resolved }: SafeFixes): Promise<Rewrite> {
+  const listResolved = (tried: readonly FileEdits[]): ProposedFix["findings"] =>
     resolved.flatMap(({ file, finding }) => (tried.some(({ path }) => path === file) ? finding : []));
-  const tryFiles = (tried: readonly FileEdits[]) => findFixRefusal(scope, listResolved(tried), tried);
-  if (scope.build === undefined || (await tryFiles(files)) === undefined)
-    return { files, resolved: listResolved(files) };
-  const selected: FileEdits[] = [];
+  const tryFiles = (tried: readonly FileEdits[]) =>
+    approveFix(scope, { files: tried, targetIds: listFixedIds(scope, listResolved(tried)) }, "unasked");
+  const joint = await tryFiles(files);
+  let approval: Approval = "failure" in joint ? { files: noEdits, effects: [] } : joint;
   const notes = [];
-  for (const file of files) {
-    const refusal = await tryFiles([...selected, file]);
-    if (refusal === undefined) selected.push(file);
-    else notes.push({ file: file.path, text: `a fix is left out: ${refusal}` });
+  for (const file of "failure" in joint ? files : []) {
+    const extended = await tryFiles([...approval.files, file]);
+    if ("failure" in extended) notes.push({ file: file.path, text: `a fix is left out: ${extended.failure}` });
+    else approval = extended;
   }
-  return { files: selected, resolved: listResolved(selected), notes };
+  for (const { text } of toFieldEffects(listAffectedNames(approval.effects)))
+    notes.push({ file: approval.files[0]?.path ?? "", text });
+  return { files: approval.files, resolved: listResolved(approval.files), notes };
 }
 
 /**
@@ -94,7 +101,7 @@ async function selectHarmlessFiles(scope: FixScope, { files, resolved }: SafeFix
 function addOverrides(
   { analysis }: QueryContext,
   build: UnitBuild,
-  findings: FileFix["findings"],
+  findings: ProposedFix["findings"],
   earlier: SafeFixes,
 ): SafeFixes {
   let { files } = earlier;
@@ -108,8 +115,9 @@ function addOverrides(
     if (override === undefined || (override.otherAffectedUnits ?? []).length > 0) continue;
     const { file } = override;
     const text = build.rendering.files.get(file) ?? "";
-    if (isGeneratedFile(text)) continue;
-    files = withFileText(files, { path: file, text }, override.text);
+    const extended = withFileText(files, { path: file, text }, override.text);
+    if (judgeTexts(extended, build.rendering).length > 0) continue;
+    files = extended;
     resolved.push({ file, finding });
   }
   return { files, resolved };
@@ -123,7 +131,7 @@ function addOverrides(
 async function addServerSideDiff(
   context: QueryContext,
   build: UnitBuild,
-  findings: FileFix["findings"],
+  findings: ProposedFix["findings"],
   earlier: SafeFixes,
 ): Promise<SafeFixes> {
   if (build.unit.deployer?.generatedBy !== undefined) return earlier;

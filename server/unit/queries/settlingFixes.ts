@@ -20,7 +20,7 @@ import {
   findUnitToEdit,
   maxFieldSearches,
 } from "../edits/scope.ts";
-import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
+import type { FileFinding, ObjectFinding, ProposedFix } from "../types/findings.ts";
 
 interface UnsettledFinding {
   readonly finding: ObjectFinding<FileFinding>;
@@ -29,10 +29,10 @@ interface UnsettledFinding {
 }
 
 /** Stops early if the file changes meanwhile. */
-export async function listSettlingFixes(scope: FixScope, range: Range): Promise<readonly FileFix[]> {
+export async function listSettlingFixes(scope: FixScope, range: Range): Promise<readonly ProposedFix[]> {
   const { context, file } = scope;
   const { version } = file;
-  const fixes: FileFix[] = [];
+  const fixes: ProposedFix[] = [];
   for (const unsettled of listUnsettledFindings(scope, range).slice(0, maxFieldSearches)) {
     if (file.version !== version) break;
     for (const fix of await searchFixes(scope, unsettled)) {

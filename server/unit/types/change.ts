@@ -19,7 +19,24 @@ export interface FileEdits {
 /** What is done before an apply, and its options. */
 export interface Change {
   readonly files: readonly FileEdits[];
+  /** The IDs of the objects that the edits are meant for. Whoever made the edits has simulated these. */
+  readonly targetIds: ReadonlySet<string>;
   /** The commands to run before the apply, keyed by the ID of the object that they change. */
   readonly commands: ReadonlyMap<string, readonly AdvisedCommand[]>;
   readonly options: readonly ApplyOption[];
 }
+
+declare const approval: unique symbol;
+
+/** Edits that the judge has approved together. Only these can be written, and only `judge/approve.ts` makes them. */
+export type Approved = readonly FileEdits[] & { readonly [approval]: true };
+
+/**
+ * How much the user sees of an edit before it is written. It selects the column of the table in `judge/policy.ts`.
+ * - `silent`: nothing. A fix on save, and what the removal of unowned fields picks by itself.
+ * - `unasked`: a diff afterwards. Fix all, `fix` and `fix --keep-live`.
+ * - `recommended`: all steps, but they may accept them unread, as with `resolve --yes`.
+ * - `quickFix`: one line, on which they click. That includes the tick of a removal.
+ * - `chosen`: all steps, and they choose this edit. `--choose`, a question of `resolve`, and the review.
+ */
+export type EditPolicy = "silent" | "unasked" | "recommended" | "quickFix" | "chosen";

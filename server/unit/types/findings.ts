@@ -10,7 +10,7 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { Fix } from "../../checks/fixes/public.ts";
 import type { SourceLocation } from "../../repository/deployers/public.ts";
 import type { DisablingChartValue } from "../../repository/render/public.ts";
-import type { FileEdits } from "./change.ts";
+import type { Approved, FileEdits } from "./change.ts";
 import type { LossFixes } from "./lossFixes.ts";
 import type { DisputeReport } from "./resolutions.ts";
 
@@ -95,10 +95,15 @@ export interface PlanFix extends Omit<Fix, "edits"> {
 }
 
 /** A fix in an open file, with edits for the text version at the time of the request. */
-export interface FileFix extends PlanFix {
+export interface ProposedFix extends PlanFix {
   /** The findings that this fix resolves. */
   readonly findings: readonly ObjectFinding<FileFinding>[];
   readonly version: number;
+}
+
+/** A fix that the judge has approved. */
+export interface FileFix extends ProposedFix {
+  readonly files: Approved;
 }
 
 /** Called for each fix that is left out because of what it would do to the rest of its unit. */

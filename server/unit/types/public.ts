@@ -1,6 +1,6 @@
 /** What other groups may use of this folder: the types of plans, findings and sessions. */
 
-export type { FileEdits } from "./change.ts";
+export type { Approved, FileEdits } from "./change.ts";
 export type { ChangedFile } from "./changedFiles.ts";
 export type {
   FileFinding,
@@ -9,6 +9,7 @@ export type {
   ObjectFinding,
   PlanFinding,
   PlanFix,
+  ProposedFix,
   UnitFinding,
 } from "./findings.ts";
 export type { FieldSite, LinkedReference, ObjectLinks } from "./links.ts";

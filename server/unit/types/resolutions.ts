@@ -11,7 +11,7 @@ import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/fi
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
 import type { Adoption, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
-import type { FileEdits } from "./change.ts";
+import type { Approved, EditPolicy } from "./change.ts";
 
 /** Asks a plan for resolutions. Trying one may render the unit several times. */
 export interface ResolutionRequest {
@@ -24,8 +24,8 @@ export interface ResolutionRequest {
   readonly tries: "all" | "needed";
   /** The intent to put into the recipe. With `recommended`, the field stays open if no resolution is recommended. */
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
-  /** Set if nobody reviews the choice, as with `fix`. It becomes the `isUnasked` of each `Choice`. */
-  readonly isUnasked?: true;
+  /** What the edits may do. By default, all that a user may choose. */
+  readonly policy?: EditPolicy;
   /** Is called before each search of a chart, which may take seconds. `position` starts at 1. */
   readonly onChartSearch?: (position: number, fieldCount: number) => void;
   /** Whether a unit with this many disputed fields is tried. By default each is. */
@@ -76,7 +76,7 @@ export interface Resolution extends Preview {
 
 /** The steps of a resolution, in order, and all the changes that the steps and the following apply make. */
 export interface Preview {
-  readonly files: readonly FileEdits[];
+  readonly files: Approved;
   /** What the edits do, such as "remove replicas". */
   readonly editTexts: readonly string[];
   /** The files in which the edits add a `lookup`, so that a template reads a value from the cluster. */

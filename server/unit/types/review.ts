@@ -6,7 +6,7 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
 import type { UnownedField } from "../../checks/fixes/public.ts";
-import type { FileEdits } from "./change.ts";
+import type { Approved } from "./change.ts";
 import type { ObjectFinding, PlanFinding } from "./findings.ts";
 import type { DisputeReport, Preview } from "./resolutions.ts";
 
@@ -57,7 +57,7 @@ export interface UnitRemoval {
   readonly notices?: readonly ReviewNotice[];
   /** Only a review has it. */
   readonly basis?: ReviewBasis;
-  readonly files: readonly FileEdits[];
+  readonly files: Approved;
   /** All steps and what they change. Absent if they were not simulated together, or do not work together. */
   readonly preview?: Preview | undefined;
   /** The whole command of the apply, if it needs an option and is known. */

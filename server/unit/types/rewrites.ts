@@ -1,7 +1,7 @@
 /** The edits of source files that a plan proposes. */
 
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import type { FileEdits } from "./change.ts";
+import type { Approved } from "./change.ts";
 import type { UnitRemoval } from "./review.ts";
 
 /** Which command rewrites the files: `preferred` is "Fix all", and `unowned` is "Remove Fields I Don't Own". */
@@ -28,7 +28,7 @@ export interface KeepLiveOutcome {
 
 /** What `fix` does to one plain file or rendered unit. */
 export interface Rewrite {
-  readonly files: readonly FileEdits[];
+  readonly files: Approved;
   readonly resolved?: readonly Finding[];
   /** Remarks on the safe fixes of a file, such as why they are left out. */
   readonly notes?: readonly { readonly file: string; readonly text: string }[];

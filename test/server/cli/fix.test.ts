@@ -3,11 +3,13 @@ import path from "node:path";
 import { applyPatch } from "diff";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { printFileRewrite, writeRewrites } from "../../../server/cli/fix/rewrites.ts";
-import { joinChanges } from "../../../server/unit/edits/change.ts";
+import { approveUnrendered, joinChanges } from "../../../server/unit/edits/judge/approve.ts";
+import type { FileEdits } from "../../../server/unit/types/change.ts";
 import { cli } from "../../support/cli.ts";
 import { folderWith } from "../../support/folder.ts";
 
 const data = (name: string): string => fs.readFileSync(path.resolve(import.meta.dirname, "../../data", name), "utf8");
+const approved = (files: readonly FileEdits[]) => (approveUnrendered({ files }) ?? expect.unreachable()).files;
 const manifest = data("fixes/editedArgs/manifest.yaml");
 const fixed = manifest.replace("  replicas: 2 # baseline\n", "");
 const live = data("changedFiles/export/live.yaml");
@@ -95,7 +97,7 @@ function setUpTwoRewrites() {
   return {
     root,
     toRewrite,
-    rewrites: [toRewrite("a.yaml"), toRewrite("b.yaml")],
+    rewrites: approved([toRewrite("a.yaml"), toRewrite("b.yaml")]),
     readState: () => [read("a.yaml"), read("b.yaml"), fs.readdirSync(root).filter((name) => name.endsWith(".tmp"))],
   };
 }
@@ -132,7 +134,7 @@ test("if the second file cannot be replaced, the first is restored", async () =>
 test.skipIf(process.platform === "win32")("two different rewrites of one file through a link are refused", async () => {
   const { root, toRewrite, readState } = setUpTwoRewrites();
   fs.symlinkSync("a.yaml", path.join(root, "link.yaml"));
-  expect(await writeRewrites([toRewrite("a.yaml"), toRewrite("link.yaml", "3")])).toHaveLength(1);
+  expect(await writeRewrites(approved([toRewrite("a.yaml"), toRewrite("link.yaml", "3")]))).toHaveLength(1);
   expect(readState()).toEqual(["a: 1\n", "b: 1\n", []]);
 });
 
@@ -201,7 +203,7 @@ spec:
 test("a rewrite that overlaps an earlier one is postponed, unless it changes nothing more", () => {
   const removeAt = (...offsets: readonly number[]) => {
     const edits = offsets.map((start) => ({ range: { start, end: start + 1 }, newText: "" }));
-    return { files: [{ path: "a.yaml", text: "0123456789", edits }] };
+    return { files: approved([{ path: "a.yaml", text: "0123456789", edits }]) };
   };
   const rewrites = [removeAt(0), removeAt(0), removeAt(0, 4), removeAt(8)];
   expect(joinChanges(rewrites)).toEqual({ ...removeAt(0, 8), postponed: [removeAt(0, 4)] });
@@ -213,8 +215,8 @@ test("a unit that overlaps another in one file is written in none", () => {
     text: "0",
     edits: [{ range: { start: 0, end: 1 }, newText }],
   });
-  const first = { files: [edit("a.yaml", "1")] };
-  const second = { files: [edit("b.yaml", "2"), edit("a.yaml", "2")] };
+  const first = { files: approved([edit("a.yaml", "1")]) };
+  const second = { files: approved([edit("b.yaml", "2"), edit("a.yaml", "2")]) };
   expect(joinChanges([first, second])).toEqual({ ...first, postponed: [second] });
 });
 

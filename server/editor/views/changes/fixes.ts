@@ -4,6 +4,7 @@
  */
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { getStandaloneCommand } from "../../../../shared/ownership/model/finding.ts";
+import { approveUnrendered, noEdits } from "../../../unit/edits/public.ts";
 import { listOccurrences } from "../../../unit/plan/public.ts";
 import type { FileFix, Plan } from "../../../unit/types/public.ts";
 import { toShownFinding } from "../../store/standingFindings.ts";
@@ -24,7 +25,7 @@ export function addPlannedFixes(
     if (finding.file !== file || !rangesTouch(finding.range, range)) continue;
     const shown = toShownFinding(finding, plan);
     const common = { version, preferred: false, findings: shown.object === undefined ? [] : [shown] };
-    for (const { id, title, files } of finding.fixes ?? [])
+    for (const { id, title, files } of (finding.fixes ?? []).flatMap((fix) => approveUnrendered(fix) ?? []))
       if (!fixes.some((fix) => fix.title === title)) fixes.push({ ...common, id, title, files });
     const command = getStandaloneCommand(finding);
     if (command !== undefined && !fixes.some(({ copies }) => copies?.includes(command.line)))
@@ -32,7 +33,7 @@ export function addPlannedFixes(
         ...common,
         id: "copy-command",
         title: `Copy command to ${command.purpose}`,
-        files: [],
+        files: noEdits,
         copies: command.line,
       });
   }

@@ -1,4 +1,4 @@
-/** Defines a change of one rendered field, and the candidate edits that may carry it out. */
+/** Defines a change of one rendered field. */
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -8,9 +8,9 @@ import type { RenderedObject } from "../../../repository/render/public.ts";
 import type { FileAnalyzer } from "../../analysis/analysis.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
-import type { CandidateTexts } from "../candidate.ts";
+import type { Candidate } from "../candidate.ts";
 import { pairRenderedObjects } from "../compareRenderings.ts";
-import type { SideEffect } from "../judge/rendering.ts";
+import type { SearchScope } from "../goal.ts";
 
 export interface FieldToChange {
   readonly snapshot: Snapshot;
@@ -23,18 +23,10 @@ export interface FieldToChange {
   readonly suitsEveryRelease?: boolean;
 }
 
-export interface KeepScope {
+export interface BuildScope extends Pick<SearchScope, "earlierTexts" | "policy"> {
   readonly analysis: FileAnalyzer;
   readonly build: UnitBuild;
   readonly fileAt: (path: string, text: string) => OpenFile;
-  /** Whether a file that other units use is edited if no other will do. Those units are then named as side effects. */
-  readonly mayEditSharedFiles?: boolean;
-  /** The file texts produced by earlier edits. The new edits are made on top of them. */
-  readonly earlierTexts: CandidateTexts;
-  /** Whether a chart may print the wanted flags in another order. The list then still differs from the live one. */
-  readonly mayMoveFlags?: boolean;
-  /** Whether a post-renderer may be written. The caller must then tell the user its flags. */
-  readonly mayPostRender?: boolean;
 }
 
 /** A change, with the object as the unit renders it so far and as it is to render it. */
@@ -42,32 +34,9 @@ export interface PendingChange extends FieldToChange {
   readonly unit: RenderedUnit;
   readonly object: RenderedObject;
   readonly fixedObject: Value;
-}
-
-export interface Candidate {
-  readonly texts: CandidateTexts;
-  /**
-   * Set if the field was not traced to the edited place. An edit of a kustomization is then accepted only if its side
-   * effects are checksums.
-   */
-  readonly isGuess: boolean;
-  /** An edited file that other units also use, but whose edit does not change what those units render. */
-  readonly neutralFile?: string | undefined;
-}
-
-export interface VerifiedEdit extends Candidate {
-  readonly sideEffects: readonly SideEffect[];
-  readonly movesFlags?: boolean;
-}
-
-export function renderWithEdits(
-  { build, earlierTexts }: KeepScope,
-  ...edits: readonly CandidateTexts[]
-): Promise<RenderedUnit> {
-  return build.renderEdited({
-    texts: new Map([earlierTexts, ...edits].flatMap((texts) => [...texts])),
-    trace: build.release === undefined ? "fields" : "objects",
-  });
+  readonly scope: BuildScope & SearchScope;
+  /** For a removal, searches the edits that the strategies propose to omit a field. */
+  searchOmission(): AsyncIterable<Candidate>;
 }
 
 /**

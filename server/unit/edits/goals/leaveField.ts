@@ -3,6 +3,7 @@
  * this.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
@@ -33,43 +34,29 @@ import { describeRemovalHarm, isTightenedAfterInstall, isWebhookFailurePolicy } 
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
-import type { CandidateTexts } from "../candidate.ts";
-import { explainNeededFlags } from "../neededFlags.ts";
-import { searchLookupEdit } from "../strategies/lookupEdits.ts";
-import { type PlaceholderRequest, searchDisablingValue, searchInstallOnlyEdit } from "./leaveRequiredField.ts";
-import { type FoundEdit, type SearchRequest, type SearchResult, searchLeavingEdit } from "./omitField.ts";
+import type { CandidateEdit } from "../candidate.ts";
+import type { SearchScope } from "../goal.ts";
+import type { Effect } from "../judge/policy.ts";
+import { isRefusedBy, listAffectedNames, selectEffects, toFieldEffects } from "../judge/policy.ts";
+import type { SearchResult } from "../search.ts";
+import { searchOmittingEdit } from "./omitField.ts";
 
-export interface FieldLeaving extends FoundEdit {
-  /** The command to run before the next apply. */
-  readonly command: AdvisedCommand | undefined;
-  /** What the user must accept: another unit changes, or the value is reset once. */
-  readonly drawback: string | undefined;
-  /** Set if the next apply takes the live value away, and its owner is not known to write it again at once. */
-  readonly mayLoseValue?: boolean;
-}
-
-/** `reason` says why no file is changed, phrased to end a sentence. */
-export type LeavingResult = FieldLeaving | { readonly reason: string };
+/** `command` must run before the next apply. */
+type LeavingResult = SearchResult<CandidateEdit & { readonly command: AdvisedCommand | undefined }>;
 
 /**
  * Caches searches: editors ask for quick fixes whenever the cursor moves, and a search renders the unit several times.
  */
 const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
 
-/**
- * Finds the source edit that leaves a field to its owner. The edit is made on top of `earlierTexts`, the file texts
- * that earlier edits produced. `unitSnapshots` are those of the unit's objects.
- */
 export async function leaveFieldToOwner(
-  unit: RenderedUnit,
+  scope: SearchScope,
   snapshot: Snapshot,
   field: FieldToLeave,
-  earlierTexts: CandidateTexts,
-  unitSnapshots: readonly Snapshot[],
-  { mayPostRender = false }: Pick<SearchRequest, "mayPostRender"> = {},
 ): Promise<LeavingResult> {
+  const { knownUnit: unit, earlierTexts, policy } = scope;
   const { path, managers } = field;
-  const { command, reset, mayLoseValue, reasonToKeep } = predictRemoval(snapshot, field);
+  const { command, reset, reasonToKeep } = predictRemoval(snapshot, field);
   const samePaths = listSameFields(snapshot, field).filter(
     (other) => command === undefined && predictRemoval(snapshot, { path: other, managers }).reasonToKeep === undefined,
   );
@@ -78,80 +65,31 @@ export async function leaveFieldToOwner(
     path: toWrittenPath(snapshot, path),
     samePaths,
     reasonToKeep,
-    unitSnapshots,
-    mayPostRender,
+    mayPostRender: !isRefusedBy(policy, "needsFlags"),
     isLeftToo: (other: Snapshot, otherPath: FieldPath) => isLeftToo(snapshot, field, other, otherPath),
   };
   const { kind, namespace, name } = snapshot.object;
-  const search = (): Promise<SearchResult> => searchLeavingEdit(unit, request, earlierTexts);
-  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, mayPostRender]);
+  const search = (): Promise<SearchResult> => searchOmittingEdit(scope, request);
+  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, policy]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
   if ("reason" in edit) return { reason: mentionGeneratedFiles(unit, snapshot, edit.reason) };
-  const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
-  if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
-  if (edit.neededFlags !== undefined && !mayPostRender) return { reason: explainNeededFlags(edit.neededFlags) };
-
-  const { keepsField } = edit;
+  if (edit.keepsField) return { ...edit, command };
+  const effects = reset === undefined ? [] : [reset];
   const conflict = findContestedField(snapshot, path)?.conflict;
-  const installsStrictly =
-    conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall && !keepsField;
-  const drawbacks = [
-    !keepsField && reset,
-    installsStrictly && "a new install starts with Fail, before the webhook's server runs",
-    describeOtherChanges(edit),
-  ].filter((text) => typeof text === "string");
-  return {
-    ...edit,
-    command,
-    drawback: drawbacks.join(", and ") || undefined,
-    mayLoseValue: mayLoseValue === true && !keepsField,
-  };
+  if (conflict !== undefined && isTightenedAfterInstall(snapshot, conflict) && !edit.isKeptOnInstall)
+    effects.push({ hazard: "drawback", text: "a new install starts with Fail, before the webhook's server runs" });
+  return { ...edit, command, effects: [...effects, ...edit.effects] };
 }
 
-/** Like `leaveFieldToOwner`, for a field that an install needs: the user's template reads it from the cluster. */
-export async function leaveFieldByLookup(
-  unit: RenderedUnit,
-  snapshot: Snapshot,
-  { path }: FieldToLeave,
-  earlierTexts: CandidateTexts,
-  unitSnapshots: readonly Snapshot[],
-): Promise<LeavingResult> {
-  const edit = await searchLookupEdit(unit, { snapshot, path, unitSnapshots }, earlierTexts);
-  if ("reason" in edit) return edit;
-  const generatedFile = [...edit.texts.keys()].find((file) => isGeneratedFile(edit.textsBefore.get(file)));
-  if (generatedFile !== undefined) return { reason: explainGeneratedFile(generatedFile) };
-  return { ...edit, command: undefined, drawback: describeOtherChanges(edit) };
-}
-
-/** Like `leaveFieldToOwner`, for placeholders that an install needs: the user's template omits them from upgrades. */
-export async function leaveKeysAfterInstall(
-  unit: RenderedUnit,
-  request: PlaceholderRequest,
-  earlierTexts: CandidateTexts,
-): Promise<LeavingResult> {
-  const edit = await searchInstallOnlyEdit(unit, request, earlierTexts);
-  return "reason" in edit ? edit : { ...edit, command: undefined, drawback: describeOtherChanges(edit) };
-}
-
-/** Like `leaveKeysAfterInstall`, but switches the object off. The caller must protect the live one from deletion. */
-export async function leaveWholeObject(
-  unit: RenderedUnit,
-  request: PlaceholderRequest,
-  earlierTexts: CandidateTexts,
-): Promise<LeavingResult> {
-  const edit = await searchDisablingValue(unit, request, earlierTexts);
-  if ("reason" in edit) return edit;
-  const drawbacks = [
-    `a new install then lacks the ${request.snapshot.object.kind}, unless its operator creates it`,
-    describeOtherChanges(edit),
-  ];
-  return { ...edit, command: undefined, drawback: drawbacks.filter(Boolean).join(", and "), mayLoseValue: true };
-}
-
-function describeOtherChanges({ otherUnitNames, sideEffects }: FoundEdit): string | undefined {
-  const otherUnits = otherUnitNames.length > 1 ? [formatCount(otherUnitNames.length, "other")] : otherUnitNames;
-  const names = [...otherUnits, ...sideEffects];
-  return names.length === 0 ? undefined : `the edit also changes ${formatList(names)}`;
+/** What the user must accept with an edit that leaves a field. Undefined if there is nothing. */
+export function describeLeavingEffects(effects: readonly Effect[]): string | undefined {
+  const units = listAffectedNames(selectEffects(effects, "otherUnits"));
+  const fields = listAffectedNames(selectEffects(effects, "otherFields"));
+  const changes = toFieldEffects([...(units.length > 1 ? [formatCount(units.length, "other")] : units), ...fields]);
+  return (
+    [...selectEffects(effects, "drawback", "losesValue"), ...changes].map(({ text }) => text).join(", and ") ||
+    undefined
+  );
 }
 
 /** Whether the same managers contest a field of another object, and that field can be left out like this one. */
@@ -160,7 +98,7 @@ function isLeftToo(snapshot: Snapshot, field: FieldToLeave, other: Snapshot, pat
   const names = field.managers.map(({ manager }) => manager);
   if (conflict === undefined || !conflict.managers.every(({ manager }) => names.includes(manager))) return false;
   const { command, reasonToKeep, reset } = predictRemoval(other, conflict);
-  return (command ?? reasonToKeep) === undefined && reset === predictRemoval(snapshot, field).reset;
+  return (command ?? reasonToKeep) === undefined && isDeepStrictEqual(reset, predictRemoval(snapshot, field).reset);
 }
 
 /** Adds to the reason for a missing edit that the files which would usually get it are generated. */
@@ -175,10 +113,10 @@ function mentionGeneratedFiles(unit: RenderedUnit, snapshot: Snapshot, reason: s
     : `${reason}, and ${formatList(generatedFiles.map(explainGeneratedFile))}`;
 }
 
-interface RemovalPrediction extends Pick<FieldLeaving, "mayLoseValue"> {
+interface RemovalPrediction {
   readonly command?: AdvisedCommand;
-  /** Says what the first apply without the field does to its live value. */
-  readonly reset?: string;
+  /** What the first apply without the field does to its live value. */
+  readonly reset?: Effect;
   readonly reasonToKeep?: string;
 }
 
@@ -211,12 +149,13 @@ function predictRemovalByHelm3(snapshot: Snapshot, field: FieldToLeave): Removal
     includesKnownInjector(managers) && isFilledByClusterIfOmitted(snapshot, path, managers)
       ? "empty"
       : getInitialReplicas(snapshot, field);
-  if (resetValue !== undefined) return { reset: `Helm 3 resets it to ${resetValue} once` };
+  if (resetValue !== undefined)
+    return { reset: { hazard: "drawback", text: `Helm 3 resets it to ${resetValue} once` } };
   const isDeletedAnyway = valueAtPath(snapshot.object.value, path, snapshot.kind.type) === null;
   if (!(isDeletedAnyway || areControllers(snapshot, managers)) || describeRemovalHarm(snapshot, path) !== undefined)
     return { reasonToKeep: "Helm 3 would delete it from the cluster" };
   const fieldDefault = findDefaultOfLiveField(snapshot, path);
   const change =
     typeof fieldDefault === "string" ? "deletes it" : `resets it to ${formatShortValue(fieldDefault.value)}`;
-  return { reset: `Helm 3 ${change} once, until its owner sets it again`, mayLoseValue: true };
+  return { reset: { hazard: "losesValue", text: `Helm 3 ${change} once, until its owner sets it again` } };
 }

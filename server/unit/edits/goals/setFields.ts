@@ -1,147 +1,96 @@
-/**
- * Sets or removes fields of a rendered unit by editing its sources, for resolutions, `fix --keep-live` and the quick
- * fix that needs rendering. Invariants: an edit counts only once the unit renders the wanted value with it; no
- * generated file is edited, and one that another unit uses only with `mayEditSharedFiles`.
- */
+/** Sets or removes fields of a rendered unit by editing its sources, with one search for each. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { listAt } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { formatList } from "../../../../shared/util/text.ts";
 import {
   type FieldChange,
   hasLiveValue,
   listWrittenChanges,
   withLiveValue,
 } from "../../../checks/resolutions/public.ts";
-import type { CandidateTexts } from "../candidate.ts";
-import type { SideEffect } from "../judge/rendering.ts";
+import type { Candidate } from "../candidate.ts";
+import { isRefusedBy } from "../judge/policy.ts";
 import { listValueChanges } from "../renderedFix.ts";
-import {
-  explainFailedPatch,
-  explainPatchSideEffects,
-  listPostRendererPatches,
-  mentionUnusedPostRenderer,
-} from "../strategies/postRendererEdits.ts";
-import { listCandidates, listExactRemoval } from "../strategies/tracedEdits.ts";
-import {
-  type Candidate,
-  type FieldToChange,
-  findCounterpart,
-  type KeepScope,
-  type PendingChange,
-  renderWithEdits,
-  type VerifiedEdit,
-} from "./fieldChange.ts";
-import { searchEdit } from "./setValue.ts";
+import { listBuildSnapshots } from "../scope.ts";
+import type { FoundEdit } from "../search.ts";
+import { listPostRendererPatches, mentionUnusedPostRenderer } from "../strategies/postRendererEdits.ts";
+import { listExactRemoval } from "../strategies/tracedEdits.ts";
+import type { BuildScope } from "./fieldChange.ts";
+import { type FieldToChange, findCounterpart, type PendingChange } from "./fieldChange.ts";
+import { searchOmittingEdit } from "./omitField.ts";
+import { searchPatch } from "./postRendererPatch.ts";
+import { createValueGoal, searchValueEdit } from "./setValue.ts";
 import { renderWithSources } from "./sourcedUnit.ts";
-
-/**
- * `sideEffects` has the other fields that the edit changes, such as a checksum. `movesFlags` is set if the chart
- * prints the wanted flags in another order. `reason` is phrased to end a sentence.
- */
-export type KeepResult =
-  | { readonly file: string; readonly sideEffects: readonly SideEffect[]; readonly movesFlags?: boolean }
-  | { readonly reason: string };
-
-export interface KeptValues {
-  /** One result for each field, in their order. */
-  readonly results: readonly KeepResult[];
-  /** The whole new text of each edited file. */
-  readonly texts: CandidateTexts;
-  readonly textsBefore: CandidateTexts;
-}
 
 /** Limits the fields changed in one run, since each one renders the unit at least once. */
 const maxFields = 50;
 
 interface Failure {
+  /** Phrased to end a sentence. */
   readonly reason: string;
 }
 
-/** The edits that make some changes. `texts` has only the files that they edit. */
-interface MadeEdits extends Pick<VerifiedEdit, "texts" | "sideEffects" | "movesFlags"> {
-  readonly textsBefore: CandidateTexts | undefined;
+type MadeEdits = Pick<FoundEdit, "texts" | "textsBefore" | "effects">;
+
+export type SetResult = MadeEdits | Failure;
+
+const nothingMade: MadeEdits = { texts: new Map(), textsBefore: new Map(), effects: [] };
+
+export async function setFields(scope: BuildScope, fields: readonly FieldToChange[]): Promise<SetResult> {
+  if (fields.length > maxFields)
+    return { reason: `only ${maxFields} fields are tried at a time. Run the command again` };
+  return editInTurn(scope, fields, changeField);
 }
 
-/** Changes the fields one after another, each on the texts that the fields before it produced. */
-export async function keepLiveValues(scope: KeepScope, fields: readonly FieldToChange[]): Promise<KeptValues> {
-  let textsBefore: CandidateTexts | undefined;
-  let texts: CandidateTexts = new Map();
-  const results: KeepResult[] = [];
-  for (const [index, target] of fields.entries()) {
-    const made =
-      index < maxFields
-        ? await changeField(scope, target, texts)
-        : { reason: `only ${maxFields} fields are tried at a time. Run the command again` };
-    if ("reason" in made) {
-      results.push({ reason: made.reason });
-      continue;
-    }
-    textsBefore ??= made.textsBefore;
-    // One value may set several fields, so an earlier edit may have made this change too.
-    const file = [...made.texts.keys()][0] ?? [...texts.keys()].at(-1) ?? scope.build.path;
-    texts = new Map([...texts, ...made.texts]);
-    results.push({ file, sideEffects: made.sideEffects, ...(made.movesFlags && { movesFlags: true }) });
-  }
-  return { results, texts, textsBefore: textsBefore ?? new Map() };
-}
-
-async function changeField(
-  scope: KeepScope,
-  target: FieldToChange,
-  texts: CandidateTexts,
-): Promise<MadeEdits | Failure> {
-  const { snapshot, field, displaced = [] } = target;
-  // The write comes first, since a removal also takes away the parents that it empties.
-  const changes = [...listWrittenChanges(snapshot, field), ...displaced.map((path) => ({ path, live: undefined }))];
-  // One value of a chart often sets both sides of a replacement, and the object is invalid with only one of them.
-  return scope.build.release !== undefined && displaced.length > 0
-    ? changeAtOnce(scope, target, changes, texts)
-    : changeInSteps(scope, target, changes, texts);
-}
-
-async function changeInSteps(
-  scope: KeepScope,
-  target: FieldToChange,
-  changes: readonly FieldChange[],
-  texts: CandidateTexts,
-): Promise<MadeEdits | Failure> {
-  let made: MadeEdits = { texts: new Map(), textsBefore: undefined, sideEffects: [] };
-  for (const change of changes) {
-    const step = await changeAtOnce(scope, target, [change], new Map([...texts, ...made.texts]));
-    if ("reason" in step) return step;
+/** Makes each edit on the texts that those before it produced, and stops at the first that fails. */
+async function editInTurn<Step>(
+  scope: BuildScope,
+  steps: readonly Step[],
+  edit: (scope: BuildScope, step: Step) => Promise<SetResult>,
+): Promise<SetResult> {
+  let made = nothingMade;
+  for (const step of steps) {
+    const next = await edit({ ...scope, earlierTexts: new Map([...scope.earlierTexts, ...made.texts]) }, step);
+    if ("reason" in next) return next;
     made = {
-      ...made,
-      ...step,
-      texts: new Map([...made.texts, ...step.texts]),
-      textsBefore: made.textsBefore ?? step.textsBefore,
-      sideEffects: [...made.sideEffects, ...step.sideEffects],
+      texts: new Map([...made.texts, ...next.texts]),
+      textsBefore: made.texts.size === 0 ? next.textsBefore : made.textsBefore,
+      effects: [...made.effects, ...next.effects],
     };
   }
   return made;
 }
 
+function changeField(scope: BuildScope, target: FieldToChange): Promise<SetResult> {
+  const { snapshot, field, displaced = [] } = target;
+  // The write comes first, since a removal also takes away the parents that it empties.
+  const changes = [...listWrittenChanges(snapshot, field), ...displaced.map((path) => ({ path, live: undefined }))];
+  // One value of a chart often sets both sides of a replacement, and the object is invalid with only one of them.
+  const groups =
+    scope.build.release !== undefined && displaced.length > 0 ? [changes] : changes.map((change) => [change]);
+  const mayPatch = !isRefusedBy(scope.policy, "pinsValue");
+  return editInTurn(scope, groups, (next, group) => changeAtOnce(next, target, group, mayPatch));
+}
+
 /** Searches for one edit that makes all the changes, which are in the same map or list. */
 async function changeAtOnce(
-  scope: KeepScope,
+  scope: BuildScope,
   target: FieldToChange,
   changes: readonly FieldChange[],
-  texts: CandidateTexts,
-): Promise<MadeEdits | Failure> {
-  const change = await prepareChange(scope, target, changes, texts);
+  mayPatch: boolean,
+): Promise<SetResult> {
+  const change = await prepareChange(scope, target, changes);
   if ("reason" in change) return change;
-  const textsBefore = change.unit.rendering.files;
-  if (equalValues(change.fixedObject, change.object.value)) return { texts: new Map(), textsBefore, sideEffects: [] };
-  const found = await searchOwnOrSharedEdit(scope, change, texts);
-  if (!("reason" in found)) return { ...found, textsBefore };
+  if (equalValues(change.fixedObject, change.object.value)) return nothingMade;
+  const found = await searchValueEdit(change);
+  if (!("reason" in found)) return found;
   if (changes.length > 1) {
-    const inSteps = await changeInSteps({ ...scope, mayPostRender: false }, target, changes, texts);
+    const inSteps = await editInTurn(scope, changes, (next, step) => changeAtOnce(next, target, [step], false));
     if (!("reason" in inSteps)) return inSteps;
   }
-  const patch = scope.mayPostRender ? await searchPatch(scope, change, texts, found) : found;
-  return "reason" in patch ? patch : { ...patch, textsBefore };
+  return mayPatch ? patchAfterRendering(change, found) : found;
 }
 
 /**
@@ -149,17 +98,17 @@ async function changeAtOnce(
  * a new merge key, after which the item is no longer at its path.
  */
 async function prepareChange(
-  { build, earlierTexts }: KeepScope,
+  buildScope: BuildScope,
   { snapshot, objectIndex, field: targetField, suitsEveryRelease = false }: FieldToChange,
   changes: readonly FieldChange[],
-  texts: CandidateTexts,
 ): Promise<PendingChange | Failure> {
+  const { analysis, build, earlierTexts } = buildScope;
   const { type } = snapshot.kind;
   const [first = targetField] = changes;
   const parentPath = first.path.slice(0, -1);
   const tracedPath = changes.length > 1 ? parentPath : first.path;
   // The build's own rendering may hold only some objects.
-  const unit = await renderWithSources(build, new Map([...earlierTexts, ...texts]), snapshot, tracedPath);
+  const unit = await renderWithSources(build, earlierTexts, snapshot, tracedPath);
   const object = findCounterpart(build, objectIndex, unit);
   if (object === undefined) return { reason: unit.rendering.refusal?.message ?? "the object is no longer rendered" };
   const liveObject = getUpToDateLiveObject(snapshot.live);
@@ -172,59 +121,28 @@ async function prepareChange(
   const changesKey = isItem && !hasLiveValue(fixedObject, first, type);
   const field =
     changes.length > 1 || changesKey ? { path: parentPath, live: valueAtPath(fixedObject, parentPath, type) } : first;
-  return { snapshot, objectIndex, field, suitsEveryRelease, unit, object, fixedObject };
-}
-
-async function searchOwnOrSharedEdit(
-  scope: KeepScope,
-  change: PendingChange,
-  texts: CandidateTexts,
-): Promise<VerifiedEdit | Failure> {
-  const sharedCandidates: Candidate[] = [];
-  async function* listOwnCandidates(): AsyncGenerator<Candidate> {
-    for await (const candidate of listCandidates(scope, change, texts))
-      if (listOtherUsers(scope, candidate).length === 0) yield candidate;
-      else sharedCandidates.push(candidate);
+  const scope = { ...buildScope, knownUnit: build, snapshots: listBuildSnapshots(analysis, build) };
+  async function* searchOmission(): AsyncGenerator<Candidate> {
+    if (field.live !== undefined) return;
+    // The edit is judged again, by the caller's policy.
+    const found = await searchOmittingEdit(
+      { ...scope, policy: "chosen" },
+      { snapshot, path: field.path, samePaths: [] },
+    );
+    if (!("reason" in found) && !found.keepsField && !found.isKeptOnInstall && found.texts.size > 0)
+      yield { texts: found.texts, isGuess: true, neutralFile: found.neutralFile };
   }
-  const ownEdit = await searchEdit(scope, change, texts, listOwnCandidates());
-  const [firstShared] = sharedCandidates;
-  if (!("reason" in ownEdit) || firstShared === undefined) return ownEdit;
-  if (!scope.mayEditSharedFiles)
-    return { reason: `the file that sets it also serves ${formatList(listOtherUsers(scope, firstShared))}` };
-  const edit = await searchEdit(scope, change, texts, sharedCandidates);
-  return "reason" in edit
-    ? edit
-    : { ...edit, sideEffects: [...listOtherUsers(scope, edit).map((name) => ({ name })), ...edit.sideEffects] };
+  return { snapshot, objectIndex, field, suitsEveryRelease, unit, object, fixedObject, scope, searchOmission };
 }
 
 /** Tries a patch in the release's post-renderer, once the search for another edit has ended in `failure`. */
-async function searchPatch(
-  scope: KeepScope,
-  change: PendingChange,
-  texts: CandidateTexts,
-  failure: Failure,
-): Promise<VerifiedEdit | Failure> {
-  const { unit, object, snapshot, field, fixedObject } = change;
+async function patchAfterRendering(change: PendingChange, failure: Failure): Promise<SetResult> {
+  const { scope, unit, object, snapshot, field, fixedObject } = change;
   const isRemoval = field.live === undefined;
   if (snapshot.object.hasMaskedValues && !isRemoval) return failure;
   const changes = isRemoval ? listExactRemoval(change) : listValueChanges(object.value, fixedObject, []);
-  let reason: string | undefined;
-  for (const patch of listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes }, field.path)) {
-    const edit = await searchEdit(scope, change, texts, [{ texts: patch, isGuess: false }]);
-    if ("reason" in edit)
-      reason = edit.wasRuledOut ? edit.reason : explainFailedPatch(await renderWithEdits(scope, texts, patch));
-    else {
-      reason = explainPatchSideEffects(edit.sideEffects);
-      if (reason === undefined) return edit;
-    }
-  }
-  return {
-    reason: reason === undefined ? mentionUnusedPostRenderer(unit, failure.reason) : `${reason}, and ${failure.reason}`,
-  };
-}
-
-/** Names the other units that use a file which the edit changes. */
-function listOtherUsers({ build }: KeepScope, { texts, neutralFile }: Candidate): readonly string[] {
-  const files = [...texts.keys()].filter((file) => file !== neutralFile);
-  return [...new Set(files.flatMap((file) => build.listOtherUnitNamesUsing(file)))];
+  const patches = listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes }, field.path);
+  const patch = await searchPatch(scope, createValueGoal(change), patches);
+  if (patch === undefined) return { reason: mentionUnusedPostRenderer(unit, failure.reason) };
+  return "reason" in patch ? { reason: `${patch.reason}, and ${failure.reason}` } : patch;
 }

@@ -1,93 +1,99 @@
-/** Tries candidate edits by rendering the unit, and selects the best one that gives a field its wanted value. */
+/** The goal that a field has a wanted value, or is absent. */
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { someString, type Value } from "../../../../shared/fieldpath/value.ts";
-import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { type FieldChange, hasLiveValue, listItemKeys } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../repository/render/public.ts";
-import type { CandidateTexts } from "../candidate.ts";
+import type { Candidate } from "../candidate.ts";
+import type { AffectedField } from "../compareRenderings.ts";
+import { isMinorSideEffect } from "../compareRenderings.ts";
+import type { Attempt, Goal } from "../goal.ts";
+import type { Effect } from "../judge/policy.ts";
+import { listAffectedNames, toFieldEffects } from "../judge/policy.ts";
+import { nameChangedFields } from "../judge/rendering.ts";
+import { judgeSharedFiles } from "../judge/texts.ts";
+import type { SearchResult } from "../search.ts";
+import { searchEdit } from "../search.ts";
 import { haveSameFlags } from "../strategies/listValues.ts";
+import { strategies } from "../strategies/strategies.ts";
 import { listValuesLocations } from "../strategies/valuesLocation.ts";
-import {
-  type Candidate,
-  findCounterpart,
-  type KeepScope,
-  type PendingChange,
-  renderWithEdits,
-  type VerifiedEdit,
-} from "./fieldChange.ts";
-import { hasNewProblem } from "./omitField.ts";
-import { judgeSideEffects } from "./sideEffects.ts";
+import type { PendingChange } from "./fieldChange.ts";
 
-interface FailedSearch {
-  readonly reason: string;
-  /** Whether an edit was found, and `reason` says what speaks against it. */
-  readonly wasRuledOut: boolean;
+/** An edit that changes the order of a list, or more of a chart, is taken only if no other works. */
+export function createValueGoal(change: PendingChange): Goal {
+  const { unit, object, field } = change;
+  const isChart = unit.release !== undefined;
+  const readEdited = ({ diff }: Attempt): Value =>
+    diff.changed.find((one) => one.object === object)?.edited ?? object.value;
+  const listEffects = (attempt: Attempt): readonly Effect[] => listOrderEffects(change, readEdited(attempt));
+  // Another use of the same value in this object, such as a timeout that a probe's command repeats, is meant to follow.
+  const follows = (changed: AffectedField): boolean =>
+    isMinorSideEffect(changed) ||
+    (changed.object === object && changed.before !== undefined && changed.after !== undefined);
+  const isMinor = ({ diff, otherFields }: Attempt): boolean =>
+    !isChart || (diff.added.length === 0 && otherFields.every(follows));
+  const isBest = (attempt: Attempt): boolean => isMinor(attempt) && listEffects(attempt).length === 0;
+  return {
+    unit,
+    introduce: () => "the edit that sets it would also",
+    isReached: (attempt) =>
+      hasWantedValue(change, readEdited(attempt)) || printsWantedFlags(change, readEdited(attempt)),
+    isIntended: (changed) => changed.object === object && pathsOverlap(changed.path, field.path),
+    isExact: ({ isGuess = false }) => isGuess && !isChart,
+    listEffects,
+    // The template decides the order of flags, so no other value would print them as the live object has them.
+    endsSearch: (attempt) =>
+      isBest(attempt) || (isMinor(attempt) && listEffects(attempt).some(({ needsForce }) => needsForce)),
+    rank: (attempt) =>
+      isBest(attempt)
+        ? 0
+        : [...nameChangedFields(attempt.otherFields), ...attempt.diff.added, ...listAffectedNames(listEffects(attempt))]
+            .length,
+  };
 }
 
-/**
- * Renders the candidate edits in turn, and returns the first that gives the wanted value. An edit that adds a list item
- * at another position than in the live object, or that changes more of a chart, is returned only if no other works.
- */
-export async function searchEdit(
-  scope: KeepScope,
-  change: PendingChange,
-  texts: CandidateTexts,
-  candidates: AsyncIterable<Candidate> | Iterable<Candidate>,
-): Promise<VerifiedEdit | FailedSearch> {
-  const { build } = scope;
-  const { unit, object, objectIndex, snapshot } = change;
-  let reason: string | undefined;
-  let rejectionReason: string | undefined;
-  const fallbacks: VerifiedEdit[] = [];
-  for await (const candidate of candidates) {
-    const generatedFile = [...candidate.texts.keys()].find((file) => isGeneratedFile(unit.rendering.files.get(file)));
-    if (generatedFile !== undefined) {
-      reason ??= `${explainGeneratedFile(generatedFile)}, and no other file was found that can override it`;
-      continue;
-    }
-    const edited = await renderWithEdits(scope, texts, candidate.texts);
-    const editedObject = findCounterpart(build, objectIndex, edited)?.value;
-    const rejection = unit.release && (edited.rendering.refusal ?? edited.rendering.errors?.[0]);
-    if (rejection !== undefined && unit.rendering.errors === undefined)
-      rejectionReason ??= `the chart rejects the edit that was tried: ${rejection.message}`;
-    if (hasNewProblem(unit, edited) || editedObject === undefined) continue;
-    const movesFlags = !hasWantedValue(change, editedObject);
-    if (movesFlags && !printsWantedFlags(change, editedObject)) continue;
-    const effects = await judgeSideEffects(scope, change, candidate, edited);
-    if ("reason" in effects) {
-      reason ??= effects.reason;
-      continue;
-    }
-    const { sideEffects, areMinor } = effects;
-    if (movesFlags) {
-      const order = `the order of ${formatShortFieldPath(change.field.path)}`;
-      if (scope.mayMoveFlags)
-        fallbacks.push({ ...candidate, sideEffects: [...sideEffects, { name: order }], movesFlags });
-      else reason ??= `the chart value that sets it changes ${order}, which needs a forced apply. Use resolve`;
-      if (areMinor) break;
-      continue;
-    }
-    const listPath = findReorderedList(change, editedObject);
-    if (listPath === undefined && areMinor) return { ...candidate, sideEffects };
-    if (listPath === undefined) {
-      fallbacks.push({ ...candidate, sideEffects });
-      continue;
-    }
-    const order = `the order of ${formatShortFieldPath(listPath)}`;
-    // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
-    if (someString(valueAtPath(editedObject, listPath, snapshot.kind.type) ?? null, (text) => text.includes("$(")))
-      reason ??= `the edit would change ${order}, whose items refer to each other. Add it at its place yourself`;
-    else fallbacks.push({ ...candidate, sideEffects: [...sideEffects, { name: order }] });
+/** Searches the unit's own files first, and then those that other units use too. */
+export async function searchValueEdit(change: PendingChange): Promise<SearchResult<Candidate>> {
+  const { scope, unit, object, field } = change;
+  const shared: Candidate[] = [];
+  async function* listOwnCandidates(): AsyncGenerator<Candidate> {
+    for (const strategy of strategies)
+      for await (const candidate of strategy.set?.(change) ?? [])
+        if (judgeSharedFiles(scope.knownUnit, candidate).length === 0) yield candidate;
+        else shared.push(candidate);
   }
-  const [fallback] = fallbacks.toSorted((a, b) => a.sideEffects.length - b.sideEffects.length);
-  if (fallback !== undefined) return fallback;
-  return reason === undefined
-    ? { reason: rejectionReason ?? describeMissingEdit(unit, object, change.field), wasRuledOut: false }
-    : { reason, wasRuledOut: true };
+  const goal = createValueGoal(change);
+  const own = await searchEdit(scope, goal, listOwnCandidates());
+  const found = "refusals" in own && shared.length > 0 ? await searchEdit(scope, goal, shared) : own;
+  if (!("refusals" in found)) return found;
+  const [refusal] = found.refusals;
+  if (refusal?.hazard === "forbiddenFile")
+    return { reason: `${refusal.text}, and no other file was found that can override it` };
+  if (refusal !== undefined) return { reason: refusal.text };
+  const [rejection] = found.misses.flatMap((miss) => miss.refusal ?? miss.errors?.[0] ?? []);
+  return rejection !== undefined && unit.release !== undefined && unit.rendering.errors === undefined
+    ? { reason: `the chart rejects the edit that was tried: ${rejection.message}` }
+    : { reason: describeMissingEdit(unit, object, field) };
+}
+
+function listOrderEffects(change: PendingChange, editedObject: Value): readonly Effect[] {
+  const movesFlags = !hasWantedValue(change, editedObject);
+  const listPath = movesFlags ? change.field.path : findReorderedList(change, editedObject);
+  if (listPath === undefined) return [];
+  const order = `the order of ${formatShortFieldPath(listPath)}`;
+  if (movesFlags) {
+    const text = `the chart value that sets it changes ${order}, which needs a forced apply. Use resolve`;
+    return [...toFieldEffects([order]), { hazard: "needsFlags", text, needsForce: true }];
+  }
+  // A variable such as $(DB_HOST) is expanded only if its item comes earlier.
+  const list = valueAtPath(editedObject, listPath, change.snapshot.kind.type) ?? null;
+  if (!someString(list, (item) => item.includes("$("))) return toFieldEffects([order]);
+  const text = `the edit would change ${order}, whose items refer to each other. Add it at its place yourself`;
+  return [{ hazard: "overreach", text }];
 }
 
 function printsWantedFlags({ unit, snapshot, field }: PendingChange, editedObject: Value): boolean {

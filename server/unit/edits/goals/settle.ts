@@ -5,6 +5,7 @@
  */
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import type { KeyPath } from "../../../../shared/manifest/setValue.ts";
@@ -19,8 +20,10 @@ import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findDeployer, resolveApplyPolicy } from "../../../repository/deployers/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import type { CandidateTexts } from "../candidate.ts";
-import type { RenderedObjectDiff } from "../compareRenderings.ts";
-import { compareRenderings } from "../compareRenderings.ts";
+import { changesOnly } from "../compareRenderings.ts";
+import type { Goal, SearchScope } from "../goal.ts";
+import { renderWithEdits } from "../goal.ts";
+import { searchEdit } from "../search.ts";
 import { addToController, setInController } from "../strategies/controllerEdits.ts";
 import { toTargetObject } from "../strategies/targets.ts";
 
@@ -43,16 +46,26 @@ export async function listControllerFixes(
   earlierTexts: CandidateTexts,
 ): Promise<readonly ControllerFix[]> {
   if (findDeployer({ controller: knownUnit.deployer })?.listSettlingEdits === undefined) return [];
-  // Render the unit again, since `knownUnit` may hold only some of its objects.
-  const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "objects" });
+  const scope: SearchScope = { knownUnit, earlierTexts, snapshots: [], policy: "quickFix" };
+  const unit = await renderWithEdits(scope, "objects");
+  // An Application that manages itself differs by the edit that is tried.
+  const isDeployer = ({ edited }: { readonly edited: Value }): boolean =>
+    stringAt(edited, "kind") === stringAt(unit.deployer?.value, "kind");
+  const goal: Goal = {
+    unit,
+    introduce: () => "the edit that ends the difference would also",
+    isReached: ({ edited, diff }) => changesOnly(diff, isDeployer) && endsDifference(snapshot, field, edited),
+    isIntended: isDeployer,
+    isExact: () => true,
+  };
   const fixes: ControllerFix[] = [];
   for (const { candidates, ...fix } of listProposals(unit, snapshot, field)) {
-    for (const texts of candidates.slice(0, maxTrials)) {
-      const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, ...texts]), trace: "objects" });
-      if (!rendersSameObjects(unit, edited) || !endsDifference(snapshot, field, edited)) continue;
-      fixes.push({ ...fix, texts, textsBefore: unit.rendering.files });
-      break;
-    }
+    const found = await searchEdit(
+      scope,
+      goal,
+      candidates.slice(0, maxTrials).map((texts) => ({ texts })),
+    );
+    if (!("refusals" in found)) fixes.push({ ...fix, texts: found.texts, textsBefore: found.textsBefore });
   }
   return fixes;
 }
@@ -119,14 +132,6 @@ function findKeys({ object, kind }: Snapshot, path: FieldPath): KeyPath | undefi
   return lastElement?.kind === "field" && parentKeys !== undefined
     ? [...parentKeys, lastElement.name]
     : toKeyPath(object.value, path, kind.type);
-}
-
-function rendersSameObjects(before: RenderedUnit, after: RenderedUnit): boolean {
-  // Skip objects of the deployer's own kind: an Application that manages itself would differ by the edit being tried.
-  const { changed, removed, added } = compareRenderings(before, after);
-  const isDeployer = ({ edited }: RenderedObjectDiff): boolean =>
-    stringAt(edited, "kind") === stringAt(before.deployer?.value, "kind");
-  return after.rendering.refusal === undefined && removed.length + added.length === 0 && changed.every(isDeployer);
 }
 
 function endsDifference(snapshot: Snapshot, { path }: UnsettledField, { deployer }: RenderedUnit): boolean {

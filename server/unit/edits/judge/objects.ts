@@ -1,4 +1,7 @@
-/** Simulates a unit's objects as they would be after edits that are not written yet. */
+/**
+ * The judge's third stage: analyzes the objects that a finished change alters. An edit is made for one object, but one
+ * of a value, a template or a base may reach all others.
+ */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
@@ -8,6 +11,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
+import { causesNewError, causesNewFailure } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
 import { doesAnyRuleReportFailure } from "../../../checks/rules/public.ts";
 import { isSameJson } from "../../../io/caching/graph.ts";
@@ -16,17 +20,24 @@ import type { NeededFlags } from "../../../repository/render/public.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { FileEdits } from "../../types/change.ts";
+import type { Change, EditPolicy } from "../../types/change.ts";
 import type { ObjectEffects } from "../../types/resolutions.ts";
 import type { CandidateTexts } from "../candidate.ts";
 import { listEditedTexts } from "../change.ts";
-import { pairByKey } from "../compareRenderings.ts";
+import { isDerivedField, listDifferingValues, pairByKey } from "../compareRenderings.ts";
 import { renderScope, simulateEditedFile } from "../editedScope.ts";
 import { readIgnorePolicy } from "../goals/omitField.ts";
 import { fetchPendingLiveObjects } from "../liveReads.ts";
 import { type FixScope, hasUnitToEdit } from "../scope.ts";
+import { listScopeObjects } from "../scopePlan.ts";
 import type { UnitObject } from "../unitObjects.ts";
 import { getSnapshot } from "../unitObjects.ts";
+import type { Approval } from "./approve.ts";
+import { approve } from "./approve.ts";
+import type { Effect, Hazard } from "./policy.ts";
+import { toFieldEffects } from "./policy.ts";
+import { judgeNeededFlags } from "./rendering.ts";
+import { judgeTexts } from "./texts.ts";
 
 /**
  * "renamed": the object has a generated name that changed with its content. "given-up": a choice takes the object out of
@@ -40,13 +51,33 @@ export interface EditedObjects {
   /** The objects that only the edited unit has. */
   readonly created: readonly ObjectEffects[];
   readonly neededFlags?: NeededFlags | undefined;
+  readonly effects: readonly Effect[];
 }
 
-export async function readEditedObjects(
+const unedited: EditedObjects = { snapshots: new Map(), created: [], effects: [] };
+
+/** For edits without a choice: quick fixes, Fix all, and removals that nobody contests. `scope.file` is the applied one. */
+export async function approveFix(
+  scope: FixScope,
+  change: Pick<Change, "files" | "targetIds">,
+  policy: EditPolicy,
+): Promise<Approval | SimulationFailure> {
+  const { files, targetIds } = change;
+  // An edit of a plain manifest stays in the objects that it is meant for.
+  const objects = scope.build === undefined || files.length === 0 ? [] : listScopeObjects(scope);
+  // A fix may correct its own object's kind or name.
+  const targets = new Set(objects.filter(({ located }) => targetIds.has(located.summary.id)));
+  return approve(files, (await judgeObjects(objects, change, targets)).effects, policy);
+}
+
+/** The `givenUp` objects may leave the rendering. */
+export async function judgeObjects(
   objects: readonly UnitObject[],
-  files: readonly FileEdits[],
-  givenUp: ReadonlySet<UnitObject> = new Set(),
-): Promise<EditedObjects | SimulationFailure> {
+  { files, targetIds }: Pick<Change, "files" | "targetIds">,
+  givenUp: ReadonlySet<UnitObject>,
+): Promise<EditedObjects> {
+  const effects = [...judgeTexts(files, objects[0]?.scope.build?.rendering)];
+  if (effects.length > 0) return { ...unedited, effects };
   const snapshots = new Map<UnitObject, EditedSnapshot>();
   const created: ObjectEffects[] = [];
   let neededFlags: NeededFlags | undefined;
@@ -63,12 +94,31 @@ export async function readEditedObjects(
     const edited = isRendered
       ? await readRenderedScope(scope, scopeObjects, texts, givenUp)
       : readPlainScope(scope, scopeObjects, texts);
-    if ("failure" in edited) return edited;
+    effects.push(...edited.effects);
     for (const [object, snapshot] of edited.snapshots) snapshots.set(object, snapshot);
     created.push(...edited.created);
     neededFlags ??= edited.neededFlags;
   }
-  return { snapshots, created, neededFlags };
+  effects.push(...judgeNeededFlags({ neededFlags }));
+  for (const [object, after] of snapshots)
+    if (!targetIds.has(object.located.summary.id)) effects.push(...judgeOtherObject(object, after));
+  return { snapshots, created, neededFlags, effects };
+}
+
+function judgeOtherObject(object: UnitObject, after: EditedSnapshot): readonly Effect[] {
+  const before = getSnapshot(object);
+  if (before === undefined || typeof after === "string") return [];
+  const name = formatObjectKey(object.planned.object);
+  if (causesNewError(before, after)) {
+    const harm = causesNewFailure(before, after) ? "fail" : "lose data";
+    return [{ hazard: "newFailure", text: `its edit would make the apply of ${name} ${harm}` }];
+  }
+  const fields = listDifferingValues(before.object.value, after.object.value, before);
+  return toFieldEffects(fields.every(({ path }) => isDerivedField(path)) ? [] : [name]);
+}
+
+function stopAt(hazard: Hazard, text: string): EditedObjects {
+  return { ...unedited, effects: [{ hazard, text }] };
 }
 
 function readPlainScope(
@@ -78,14 +128,14 @@ function readPlainScope(
 ): EditedObjects {
   const text = build === undefined ? texts.get(getPlanFileName(file)) : undefined;
   const snapshots = new Map<UnitObject, Snapshot>();
-  if (text === undefined) return { snapshots, created: [] };
+  if (text === undefined) return unedited;
   const unchangedTexts = new Set(splitDocuments(text).map((document) => document.text));
   const findEdited = simulateEditedFile(context.analysis, file, text);
   for (const object of objects.filter(({ located }) => !unchangedTexts.has(located.yamlDocument.text))) {
     const snapshot = findEdited(object.located)?.snapshot;
     if (snapshot !== undefined) snapshots.set(object, snapshot);
   }
-  return { snapshots, created: [] };
+  return { ...unedited, snapshots };
 }
 
 async function readRenderedScope(
@@ -93,12 +143,12 @@ async function readRenderedScope(
   objects: readonly UnitObject[],
   texts: CandidateTexts,
   givenUp: ReadonlySet<UnitObject>,
-): Promise<EditedObjects | SimulationFailure> {
+): Promise<EditedObjects> {
   const { analysis, builds } = scope.context;
   const unit = await renderScope(scope, texts);
   if (unit === undefined || unit.rendering.refusal !== undefined)
-    return { failure: "the edited files could not be rendered" };
-  return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects | SimulationFailure> => {
+    return stopAt("missedGoal", "the edited files could not be rendered");
+  return builds.withTemporaryBuild(unit, undefined, async ({ file }): Promise<EditedObjects> => {
     const { counterparts, renamed, added } = pairByKey(
       new Map(objects.map((object) => [object, object.located.summary.key])),
       new Map(listObjectsOfFile(analysis, file).map((located) => [located, located.summary.key])),
@@ -126,13 +176,13 @@ async function readRenderedScope(
     }
     const dropped = objects.find((object) => !counterparts.has(object) && !givenUp.has(object));
     if (dropped !== undefined)
-      return { failure: `its edit would also remove ${formatObjectKey(dropped.planned.object)}` };
+      return stopAt("deletion", `its edit would also remove ${formatObjectKey(dropped.planned.object)}`);
     const refused = unmatched.find((located) => isRefusedAddition(scope, analysis.getSnapshot(located)));
     if (refused !== undefined)
-      return { failure: `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail` };
+      return stopAt("newFailure", `its edit would add ${formatObjectKey(refused.summary.key)}, whose apply would fail`);
     const newObjects = unmatched.filter((located) => analysis.getSnapshot(located)?.live.state === "absent");
     const created = newObjects.map(({ summary }) => ({ object: summary.key, consequences: [creation] }));
-    return { snapshots, created, neededFlags: unit.rendering.neededFlags };
+    return { snapshots, created, neededFlags: unit.rendering.neededFlags, effects: [] };
   });
 }
 

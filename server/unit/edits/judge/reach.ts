@@ -18,6 +18,7 @@ import { listEditedTexts } from "../change.ts";
 import { compareRenderings, isDerivedField } from "../compareRenderings.ts";
 import { collectUnrenderedTexts, findUnitToEdit } from "../scope.ts";
 import type { WrittenChoice, WrittenChoices } from "../writeChoices.ts";
+import { hasHazard } from "./policy.ts";
 
 /** Limits the other units that are rendered. Those beyond the limit are named as a whole. */
 const maxOtherUnits = 6;
@@ -34,7 +35,7 @@ interface Reach {
   readonly untriedUnitNames: readonly string[];
 }
 
-/** Adds the reached objects to the description of a single choice, and marks it as having side effects. */
+/** Adds the reached objects to the description and the effects of a single choice. */
 export async function nameReachedObjects(
   written: WrittenChoices,
   earlierFiles: readonly FileEdits[],
@@ -50,8 +51,10 @@ export async function nameReachedObjects(
     ...(untriedUnitNames.length > 0 ? [`may affect ${formatList(untriedUnitNames)}`] : []),
   ];
   if (clauses.length === 0) return written;
-  const editText = `${choice.editText}, which ${clauses.join(", and ")}`;
-  return { ...written, choices: [{ ...choice, editText, hasSideEffects: true }] };
+  const text = clauses.join(", and ");
+  const editText = `${choice.editText}, which ${text}`;
+  const effects = [...choice.effects, { hazard: "otherFields", text: `the edit ${text}` } as const];
+  return { ...written, choices: [{ ...choice, editText, effects }] };
 }
 
 async function findReach(choice: WrittenChoice, texts: TextsAround): Promise<Reach> {
@@ -68,7 +71,7 @@ async function findReach(choice: WrittenChoice, texts: TextsAround): Promise<Rea
   // An edit of a plain manifest stays in its document, and a value or chart edit has named its side effects already.
   const isOwnUnitKnown =
     (scope.build === undefined && texts.editedPaths.every((path) => path === getPlanFileName(scope.file))) ||
-    ((choice.proposal.writes ?? unit.release) !== undefined && choice.hasSideEffects);
+    ((choice.proposal.writes ?? unit.release) !== undefined && hasHazard(choice.effects, "otherUnits", "otherFields"));
   const objectNames = isOwnUnitKnown
     ? []
     : [...((await listChangedObjects(unit, allTexts, snapshot.object.value)) ?? [])];

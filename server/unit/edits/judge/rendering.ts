@@ -1,73 +1,102 @@
 /**
- * Lists what an edit of a chart or its values changes besides its field. One value or template line often sets many
- * fields, which is no reason to refuse the edit. Invariant: an edit that removes an object, fails an apply or loses data
- * has an `obstacle`.
+ * The judge's second stage: renders a candidate once, and lists what it changes besides its goal. One value or template
+ * line often sets many fields, which alone is no reason to refuse the edit.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
+import { computeSpanningEdit } from "../../../../shared/manifest/applyEdits.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { formatCount } from "../../../../shared/util/text.ts";
+import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import { causesNewError } from "../../../checks/resolutions/public.ts";
 import { formatKindAndName } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { FileAnalyzer } from "../../analysis/analysis.ts";
-import type { UnitBuild } from "../../builds/builds.ts";
+import type { NeededFlags } from "../../../repository/render/public.ts";
+import type { Candidate } from "../candidate.ts";
 import type { AffectedField } from "../compareRenderings.ts";
 import { compareRenderings, isDerivedField } from "../compareRenderings.ts";
+import type { Attempt, Goal, SearchScope } from "../goal.ts";
+import { renderWithEdits } from "../goal.ts";
+import { describeNeededFlags } from "../neededFlags.ts";
+import type { Effect, Hazard } from "./policy.ts";
+import { findRefusedEffect, toFieldEffects } from "./policy.ts";
+import { judgeSharedFiles, judgeTexts } from "./texts.ts";
 
-/** Something else that an edit changes. */
-export interface SideEffect {
-  /** Phrased to follow "changes". */
-  readonly name: string;
-  /** Set for a digest of other content, such as the checksum that restarts pods. */
-  readonly isDerived?: boolean;
-}
+export const missedGoal: Effect = { hazard: "missedGoal", text: "the edited files do not render as wanted" };
 
-export interface ChartSideEffects {
-  readonly fields: readonly AffectedField[];
-  /** The objects that only the edited unit renders. */
-  readonly addedObjects: readonly Value[];
-  /** The fields and the added objects. */
-  readonly sideEffects: readonly SideEffect[];
-  /** Why the edit must not be made, phrased to follow "would". */
-  readonly obstacle: string | undefined;
-}
-
-export function listBuildSnapshots(analysis: FileAnalyzer, build: UnitBuild | undefined): readonly Snapshot[] {
-  return (
-    build?.file.parts
-      .flatMap((document) => analysis.getSnapshots(build.file, document))
-      .filter((snapshot) => snapshot !== undefined) ?? []
-  );
-}
-
-/** Compares two renderings. A field that gets its live value is no side effect, since the apply does not change it. */
-export function findChartSideEffects(
-  before: RenderedUnit,
-  after: RenderedUnit,
-  snapshots: readonly Snapshot[],
-  isIntended: (field: AffectedField) => boolean,
-): ChartSideEffects {
-  const { changed, removed, added } = compareRenderings(before, after, snapshots);
-  const fields: AffectedField[] = [];
-  let obstacle = removed[0] && `remove ${formatKindAndName(removed[0].value)}`;
-  for (const { fields: allFields, edited, isRenamed } of changed) {
-    const otherFields = allFields.filter((field) => !isIntended(field) && !getsLiveValue(field));
-    fields.push(...otherFields);
-    if (!isRenamed) obstacle ??= findHarm(otherFields, edited);
-  }
-  const addedObjects = added.map(({ value }) => value);
-  const sideEffects = [
-    ...nameFields(fields),
-    ...addedObjects.map((value) => ({ name: `the release by adding ${formatKindAndName(value)}` })),
+/** Goes from cheap to costly, and stops at a refusal. `attempt` is absent if the candidate was not rendered. */
+export async function judgeCandidate<Tried extends Candidate>(
+  scope: SearchScope,
+  goal: Goal<Tried>,
+  candidate: Tried,
+): Promise<{ readonly effects: readonly Effect[]; readonly attempt?: Attempt<Tried> }> {
+  const { unit } = goal;
+  const files = [...candidate.texts].map(([path, editedText]) => {
+    const text = unit.rendering.files.get(path) ?? "";
+    return { path, text, edits: [computeSpanningEdit(text, editedText)] };
+  });
+  const textEffects = [
+    ...judgeSharedFiles(scope.knownUnit, candidate),
+    ...judgeTexts(files, scope.knownUnit.rendering),
   ];
-  return { fields, addedObjects, sideEffects, obstacle };
+  const refusal = findRefusedEffect(textEffects, scope.policy) ?? (await goal.judgeDraft?.(candidate));
+  if (refusal !== undefined) return { effects: [refusal] };
+  const edited = await renderWithEdits(scope, "objects", candidate.texts);
+  const diff = compareRenderings(unit, edited, scope.snapshots);
+  const otherFields = diff.changed
+    .flatMap(({ fields }) => fields)
+    .filter((field) => !goal.isIntended(field) && !getsLiveValue(field));
+  const attempt = { candidate, edited, diff, otherFields };
+  if (hasNewProblem(unit, edited) || !goal.isReached(attempt)) return { effects: [missedGoal], attempt };
+  return {
+    effects: [...textEffects, ...listSideEffects(goal, attempt), ...judgeNeededFlags(edited.rendering)],
+    attempt,
+  };
 }
 
+export function judgeNeededFlags({
+  neededFlags,
+}: {
+  readonly neededFlags?: NeededFlags | undefined;
+}): readonly Effect[] {
+  return neededFlags === undefined
+    ? []
+    : [{ hazard: "needsFlags", text: `the upgrade needs ${describeNeededFlags(neededFlags).text}. Use resolve` }];
+}
+
+function listSideEffects<Tried extends Candidate>(goal: Goal<Tried>, attempt: Attempt<Tried>): readonly Effect[] {
+  const { candidate, diff, otherFields } = attempt;
+  const describe = (hazard: Hazard, action: string): readonly Effect[] => [
+    { hazard, text: `${goal.introduce(candidate)} ${action}` },
+  ];
+  const removed = diff.removed.find((object) => object !== goal.omittedObject);
+  if (removed !== undefined) return describe("deletion", `remove ${formatKindAndName(removed.value)}`);
+  const fieldsByObject = groupBy(otherFields, ({ object }) => object);
+  for (const { object, edited, isRenamed } of diff.changed) {
+    const harm = isRenamed ? undefined : findHarm(fieldsByObject.get(object) ?? [], edited);
+    if (harm !== undefined) return describe("newFailure", harm);
+  }
+  const noun = goal.unit.release === undefined ? "overlay" : "release";
+  const names = [
+    ...nameChangedFields(otherFields.filter(({ path }) => !isDerivedField(path))),
+    ...diff.added.map(({ value }) => `the ${noun} by adding ${formatKindAndName(value)}`),
+  ];
+  if (names.length > 0 && goal.isExact(candidate)) return describe("overreach", `change ${formatList(names)}`);
+  return [...toFieldEffects(names), ...(goal.listEffects?.(attempt) ?? [])];
+}
+
+function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {
+  const countProblems = ({ errors = [], leftOut = [], duplicateKeyCount = 0 }: RenderedUnit["rendering"]): number =>
+    errors.length + leftOut.length + duplicateKeyCount;
+  return after.refusal !== undefined || countProblems(after) > countProblems(before);
+}
+
+/** A field that gets its live value is no side effect, since the apply does not change it. */
 function getsLiveValue({ path, after, snapshot }: AffectedField): boolean {
   const live = snapshot && valueAtPath(getUpToDateLiveObject(snapshot.live), path, snapshot.kind.type);
   return after !== undefined && live !== undefined && equalValues(after, live);
@@ -89,16 +118,9 @@ function findHarm(fields: readonly AffectedField[], edited: Value): string | und
 }
 
 /** Names a field once for all objects that have it, such as a label with the version. */
-function nameFields(fields: readonly AffectedField[]): readonly SideEffect[] {
+export function nameChangedFields(fields: readonly AffectedField[]): readonly string[] {
   return [...groupBy(fields, ({ path }) => formatShortFieldPath(path))].map(([name, namesakes]) => {
-    const [{ path, object: firstObject }] = namesakes;
-    const objects = new Set(namesakes.map(({ object }) => object));
-    const holder = objects.size > 1 ? formatCount(objects.size, "object") : formatKindAndName(firstObject.value);
-    return { name: `${name} of ${holder}`, isDerived: isDerivedField(path) };
+    const { size } = new Set(namesakes.map(({ object }) => object));
+    return `${name} of ${size > 1 ? formatCount(size, "object") : formatKindAndName(namesakes[0].object.value)}`;
   });
-}
-
-/** Names the side effects that the user must accept, which are all but the digests. */
-export function nameNotableEffects(sideEffects: readonly SideEffect[]): readonly string[] {
-  return sideEffects.filter(({ isDerived }) => !isDerived).map(({ name }) => name);
 }

@@ -35,7 +35,6 @@ import {
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
 import { findCommandHarm } from "../../../checks/rules/public.ts";
-import { flagValuesName } from "../../../repository/render/public.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
 import type { Change } from "../../types/change.ts";
@@ -43,14 +42,16 @@ import type { DryRunReport, PlannedObject } from "../../types/plannedObject.ts";
 import type { PlanOptions } from "../../types/planOptions.ts";
 import type { ObjectEffects, Preview } from "../../types/resolutions.ts";
 import { noChange } from "../change.ts";
-import { describeNeededFlags, explainNeededFlags } from "../neededFlags.ts";
+import { describeNeededFlags } from "../neededFlags.ts";
 import { addPostRendererSteps } from "../postRendererSteps.ts";
 import type { Choice, UnitDispute, UnitObject } from "../unitObjects.ts";
 import { decidesToo, getCoupledIntent, getSnapshot, listDisputes } from "../unitObjects.ts";
 import type { WrittenChoice } from "../writeChoices.ts";
 import { writeChoices } from "../writeChoices.ts";
+import { approve } from "./approve.ts";
 import type { EditedObjects, EditedSnapshot } from "./objects.ts";
-import { readEditedObjects } from "./objects.ts";
+import { judgeObjects } from "./objects.ts";
+import { hasHazard } from "./policy.ts";
 import { nameReachedObjects } from "./reach.ts";
 
 export interface Trial {
@@ -58,8 +59,6 @@ export interface Trial {
   readonly choices: readonly TriedChoice[];
   /** Whether the server is known to accept each object that was simulated, and no rule has an error for it. */
   readonly isAccepted: boolean;
-  /** Whether it destroys something that another manager holds. */
-  readonly destroysOthersData: boolean;
   /** Whether some conflict has no chosen resolution. A forced apply would take over that field too. */
   readonly hasOpenConflict: boolean;
   readonly steps: Change;
@@ -92,11 +91,12 @@ export async function tryChoices(
   const givenUp = new Set(
     written.choices.flatMap(({ object, proposal }) => (proposal.leaving === "object" ? object : [])),
   );
-  const edited = await readEditedObjects(objects, written.files, givenUp);
-  if ("failure" in edited) return edited;
+  const targetIds = new Set([...earlier.targetIds, ...choices.map(({ object }) => object.located.summary.id)]);
+  const edited = await judgeObjects(objects, { files: written.files, targetIds }, givenUp);
+  const effects = [...written.choices.flatMap((choice) => choice.effects), ...edited.effects];
+  const approval = approve(written.files, effects, choices[0]?.policy ?? "chosen");
+  if ("failure" in approval) return approval;
   const { neededFlags } = edited;
-  if (neededFlags !== undefined && choices.some(({ isUnasked }) => isUnasked))
-    return { failure: explainNeededFlags(neededFlags) };
   const allOptions = written.choices.flatMap(({ proposal }) => proposal.options ?? []);
   const options = [...new Map(allOptions.map((option) => [option.kind, option])).values()];
   const choicesByObject = groupBy(written.choices, ({ object }) => object);
@@ -125,7 +125,7 @@ export async function tryChoices(
     ? objects.filter((object) => !isReached(object)).flatMap(listPossibleEffects)
     : [];
   const preview: Preview = {
-    files: written.files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0),
+    files: approval.files,
     editTexts: [...new Set(written.choices.flatMap(({ editText }) => editText ?? []))],
     lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
     publicTexts: written.choices.flatMap((choice) => [...listPublicTexts(choice), ...(choice.addedTexts ?? [])]),
@@ -140,13 +140,23 @@ export async function tryChoices(
   };
   return {
     preview: addPostRendererSteps(preview, written.files, unitObjects),
-    choices: results.flatMap((result) => result.choices),
+    choices: results.flatMap((result) => result.choices).map((choice) => withUndoneChanges(choice, results)),
     isAccepted: results.every(({ isAccepted }) => isAccepted),
-    destroysOthersData: results.some(({ destroysOthersData }) => destroysOthersData),
     hasOpenConflict: results.some(({ hasOpenConflict }) => hasOpenConflict),
-    steps: { files: written.files, commands, options },
+    steps: { files: written.files, targetIds, commands, options },
     dryRuns: new Map(results.flatMap(({ object, verified }) => (verified ? [[object.planned, verified]] : []))),
   };
+}
+
+function withUndoneChanges(choice: TriedChoice, results: readonly ObjectTrial[]): TriedChoice {
+  // For a take-over, the evidence shows that the old deployer is gone, but not that its fields are unwanted.
+  const consequences =
+    choice.proposal.intent === "take-over" ? results.flatMap(({ effects }) => effects.consequences) : [];
+  const removesVitalField = consequences.some(
+    ({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category),
+  );
+  if (!choice.failsLedger && !removesVitalField && !results.some((result) => result.destroysOthersData)) return choice;
+  return { ...choice, effects: [...choice.effects, { hazard: "undoesChange", text: "the apply would lose a change" }] };
 }
 
 function listPossibleEffects(object: UnitObject): readonly ObjectEffects[] {
@@ -179,7 +189,9 @@ function staysInObject({ object: { scope }, proposal }: Choice): boolean {
   return scope.build === undefined && scope.file.deployers.length === 0 && proposal.options === undefined;
 }
 
-interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "destroysOthersData" | "hasOpenConflict"> {
+interface ObjectTrial extends Pick<Trial, "choices" | "isAccepted" | "hasOpenConflict"> {
+  /** Whether the apply destroys something that another manager holds. */
+  readonly destroysOthersData: boolean;
   readonly commands: readonly AdvisedCommand[];
   readonly effects: ObjectEffects;
   readonly object: UnitObject;
@@ -269,7 +281,11 @@ function tryObject(
   for (const choice of choices) {
     const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
     if ("failure" in outcome) return outcome;
-    triedChoices.push({ ...choice, ...outcome, ...(choice.pinsValue && { laterEdit: "ignored" }) });
+    triedChoices.push({
+      ...choice,
+      ...outcome,
+      ...(hasHazard(choice.effects, "pinsValue") && { laterEdit: "ignored" }),
+    });
   }
   const applied = setConflictsAside(prepared);
   // A simulation has no answer of the server, so a failure is new only if the prediction lacks it too.

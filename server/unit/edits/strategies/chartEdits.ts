@@ -7,7 +7,8 @@ import { endOfLine, findNextLineStart, startOfLine } from "../../../../shared/ma
 import type { Range } from "../../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
-import { type ChartSwitch, flagValuesName, type Release } from "../../../repository/render/public.ts";
+import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
+import { type ChartSwitch, flagValuesName } from "../../../repository/render/public.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,
@@ -24,6 +25,7 @@ const maxSwitches = 8;
 
 export function listValueEdits(field: RenderedField): readonly CandidateEdit[] {
   const { unit } = field;
+  if (unit.release === undefined) return [];
   return listSwitches(field)
     .slice(0, maxSwitches)
     .flatMap(({ keys, value: switchValue }) =>
@@ -46,10 +48,10 @@ export function listValueEdits(field: RenderedField): readonly CandidateEdit[] {
  * Proposes deleting the chart value that sets the field. That removes the field if a template copies the whole
  * enclosing map, and no other values file sets the value.
  */
-export function listValueRemovals(field: RenderedField, release: Release): readonly CandidateEdit[] {
+export function listValueRemovals(field: RenderedField): readonly CandidateEdit[] {
   const { unit, source, name } = field;
   const keys = source?.chartValue?.path;
-  const location = locateReleaseValues(unit, release);
+  const location = unit.release && locateReleaseValues(unit, unit.release);
   if (location === undefined || keys?.at(-1) !== name || source?.file !== location.file) return [];
   const { file, offset } = location;
   const texts = editFile(unit, new Map(), file, (text) =>
@@ -104,10 +106,11 @@ function setChartValue(
  * Edits the template of a local chart. Replicas go under the chart's own autoscaling switch. If the release has values of
  * its own, other releases may need the field: its line then gets a condition that only this release switches off.
  */
-export async function listTemplateEdits(field: RenderedField, release: Release): Promise<readonly CandidateEdit[]> {
+export async function listTemplateEdits(field: RenderedField): Promise<readonly CandidateEdit[]> {
   const { unit, name } = field;
+  const { release } = unit;
   const entry = findTemplateEntry(field);
-  if (entry === undefined) return [];
+  if (release === undefined || entry === undefined) return [];
   const { file, text, lines } = entry;
   const templateName = path.basename(file);
   const removal = {
@@ -141,6 +144,10 @@ export async function listTemplateEdits(field: RenderedField, release: Release):
   const instruction = `add the switch ${key} to the template ${templateName}, and turn it on in ${path.basename(location.file)}`;
   const newSwitchEdits = texts === undefined ? [] : [{ instruction, texts, neutralFile: file, editsTemplate: true }];
   return [...ownSwitchEdits, ...newSwitchEdits, removal];
+}
+
+export function listWebhookPolicyEdits(field: RenderedField): readonly CandidateEdit[] {
+  return field.unit.release && isWebhookFailurePolicy(field.snapshot, field.path) ? listInstallOnlyEdits([field]) : [];
 }
 
 /** Edits the template of a local chart so that upgrades leave these fields of one object out. */

@@ -21,7 +21,10 @@ import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../sh
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { FieldChange } from "../../../checks/resolutions/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
-import { type EditedText, stripPrefixAndSuffix } from "../renderedFix.ts";
+import type { Candidate, EditedText } from "../candidate.ts";
+import { toGuess } from "../candidate.ts";
+import type { PendingChange } from "../goals/fieldChange.ts";
+import { stripPrefixAndSuffix } from "../renderedFix.ts";
 import { listImageGuesses, listTagKeys } from "./imageValues.ts";
 import { deriveValue, indexKnownValues, type KnownValues } from "./knownValues.ts";
 import { listItemWrites, nameItem, replacePart, subtractItems } from "./listValues.ts";
@@ -63,7 +66,14 @@ const keyPatternsByField: ReadonlyMap<string, RegExp> = new Map([
 /** No chart has a value for all of these fields. */
 const structuralFields: readonly string[] = ["metadata", "spec", "template", "jobTemplate"];
 
-export async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
+export async function* guessChartValues(change: PendingChange): AsyncGenerator<Candidate> {
+  const { unit, object, snapshot, field, fixedObject } = change;
+  if (unit.release === undefined || snapshot.object.hasMaskedValues) return;
+  for await (const edit of guessChartValueEdits({ unit, object, fixedObject, change: field, type: snapshot.kind.type }))
+    yield toGuess(edit);
+}
+
+async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
   const { unit, object } = chartField;
   const probe = unit.rendering.probeValues?.();
   if (probe === undefined || listValuesLocations(unit, []).length === 0) return;

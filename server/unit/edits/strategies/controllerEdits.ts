@@ -38,11 +38,25 @@ export function findFieldHandover({ unit, object, keys, snapshot, path: fieldPat
   return ignore === undefined || !canIgnore ? removals : { ...removals, ignore };
 }
 
+export function listDeployerPatches(field: RenderedField): readonly CandidateEdit[] {
+  const { patch } = findFieldHandover(field);
+  return patch ? listControllerEdits(field, patch.name, patch.additions) : [];
+}
+
+export function listIgnoreRuleEdits(field: RenderedField): readonly CandidateEdit[] {
+  const { ignore } = findFieldHandover(field);
+  const holdsPosition =
+    field.snapshot.policy?.ignore?.liveValuePatchType === "json-patch" &&
+    field.keys.some((key) => typeof key === "number");
+  const ruleName = holdsPosition ? "an ignore rule for its position in the list" : "an ignore rule";
+  return ignore ? listControllerEdits(field, ruleName, ignore).map((edit) => ({ ...edit, keepsField: true })) : [];
+}
+
 /**
  * Lists the edits that add these list items to the deployer's object. There is one alternative for each file that
  * declares or patches that object.
  */
-export function listControllerEdits(
+function listControllerEdits(
   field: RenderedField,
   name: string,
   additions: readonly ListAddition[],

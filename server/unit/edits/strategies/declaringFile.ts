@@ -9,10 +9,16 @@ import { type FieldChange, withLiveValue } from "../../../checks/resolutions/pub
 import { isWithin } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../repository/render/public.ts";
-import type { EditedText } from "../renderedFix.ts";
+import type { Candidate, EditedText } from "../candidate.ts";
+import { toGuess } from "../candidate.ts";
+import type { PendingChange } from "../goals/fieldChange.ts";
 
 /** Limits the YAML documents in which an edit is tried, since verifying each edit renders the unit. */
 const maxDocuments = 4;
+
+export function guessDeclaringFileEdits({ unit, object, snapshot, field }: PendingChange): readonly Candidate[] {
+  return unit.release === undefined ? [] : listDeclaringFileEdits(unit, object, snapshot, field).map(toGuess);
+}
 
 export function listDeclaringFileEdits(
   { release, rendering }: RenderedUnit,

@@ -3,8 +3,8 @@
 import { asMap, listAt, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
 import { setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import type { CandidateTexts } from "../candidate.ts";
-import type { EditedText, RenderedObjectFix } from "../renderedFix.ts";
+import type { CandidateTexts, EditedText } from "../candidate.ts";
+import type { RenderedObjectFix } from "../renderedFix.ts";
 import { findOverlayDocument } from "./targets.ts";
 
 /**

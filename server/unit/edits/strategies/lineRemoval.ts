@@ -2,7 +2,6 @@
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest/dropFields.ts";
-import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -23,7 +22,6 @@ export function removeFieldsFromSourceFile(
   type: SchemaType,
 ): FieldRemovalResult {
   if (paths.length === 0) return { edits: [], refused: [] };
-  if (isGeneratedFile(file.text)) return refuseGeneratedFile(file, paths);
   const { written, part } = findObjectOrPatchInFile(file, object) ?? {};
   if (written !== undefined && part !== undefined && object.sources.get("")?.file === file.path) {
     const multiSourcePaths = new Set(paths.filter((path) => !isFieldSetOnlyInFile(file, object, path, type)));
@@ -53,11 +51,6 @@ export function removeFieldsFromSourceFile(
     nullEdits[index] ? [] : { path, reason: "deleting this line does not remove it" },
   );
   return { edits: nullEdits.flatMap((edits) => edits ?? []), refused };
-}
-
-export function refuseGeneratedFile(file: OpenFile, paths: readonly FieldPath[]): FieldRemovalResult {
-  const reason = explainGeneratedFile(file.path ?? "the file");
-  return { edits: [], refused: paths.map((path) => ({ path, reason })) };
 }
 
 /**

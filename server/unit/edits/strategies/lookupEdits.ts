@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { type FieldPath, field, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, field } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
@@ -15,17 +15,11 @@ import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { formatList } from "../../../../shared/util/text.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { findFieldSource, type RenderedObject } from "../../../repository/render/public.ts";
-import { findSameObject } from "../../builds/sameObject.ts";
-import type { CandidateTexts } from "../candidate.ts";
-import { hasNewProblem, type SearchRequest, type SearchResult } from "../goals/omitField.ts";
-import { findChartSideEffects, nameNotableEffects } from "../judge/rendering.ts";
+import type { CandidateEdit } from "../candidate.ts";
 import { locateEntryLines } from "./chartEdits.ts";
 import { findOwnTemplateLine, type OwnTemplateLine, readTemplateValue } from "./templateLine.ts";
-
-type LookupRequest = Pick<SearchRequest, "snapshot" | "path" | "unitSnapshots">;
 
 interface LookupTarget {
   readonly unit: RenderedUnit;
@@ -33,48 +27,8 @@ interface LookupTarget {
   readonly snapshot: Snapshot;
 }
 
-export async function searchLookupEdit(
-  knownUnit: RenderedUnit,
-  { snapshot, path: fieldPath, unitSnapshots }: LookupRequest,
-  earlierTexts: CandidateTexts,
-): Promise<SearchResult> {
-  const unit = await knownUnit.renderEdited({ texts: earlierTexts, trace: "fields" });
-  const object = findSameObject(unit, snapshot.object.value);
-  if (object === undefined) return { reason: unit.rendering.refusal?.message ?? "the text has changed" };
-  const target = { unit, object, snapshot };
-  const found = { textsBefore: unit.rendering.files, sideEffects: [], isKeptOnInstall: true } as const;
-  const paths = listDifferingScalars(target, fieldPath);
-  // One line may print the field for several objects, so an earlier edit may have made this change too.
-  if (paths.length === 0)
-    return { ...found, instruction: "read it with the same lookup", texts: new Map(), otherUnitNames: [] };
-  const candidates = listLookupEdits(target, paths);
-  let reason = candidates.length === 0 ? "no line of your own template was found that can take a lookup" : undefined;
-  for (const [file, text] of candidates) {
-    const edited = await knownUnit.renderEdited({ texts: new Map([...earlierTexts, [file, text]]), trace: "objects" });
-    const editedObject = findSameObject(edited, object.value);
-    if (hasNewProblem(unit, edited) || editedObject === undefined) continue;
-    if (listDifferingScalars({ ...target, object: editedObject }, fieldPath).length > 0) continue;
-    const { sideEffects, obstacle } = findChartSideEffects(
-      unit,
-      edited,
-      unitSnapshots,
-      (changed) => changed.object === object && pathsOverlap(changed.path, fieldPath),
-    );
-    const names = nameNotableEffects(sideEffects);
-    if (obstacle === undefined && names.length === 0)
-      return {
-        ...found,
-        instruction: `read it from the cluster with lookup in ${path.basename(file)}`,
-        texts: new Map([[file, text]]),
-        otherUnitNames: knownUnit.listOtherUnitNamesUsing(file),
-      };
-    reason ??= `a lookup in its template line would also ${obstacle ?? `change ${formatList(names)}`}`;
-  }
-  return { reason: reason ?? "a lookup in its template line did not render the live value" };
-}
-
 /** Lists the field if it lacks its live value. For a map, lists only the entries that do, so that the rest stay yours. */
-function listDifferingScalars(target: LookupTarget, fieldPath: FieldPath): readonly FieldPath[] {
+export function listDifferingScalars(target: LookupTarget, fieldPath: FieldPath): readonly FieldPath[] {
   const { object, snapshot } = target;
   const rendered = valueAtPath(object.value, fieldPath, snapshot.kind.type) ?? null;
   const live = valueAtPath(getUpToDateLiveObject(snapshot.live), fieldPath, snapshot.kind.type) ?? null;
@@ -88,7 +42,7 @@ function listDifferingScalars(target: LookupTarget, fieldPath: FieldPath): reado
  * Lists the edited texts of the template. The `lookup` stands above the field, or else below the object's name, since a
  * `range` or `with` between the two changes what the name's code refers to.
  */
-function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[]): readonly (readonly [string, string])[] {
+export function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[]): readonly CandidateEdit[] {
   const nameLine = findLine(target, [field("metadata"), field("name")]);
   const call = printLookupCall(target);
   const lines = paths.flatMap((fieldPath) => findLine(target, fieldPath) ?? []);
@@ -97,9 +51,13 @@ function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[]): rea
   const { file, text } = firstLine;
   const edits = lines.flatMap((line, index) => readFromLiveObject(target, line, paths[index] ?? []) ?? []);
   if (edits.length < paths.length || lines.some((line) => line.file !== file)) return [];
-  const insertCall = (line: OwnTemplateLine, offset: number): readonly [string, string] => {
+  const insertCall = (line: OwnTemplateLine, offset: number): CandidateEdit => {
     const newText = `${readIndent(line)}{{- $live := ${call} }}${detectNewline(text)}`;
-    return [file, applyEdits(text, [{ range: { start: offset, end: offset }, newText }, ...edits])];
+    const editedText = applyEdits(text, [{ range: { start: offset, end: offset }, newText }, ...edits]);
+    return {
+      instruction: `read it from the cluster with lookup in ${path.basename(file)}`,
+      texts: new Map([[file, editedText]]),
+    };
   };
   return [
     insertCall(firstLine, locateEntryLines(text, firstLine.key.start).start),

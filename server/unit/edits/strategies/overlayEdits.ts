@@ -16,10 +16,12 @@ import {
   editFile,
   type RenderedField,
 } from "../candidate.ts";
+import type { OverlayChanges } from "./overlayPatch.ts";
 import { writeOverlayPatch } from "./overlayPatch.ts";
 import { findOverlayDocument, toPatchTarget } from "./targets.ts";
 
 export function listOverlayEdits(field: RenderedField): readonly CandidateEdit[] {
+  if (field.unit.release !== undefined) return [];
   const toCandidates = (texts: CandidateTexts | undefined, isPatch: boolean): readonly CandidateEdit[] => {
     if (texts === undefined) return [];
     const fileNames = [...texts.keys()]
@@ -72,11 +74,15 @@ function removeFromManifest({ unit, object, snapshot, path: fieldPath }: Rendere
   });
 }
 
-function addMergePatch({ unit, object, snapshot, keys, path: fieldPath }: RenderedField): CandidateTexts | undefined {
+function addMergePatch(field: RenderedField): CandidateTexts | undefined {
+  const patched = writeOverlayPatch(toRemovalChanges(field), field.unit.rendering.files);
+  return patched && editFile(field.unit, new Map(), patched.file, () => patched.text);
+}
+
+export function toRemovalChanges({ unit, object, snapshot, keys, path: fieldPath }: RenderedField): OverlayChanges {
   const changes = [{ keys, jsonPointer: toJsonPointer(keys), value: undefined, isAdditionOrCollection: false }];
   const fixedObject = withoutFields(object.value, [fieldPath], snapshot.kind.type);
-  const patched = writeOverlayPatch({ build: unit, object, snapshot, fixedObject, changes }, unit.rendering.files);
-  return patched && editFile(unit, new Map(), patched.file, () => patched.text);
+  return { build: unit, object, snapshot, fixedObject, changes };
 }
 
 /**

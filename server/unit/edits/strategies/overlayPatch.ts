@@ -33,7 +33,7 @@ import { isWithin } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { type ObjectSelector, readIdentity } from "../../../repository/deployers/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
-import type { CandidateTexts } from "../candidate.ts";
+import type { CandidateTexts, EditedText } from "../candidate.ts";
 import type { OverlayOrValuesEdit, RenderedObjectFix, ValueChange } from "../renderedFix.ts";
 import { canCopyAll, extendMergePatch, type PatchedObject } from "./mergePatch.ts";
 import {
@@ -45,7 +45,6 @@ import {
 } from "./targets.ts";
 import type { YamlLocation } from "./valuesLocation.ts";
 
-type PatchedFile = Pick<OverlayOrValuesEdit, "file" | "text">;
 export type OverlayChanges = Omit<RenderedObjectFix, "analysis" | "build"> & { readonly build: RenderedUnit };
 
 /**
@@ -76,7 +75,7 @@ export function writeFixAsOverlayPatch(fix: RenderedObjectFix, texts: CandidateT
  * Writes the changes into the overlay's one strategic merge patch for the object, or else into its one JSON patch. It is
  * not checked whether something that runs later overrides them.
  */
-export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
+export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): EditedText | undefined {
   const overlay = findOverlayDocument(fix.build, fix.object, texts);
   if (overlay === undefined) return undefined;
   const selection = selectObject(fix, overlay);
@@ -89,7 +88,7 @@ export function writeOverlayPatch(fix: OverlayChanges, texts: CandidateTexts): P
 }
 
 /** Writes the changes as a new JSON patch, which runs after the other patches and merges nothing. */
-export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts): PatchedFile | undefined {
+export function writeOverlayJsonPatch(fix: OverlayChanges, texts: CandidateTexts): EditedText | undefined {
   const overlay = findOverlayDocument(fix.build, fix.object, texts);
   if (overlay === undefined) return undefined;
   const { target } = selectObject(fix, overlay);
@@ -207,7 +206,7 @@ function extendExistingPatch(
   overlay: LocatedYamlValue,
   selection: Selection,
   texts: CandidateTexts,
-): PatchedFile | undefined {
+): EditedText | undefined {
   const patch = listPatches(overlay, texts).findLast(
     (other) => isMap(other.value) && selectsOnlyObject(fix, selection, other),
   );
@@ -224,7 +223,7 @@ function addMergePatch(
   overlay: LocatedYamlValue,
   { header, target, needsTarget }: Selection,
   texts: CandidateTexts,
-): PatchedFile | undefined {
+): EditedText | undefined {
   const value = extendMergePatch(
     toPatchedObject(fix, overlay, () => true),
     header,
@@ -248,7 +247,7 @@ function extendJsonPatch(
   overlay: LocatedYamlValue,
   selection: Selection,
   texts: CandidateTexts,
-): PatchedFile | undefined {
+): EditedText | undefined {
   const mayReachObject = ({ target }: OverlayPatch): boolean => {
     const name = stringAt(target, "name") ?? "";
     return name === selection.target.name || !/^[\w-]+$/.test(name);
@@ -306,7 +305,7 @@ export function rewritePatch(
   { file, offset, keys }: YamlLocation,
   value: Value,
   texts: CandidateTexts,
-): PatchedFile | undefined {
+): EditedText | undefined {
   const fileText = texts.get(file) ?? "";
   const inlinePatch =
     keys.length === 0 ? undefined : valueAtKeyPath(parseYamlDocumentAt(fileText, offset)?.value, keys);
@@ -322,7 +321,7 @@ export function appendPatch(
   overlay: LocatedYamlValue,
   patchEntry: object,
   texts: CandidateTexts,
-): PatchedFile | undefined {
+): EditedText | undefined {
   const entryKeys = ["patches", listAt(overlay.value, "patches").length];
   const text = setValueInYamlText(texts.get(overlay.file) ?? "", overlay.offset, entryKeys, fromPlainJson(patchEntry));
   return text === undefined ? undefined : { file: overlay.file, text };

@@ -21,13 +21,11 @@ import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../.
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import { formatList } from "../../../../shared/util/text.ts";
 import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { digestChartValues, getToolProfile, readPatchEffect } from "../../../repository/deployers/public.ts";
 import { listFlagAssignments, type RenderedObject, type Rendering } from "../../../repository/render/public.ts";
-import type { CandidateTexts } from "../candidate.ts";
-import { nameNotableEffects, type SideEffect } from "../judge/rendering.ts";
+import type { Candidate, CandidateTexts } from "../candidate.ts";
 import { composeKeyedPatch } from "./keyedPatch.ts";
 import { appendPatch, listJsonPatchOperations, type OverlayChanges, printPatch } from "./overlayPatch.ts";
 import { readYamlDocuments, toPatchTarget } from "./targets.ts";
@@ -40,12 +38,6 @@ export function canPatchAfterRendering({ unit, rendering: { postRenderer } }: Re
 
 export function namePatchesFile({ folder }: NonNullable<Rendering["postRenderer"]>): string {
   return toSlashes(path.relative(path.dirname(folder), getPostRendererFiles(folder).patches));
-}
-
-/** Whether these edits change the release's patches. */
-export function editsPatches(unit: RenderedUnit | undefined, texts: CandidateTexts): boolean {
-  const postRenderer = unit?.rendering.postRenderer;
-  return postRenderer !== undefined && texts.has(getPostRendererFiles(postRenderer.folder).patches);
 }
 
 /** Words an edit that pins a value with a patch. What that costs comes first. */
@@ -73,18 +65,8 @@ export function mentionUnusedPostRenderer({ rendering: { postRenderer } }: Rende
     : reason;
 }
 
-/** Says why the unit, rendered with a patch, is not as wanted. */
-export function explainFailedPatch({ rendering: { refusal } }: RenderedUnit): string {
-  return refusal === undefined
-    ? "a post-renderer's patch does not change it"
-    : `a post-renderer fails: ${refusal.message}`;
-}
-
-/**
- * Lists the edited texts of the patches that make the changes at `fieldPath`, best first. Empty if the release cannot be patched. Each has
- * yet to be tried by rendering it.
- */
-export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPath): readonly CandidateTexts[] {
+/** Lists the patches that make the changes at `fieldPath`, best first. Empty if the release cannot be patched. */
+export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPath): readonly Candidate[] {
   const { build, object, snapshot, changes } = fix;
   const { postRenderer, files } = build.rendering;
   if (postRenderer === undefined || !canPatchAfterRendering(build) || overridesFlag(fix)) return [];
@@ -93,7 +75,7 @@ export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPat
   if (newTexts === undefined) return [];
   const texts = new Map([...files, ...newTexts]);
   const document = readYamlDocuments(patches, texts).at(-1);
-  if (document === undefined || isGeneratedFile(texts.get(patches))) return [];
+  if (document === undefined) return [];
   const [change, otherChange] = changes;
   const keyedPatch = change && otherChange === undefined ? composeKeyedPatch(object.value, change) : undefined;
   const target = toPatchTarget(build, object, snapshot, undefined);
@@ -101,7 +83,12 @@ export function listPostRendererPatches(fix: OverlayChanges, fieldPath: FieldPat
     const digest = digestChartValues(readPatchEffect(object.value, patch).fields);
     const text = withChartDigest(`${describeOrigin(snapshot, fieldPath)}\n${printPatch(patch)}`, digest);
     const patched = appendPatch(document, { target, patch: text }, texts);
-    return patched === undefined ? [] : new Map([[patches, patched.text], ...newTexts]).set(patches, patched.text);
+    if (patched === undefined) return [];
+    // Of a helmfile, only this release's entry changes.
+    return {
+      texts: new Map([[patches, patched.text], ...newTexts]).set(patches, patched.text),
+      neutralFile: build.release?.entry?.file,
+    };
   });
 }
 
@@ -113,12 +100,6 @@ function describeOrigin(snapshot: Snapshot, fieldPath: FieldPath): string {
   const times = writers.flatMap(({ time }) => time ?? []);
   const time = times.sort().at(-1) ?? (now === undefined ? undefined : new Date(now).toISOString());
   return composePatchOrigin([...new Set(writers.map(({ manager }) => manager))], time);
-}
-
-/** Why a patch that changes more than its field is not offered, phrased to end a sentence. Undefined if it does not. */
-export function explainPatchSideEffects(sideEffects: readonly SideEffect[]): string | undefined {
-  const names = nameNotableEffects(sideEffects);
-  return names.length === 0 ? undefined : `a post-renderer would also change ${formatList(names)}`;
 }
 
 /** Whether the patch may replace what `--set` gives, such as a pipeline's image tag. No later deploy would arrive. */
@@ -154,7 +135,7 @@ function addPostRendererSetting(
   const { file, range } = release.entry;
   const originalText = rendering.files.get(file);
   const document = originalText === undefined ? undefined : parseYamlDocumentAt(originalText, range.start);
-  if (document?.root === undefined || isGeneratedFile(originalText)) return undefined;
+  if (document?.root === undefined) return undefined;
   const keys = findKeyPathAtOffset(document.root, range.start - document.start).slice(0, 2);
   if (stringAt(valueAtKeyPath(document.value, keys), "name") !== release.name) return undefined;
   const settings = {

@@ -5,15 +5,18 @@
 import { getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
 import { findNextLineStart, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
+import type { Candidate } from "../candidate.ts";
+import { toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
-import type { EditedText } from "../renderedFix.ts";
 import { findOwnTemplateLine } from "./templateLine.ts";
 
 const annotationsLinePattern = /^ +annotations:\s*$/;
 const conditionLinePattern = /^\s*\{\{-? ?(?:if|with)\b[^}]*\}\}\s*$/;
 const controlLinePattern = /^\s*\{\{-? ?(?:if|with|range|else|end)\b/;
 
-export function listAnnotationEdits({ unit, object, field: { path, live } }: PendingChange): readonly EditedText[] {
+export function listAnnotationEdits({ unit, object, field, suitsEveryRelease }: PendingChange): readonly Candidate[] {
+  if (unit.release === undefined || !suitsEveryRelease) return [];
+  const { path, live } = field;
   const [root, parent, key] = path.map(getFieldName);
   if (root !== "metadata" || parent !== "annotations" || key === undefined || typeof live !== "string") return [];
   const metadata = findOwnTemplateLine(unit, object, object.sources.get("/metadata"), root);
@@ -29,7 +32,9 @@ export function listAnnotationEdits({ unit, object, field: { path, live } }: Pen
   const end = length < 0 ? text.length : start + length;
   const newline = detectNewline(text);
   const lines = addEntry(text.slice(start, end).split(newline), key, entry);
-  return lines === undefined ? [] : [{ file, text: text.slice(0, start) + lines.join(newline) + text.slice(end) }];
+  return lines === undefined
+    ? []
+    : [toGuess({ file, text: text.slice(0, start) + lines.join(newline) + text.slice(end) })];
 }
 
 /** Edits the lines below `metadata`. Undefined if they may print the key or `annotations` in a way that is not seen. */

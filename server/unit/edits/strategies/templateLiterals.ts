@@ -8,10 +8,17 @@ import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { RenderedObject } from "../../../repository/render/public.ts";
-import { type EditedText, listValueChanges } from "../renderedFix.ts";
+import type { Candidate, EditedText } from "../candidate.ts";
+import { toGuess } from "../candidate.ts";
+import type { PendingChange } from "../goals/fieldChange.ts";
+import { listValueChanges } from "../renderedFix.ts";
 import { findOwnTemplateLine, type OwnTemplateLine, readTemplateValue } from "./templateLine.ts";
 
-export function listTemplateLiteralEdits(
+export function guessTemplateLiterals({ unit, object, fixedObject }: PendingChange): readonly Candidate[] {
+  return unit.release === undefined ? [] : listTemplateLiteralEdits(unit, object, fixedObject).map(toGuess);
+}
+
+function listTemplateLiteralEdits(
   unit: RenderedUnit,
   object: RenderedObject,
   fixedObject: Value,

@@ -1,70 +1,29 @@
-/** Proposes the edits of a unit's sources that may give a field its wanted value. `searchEdit.ts` tries them. */
+/** Proposes edits of the places to which a field was traced, and overrides of those places. */
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, isMap } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
-import type { CandidateTexts } from "../candidate.ts";
+import type { Candidate, CandidateTexts } from "../candidate.ts";
+import { toGuess } from "../candidate.ts";
 import { pairRenderedObjects } from "../compareRenderings.ts";
-import type { Candidate, KeepScope, PendingChange } from "../goals/fieldChange.ts";
-import { searchLeavingEdit } from "../goals/omitField.ts";
-import { listBuildSnapshots } from "../judge/rendering.ts";
-import { type EditedText, listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
-import { buildOverlayOrValuesEdit } from "../sourceFixes.ts";
-import { guessChartValueEdits } from "./chartValues.ts";
+import type { PendingChange } from "../goals/fieldChange.ts";
+import type { OverlayOrValuesEdit } from "../renderedFix.ts";
+import { listValueChanges, type RenderedObjectFix, type ValueChange } from "../renderedFix.ts";
 import { listDeclaringFileEdits } from "./declaringFile.ts";
 import { writeImageEntry } from "./imageEntry.ts";
 import { computeSourceFileEdits } from "./inPlace.ts";
-import { writeOverlayJsonPatch, writeOverlayPatch } from "./overlayPatch.ts";
-import { listAnnotationEdits } from "./templateAnnotation.ts";
-import { listTemplateLiteralEdits } from "./templateLiterals.ts";
-
-/** Lists the edits in order of preference. Later ones cost more to find, or affect more than this field. */
-export async function* listCandidates(
-  scope: KeepScope,
-  change: PendingChange,
-  texts: CandidateTexts,
-): AsyncGenerator<Candidate> {
-  const { unit, object, snapshot, field, fixedObject } = change;
-  yield* listTracedEdits(scope, change).map((edit) => toCandidate(edit, edit.isGuess === true));
-  if (unit.release !== undefined && !snapshot.object.hasMaskedValues)
-    for await (const edit of guessChartValueEdits({
-      unit,
-      object,
-      fixedObject,
-      change: field,
-      type: snapshot.kind.type,
-    }))
-      yield toCandidate(edit, true);
-  if (field.live === undefined) {
-    const unitSnapshots = listBuildSnapshots(scope.analysis, scope.build);
-    const request = { snapshot, path: field.path, reasonToKeep: undefined, samePaths: [], unitSnapshots };
-    const removal = await searchLeavingEdit(scope.build, request, new Map([...scope.earlierTexts, ...texts]));
-    if (!("reason" in removal) && !removal.keepsField && !removal.isKeptOnInstall && removal.texts.size > 0)
-      yield { texts: removal.texts, isGuess: true, neutralFile: removal.neutralFile };
-  }
-  if (unit.release !== undefined)
-    yield* [
-      ...listDeclaringFileEdits(unit, object, snapshot, field),
-      ...listTemplateLiteralEdits(unit, object, fixedObject),
-      ...(change.suitsEveryRelease ? listAnnotationEdits(change) : []),
-    ].map((edit) => toCandidate(edit, true));
-}
-
-function toCandidate({ file, text }: EditedText, isGuess: boolean): Candidate {
-  return { texts: new Map([[file, text]]), isGuess };
-}
+import { writeFixAsOverlayPatch, writeOverlayJsonPatch, writeOverlayPatch } from "./overlayPatch.ts";
+import { writeFixAsChartValues } from "./valuesOverride.ts";
 
 /**
  * Lists the edits of the places to which the field was traced, in order of preference. An edit in place comes first if
  * the field is set in a file of the user's that is not shared. Otherwise an override in an overlay patch or a values
  * file comes first.
  */
-function listTracedEdits(
-  { analysis, build, fileAt }: KeepScope,
-  change: PendingChange,
-): readonly (EditedText & { readonly isGuess?: true })[] {
+export function listTracedEdits(change: PendingChange): readonly Candidate[] {
+  const { analysis, build, fileAt } = change.scope;
   const { unit, object, snapshot, field, fixedObject } = change;
   const { files } = unit.rendering;
   const isChart = build.release !== undefined;
@@ -92,9 +51,7 @@ function listTracedEdits(
   const override = buildOverlayOrValuesEdit(overrideFix, files);
   // An entry in `images` applies to every container with that image, so it counts only if it changes no other.
   const imageEntry = isChart || object.chartEntry !== undefined ? undefined : writeImageEntry(fix, files);
-  const overrides = [imageEntry && { ...imageEntry, isGuess: true as const }, override].filter(
-    (edit) => edit !== undefined,
-  );
+  const overrides = [imageEntry, override].filter((edit) => edit !== undefined);
   // Try a patch even if a later transformer might override it: the trial rendering will show that.
   const mayPatch = !isChart && (!snapshot.object.hasMaskedValues || field.live === undefined);
   const patches = mayPatch ? [writeOverlayPatch(overrideFix, files), writeOverlayJsonPatch(overrideFix, files)] : [];
@@ -102,9 +59,10 @@ function listTracedEdits(
     changes.some(({ jsonPointer }) => object.sources.get(jsonPointer)?.chartValue?.isChartDefault) ||
     inPlaceEdits.some(({ file }) => build.isUsedByUndeployedOverlay(file));
   const lastPatches = patches.filter((patch) => patch !== undefined);
-  return prefersOverride
+  const edits = prefersOverride
     ? [...overrides, ...lastPatches, ...inPlaceEdits]
     : [...inPlaceEdits, ...overrides, ...lastPatches];
+  return edits.map((edit) => ({ ...toGuess(edit), isGuess: edit === imageEntry }));
 }
 
 /**
@@ -126,4 +84,17 @@ function splitAddedMap(change: ValueChange): readonly ValueChange[] {
     splitAddedMap({ ...change, keys: [...keys, key], jsonPointer: toJsonPointer([...keys, key]), value: child }),
   );
   return parts.some((part) => isCollection(part.value)) ? [change] : parts;
+}
+
+/**
+ * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Undefined for a Secret,
+ * whose values are masked. `texts` holds the unit's files, including the overrides that earlier fixes wrote.
+ */
+export function buildOverlayOrValuesEdit(
+  fix: RenderedObjectFix,
+  texts: CandidateTexts,
+): OverlayOrValuesEdit | undefined {
+  if (fix.snapshot.object.hasMaskedValues) return undefined;
+  const isFromChart = fix.build.release !== undefined || fix.object.chartEntry !== undefined;
+  return isFromChart ? writeFixAsChartValues(fix, texts) : writeFixAsOverlayPatch(fix, texts);
 }

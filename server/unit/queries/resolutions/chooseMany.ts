@@ -2,12 +2,13 @@
 
 import type { Dispute, SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { noChange } from "../../edits/change.ts";
+import { noEdits } from "../../edits/judge/approve.ts";
 import { type TriedChoice, tryChoices } from "../../edits/judge/trial.ts";
 import type { Choice, UnitObject } from "../../edits/unitObjects.ts";
-import type { Change } from "../../types/change.ts";
+import type { Approved, Change } from "../../types/change.ts";
 
 export interface ChoiceResults {
-  readonly steps: Change;
+  readonly files: Approved;
   /** The result for each choice: the choice as it was written, or why it was left out. */
   readonly results: ReadonlyMap<Dispute, TriedChoice | SimulationFailure>;
 }
@@ -23,6 +24,7 @@ export async function tryAndKeepChoices(
   const results = new Map<Dispute, TriedChoice | SimulationFailure>();
   const stepsAtFailure = new Map<Choice, Change>();
   let steps = noChange;
+  let files = noEdits;
 
   async function add(group: readonly Choice[]): Promise<void> {
     const [first] = group;
@@ -31,6 +33,7 @@ export async function tryAndKeepChoices(
     if (!("failure" in trial)) {
       for (const choice of trial.choices) results.set(choice.dispute, choice);
       steps = trial.steps;
+      files = trial.preview.files;
     } else if (group.length === 1) {
       results.set(first.dispute, trial);
       stepsAtFailure.set(first, steps);
@@ -43,5 +46,5 @@ export async function tryAndKeepChoices(
 
   await add(choices);
   for (const [choice, stepsThen] of [...stepsAtFailure]) if (stepsThen !== steps) await add([choice]);
-  return { steps, results };
+  return { files, results };
 }

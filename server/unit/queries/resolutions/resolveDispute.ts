@@ -7,7 +7,6 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
-import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { rewordFinding } from "../../../../shared/ownership/model/finding.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
@@ -29,15 +28,16 @@ import {
 } from "../../../checks/resolutions/public.ts";
 import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
+import { findRefusedEffect, hasHazard } from "../../edits/judge/policy.ts";
 import type { Trial, TriedChoice } from "../../edits/judge/trial.ts";
 import { tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
-import { canAdviseValuesUntried } from "../../edits/strategies/valuesAdvice.ts";
 import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
 import { deletesToo, findUndecidedConflict, listDisputes } from "../../edits/unitObjects.ts";
 import type { Change } from "../../types/change.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
+import { canAdviseValuesUntried } from "./valuesAdvice.ts";
 
 interface TriedResolution {
   readonly choice: TriedChoice;
@@ -70,7 +70,7 @@ export async function resolveDispute(
     !passed.has(intent) && !failures.has(intent) && listProposals(dispute, intent).length > 0;
   const wanted = request.choose(finding);
   const listRisky = (): readonly Intent[] =>
-    [...passed].filter(([, result]) => !isSafeToRecommend(result)).map(([intent]) => intent);
+    [...passed].filter(([, { choice }]) => findRefusedEffect(choice.effects, "recommended")).map(([intent]) => intent);
   const prematureIntents: readonly Intent[] =
     finding.isForceHarmless && findUndecidedConflict(objects) !== undefined ? ["keep-mine"] : [];
   const advise = (): AdvisedIntents =>
@@ -88,7 +88,7 @@ export async function resolveDispute(
     intent !== undefined;
     intent = listNeededIntents().find(isOpenToTrial)
   ) {
-    const result = await tryIntent(objects, { ...target, isUnasked: request.isUnasked }, intent, earlier);
+    const result = await tryIntent(objects, { ...target, policy: request.policy ?? "chosen" }, intent, earlier);
     if ("failure" in result) failures.set(intent, result.failure);
     else passed.set(intent, result);
   }
@@ -178,7 +178,7 @@ function needsRuleElsewhere({ object: { scope }, dispute }: UnitDispute): boolea
 function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
   if (preview.files.length === 0 || preview.commands.length + preview.options.length > 0) return true;
   const { resetsOnce, coupled } = choice.proposal;
-  if (choice.hasSideEffects || choice.hasDrawback || choice.pinsValue || resetsOnce || coupled !== undefined)
+  if (choice.effects.some(({ hazard }) => hazard !== "undoesChange") || resetsOnce || coupled !== undefined)
     return true;
   return preview.effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive));
 }
@@ -186,7 +186,7 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
 /** Tries an intent's proposals until one passes. */
 async function tryIntent(
   objects: readonly UnitObject[],
-  target: UnitDispute & Pick<Choice, "isUnasked">,
+  target: UnitDispute & Pick<Choice, "policy">,
   intent: Intent,
   earlier: Change | undefined,
 ): Promise<TriedResolution | SimulationFailure> {
@@ -207,20 +207,6 @@ function explainRuleElsewhere(dispute: Dispute, proposal: Proposal): SimulationF
   return { failure: `the object that deploys it is not in this repository. ${advice}` };
 }
 
-function isSafeToRecommend(result: TriedResolution): boolean {
-  if (result.choice.failsLedger || result.choice.pinsValue) return false;
-  if (result.trial.destroysOthersData || result.choice.hasSideEffects || result.choice.mayLoseValue) return false;
-  // Do not recommend a take-over that removes fields for data, permissions or traffic. The evidence shows that the old
-  // deployer is gone, but not that the fields that it left behind are unwanted.
-  const consequences =
-    result.choice.proposal.intent === "take-over"
-      ? result.trial.preview.effects.flatMap((effect) => effect.consequences)
-      : [];
-  return !consequences.some(
-    ({ category, change }) => change?.after === undefined && ["data", "permissions", "traffic"].includes(category),
-  );
-}
-
 function toResolution(
   objects: readonly UnitObject[],
   { choice, trial }: TriedResolution,
@@ -238,7 +224,7 @@ function toResolution(
     intent,
     isRecommended,
     dropsEdit,
-    pinsValue: choice.pinsValue === true,
+    pinsValue: hasHazard(choice.effects, "pinsValue"),
     coupledPaths,
     deletedPaths,
     nextApply,
@@ -281,8 +267,8 @@ function adviseAgain(
   passed: ReadonlyMap<Intent, TriedResolution>,
   { failures, risky }: IntentLimits,
 ): ObjectFinding<PlanFinding> {
-  const { build, file } = object.scope;
-  const needsInstruction = build === undefined ? isGeneratedFile(file.text) : build.release !== undefined;
+  const { build } = object.scope;
+  const needsInstruction = build === undefined ? !isEditedInPlace(object.scope) : build.release !== undefined;
   const leaving = needsInstruction ? passed.get("leave")?.choice.instruction : undefined;
   if (!finding.isFromResolutions || (failures.size === 0 && risky.length === 0 && leaving === undefined))
     return finding;

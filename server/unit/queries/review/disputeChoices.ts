@@ -2,6 +2,7 @@
 
 import type { Finding } from "../../../../shared/ownership/model/finding.ts";
 import { chooseForUnowned, identifyDispute } from "../../../checks/resolutions/public.ts";
+import { findRefusedEffect } from "../../edits/judge/policy.ts";
 import { listDisputes, type UnitDispute, type UnitObject } from "../../edits/unitObjects.ts";
 import type { Change } from "../../types/change.ts";
 import type { LocatedUnownedField } from "../../types/review.ts";
@@ -54,16 +55,18 @@ export async function chooseUnasked(
   { skipsCommands }: LineRemovalOptions,
 ): Promise<ResolvedDispute> {
   const wanted = chooseForUnowned(target.dispute, row?.isSafeToRemove === true);
+  // A removal that is not made is still named with its edit, which the user may pick.
+  const policy = wanted === "leave" ? "quickFix" : "unasked";
   const resolved = await resolveDispute(
     unitObjects,
     target,
-    { tries: "needed", choose: () => wanted, isUnasked: true },
+    { tries: "needed", choose: () => wanted, policy },
     earlier,
   );
   const { choice, finding } = resolved;
   const resolution = finding.dispute.resolutions.find(({ intent }) => intent === wanted);
   const isPinned = wanted === "take-theirs" && resolution?.nextApply === "contested";
   const lacksCommand = skipsCommands === true && choice?.proposal.liveChange !== undefined;
-  if (!(choice?.hasSideEffects || choice?.hasDrawback || isPinned || lacksCommand)) return resolved;
+  if (!(findRefusedEffect(choice?.effects ?? [], "silent") || isPinned || lacksCommand)) return resolved;
   return { target, choice: undefined, finding: { ...finding, dispute: { ...finding.dispute, chosen: undefined } } };
 }

@@ -4,7 +4,6 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { sortEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { dropFields, type FieldRemovalResult } from "../../../../shared/manifest/dropFields.ts";
-import { isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { findFieldLocations } from "../../../../shared/manifest/locate.ts";
 import type { TextEdit } from "../../../../shared/manifest/model.ts";
 import { type Range, shiftEdits, shiftRange } from "../../../../shared/manifest/model.ts";
@@ -21,12 +20,14 @@ import {
 } from "../../../checks/fixes/public.ts";
 import { keepsWritingField, mayKeepWritingField } from "../../../checks/resolutions/public.ts";
 import { findFieldSource } from "../../../repository/render/public.ts";
+import { toOpenFileEdits } from "../../analysis/locations.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findUnitProblem } from "../../builds/fileUnits.ts";
 import { listDocumentsFromFile } from "../../builds/sourceLocations.ts";
-import { type FixScope, hasUnitToEdit } from "../../edits/scope.ts";
+import { judgeTexts } from "../../edits/judge/texts.ts";
+import { type FixScope, hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
 import { listOtherUnitsUsing } from "../../edits/sourceFixes.ts";
-import { refuseGeneratedFile, removeFieldsFromSourceFile } from "../../edits/strategies/lineRemoval.ts";
+import { removeFieldsFromSourceFile } from "../../edits/strategies/lineRemoval.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../types/review.ts";
@@ -123,15 +124,11 @@ interface ObjectFieldEditor {
   readonly overlaysSharingFile: readonly string[];
 }
 
-function createManifestFieldEditor(
-  { file, yamlDocument }: LocatedObject,
-  { object, kind }: Snapshot,
-): ObjectFieldEditor {
+function createManifestFieldEditor({ yamlDocument }: LocatedObject, { object, kind }: Snapshot): ObjectFieldEditor {
   return {
     locateField: (path) =>
       findFieldLocations(object, path, kind.type).map(({ entry }) => shiftRange(entry, yamlDocument.start))[0],
     removeFields(paths) {
-      if (isGeneratedFile(file.text)) return refuseGeneratedFile(file, paths);
       const { edits, refused } = dropFields(object, paths, kind.type);
       return { refused, edits: shiftEdits(edits, yamlDocument.start) };
     },
@@ -191,8 +188,11 @@ function planObjectFieldRemoval(
   const managers = problem === undefined ? listPossibleAppliers(snapshot) : [];
   const unknownAppliers = managers.length === 0 ? [] : [{ objectId: object.summary.id, object: name, managers }];
   if (unownedFields.length === 0) return { ...emptyFieldRemoval, problems, unknownAppliers };
+  const paths = unownedFields.map(({ path }) => path);
+  const removal = fieldEditor.removeFields(paths);
+  const [forbidden] = judgeTexts(toOpenFileEdits(target.file, removal.edits));
   const refusalReasonByPath = new Map(
-    fieldEditor.removeFields(unownedFields.map(({ path }) => path)).refused.map(({ path, reason }) => [path, reason]),
+    forbidden ? paths.map((path) => [path, forbidden.text]) : removal.refused.map(({ path, reason }) => [path, reason]),
   );
   const rows = unownedFields.flatMap((field): readonly LocatedUnownedField[] => {
     const { path, cause } = field;
@@ -256,7 +256,7 @@ function needsRendering(
 ): boolean {
   const ownedField = { path: field.path, managers: field.owners };
   if (field.cause !== "otherManager") return false;
-  if (isRefused && (build !== undefined || (isGeneratedFile(file.text) && hasUnitToEdit({ file, build })))) return true;
+  if (isRefused && !isEditedInPlace({ file, build }) && hasUnitToEdit({ file, build })) return true;
   const canBeIgnored = hasDeployer && snapshot.policy?.advice?.ignoreField !== undefined;
   if (field.changesLiveValue && canBeIgnored && keepsWritingField(snapshot, ownedField)) return true;
   return (isShared || build?.release !== undefined) && mayKeepWritingField(snapshot, ownedField);

@@ -7,15 +7,16 @@ import { basename } from "node:path";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import type { UnitChoice } from "../../../../shared/protocol/review.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { joinCommandsToRunFirst } from "../../analysis/commandFixes.ts";
 import { listObjectsOfFile } from "../../analysis/fileObjects.ts";
 import { findUnitProblem } from "../../builds/fileUnits.ts";
+import { noEdits } from "../../edits/judge/approve.ts";
 import { fetchPendingLiveObjects } from "../../edits/liveReads.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
 import type { LocatedObject, OpenFile } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
 import type { RemoveUnownedFieldsOptions, UnitRemoval, UnownedFieldRemoval } from "../../types/review.ts";
+import { joinCommandsToRunFirst } from "../commandFixes.ts";
 import { noObjectHereMessage, type QueryContext } from "../context.ts";
 import { getUnitId, listScopes, withWholeApply, withWholeUnit } from "../fileScopes.ts";
 import { findFieldDispute } from "../resolutions/fieldDispute.ts";
@@ -123,7 +124,7 @@ const emptyRemoval: UnitRemoval = {
   unknownAppliers: [],
   fields: [],
   disputes: [],
-  files: [],
+  files: noEdits,
 };
 
 function selectScopes(

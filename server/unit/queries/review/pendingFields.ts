@@ -7,9 +7,9 @@ import { removeChoice } from "../../../../shared/protocol/review.ts";
 import { type FieldToLeave, keepsWritingField } from "../../../checks/resolutions/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { listEditedTexts } from "../../edits/change.ts";
-import { leaveFieldToOwner } from "../../edits/goals/leaveField.ts";
-import { listBuildSnapshots } from "../../edits/judge/rendering.ts";
-import { addFoundTexts, collectUnrenderedTexts, findUnitToEdit, maxFieldSearches } from "../../edits/scope.ts";
+import { describeLeavingEffects, leaveFieldToOwner } from "../../edits/goals/leaveField.ts";
+import { findRefusedEffect } from "../../edits/judge/policy.ts";
+import { addFoundTexts, createSearchScope, findUnitToEdit, maxFieldSearches } from "../../edits/scope.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { LocatedUnownedField, RemoveUnownedFieldsOptions, ReviewRequest } from "../../types/review.ts";
@@ -53,25 +53,23 @@ export async function leavePendingFields(
         : `only ${maxFieldSearches} such fields are tried at a time`;
     const result = unit
       ? await leaveFieldToOwner(
-          unit,
+          createSearchScope({ context, file, build }, unit, editedTexts, "quickFix"),
           snapshot,
           field,
-          new Map([...collectUnrenderedTexts(context, unit), ...editedTexts]),
-          listBuildSnapshots(context.analysis, build),
         )
       : { reason };
     if ("reason" in result) {
       rowsById.set(row.id, { ...row, state: "locked", reason: `${row.reason}; ${result.reason}` });
       continue;
     }
-    const { instruction, drawback, command, keepsField } = result;
-    const isSafeToRemove = row.isSafeToRemove && drawback === undefined && !(command && skipsCommands);
+    const { instruction, effects, command, keepsField } = result;
+    const isSafeToRemove = row.isSafeToRemove && !findRefusedEffect(effects, "silent") && !(command && skipsCommands);
     const isTicked = isRemovalChosen(review, row.id, isSafeToRemove);
     rowsById.set(row.id, {
       ...row,
       isSafeToRemove,
       state: isTicked ? "ticked" : "unticked",
-      reason: [row.reason, drawback, `edit: ${instruction}`].filter(Boolean).join("; "),
+      reason: [row.reason, describeLeavingEffects(effects), `edit: ${instruction}`].filter(Boolean).join("; "),
       instruction,
       command,
       lack: keepsField ? undefined : row.lack,

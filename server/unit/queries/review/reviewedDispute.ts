@@ -1,7 +1,7 @@
 /** Collects what the review shows of a dispute besides its finding: who wrote the field, and which files are edited. */
 
 import { findHarmlessForce, getDisputeWords, identifyDispute } from "../../../checks/resolutions/public.ts";
-import { getPostRendererFiles } from "../../../io/files/public.ts";
+import { hasHazard } from "../../edits/judge/policy.ts";
 import type { TriedChoice } from "../../edits/judge/trial.ts";
 import { type FixScope, isEditedInPlace } from "../../edits/scope.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
@@ -31,13 +31,14 @@ export function toReviewedDispute(
 }
 
 function toReviewedEdit(choice: TriedChoice, reviewed: FixScope): ReviewedEdit | undefined {
-  const { editedPaths: paths = [], object, proposal, instruction, hasSideEffects } = choice;
+  const { editedPaths: paths = [], object, proposal, instruction, effects } = choice;
   if (paths.length === 0) return undefined;
-  const postRenderer = object.scope.build?.rendering.postRenderer;
-  const isPatch = postRenderer !== undefined && paths.includes(getPostRendererFiles(postRenderer.folder).patches);
   return {
     paths,
     isInOpenFile: isEditedInPlace(object.scope) && paths.every((path) => path === getPlanFileName(reviewed.file)),
-    isPlain: instruction === undefined && proposal.displaced === undefined && !hasSideEffects && !isPatch,
+    isPlain:
+      instruction === undefined &&
+      proposal.displaced === undefined &&
+      !hasHazard(effects, "otherUnits", "otherFields", "pinsValue"),
   };
 }

@@ -14,6 +14,8 @@ import { explainNotLeaving, toWrittenPath } from "../../../checks/resolutions/pu
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
+import { noEdits } from "../../edits/judge/approve.ts";
+import { approveFix } from "../../edits/judge/objects.ts";
 import { tryChoices } from "../../edits/judge/trial.ts";
 import type { FixScope } from "../../edits/scope.ts";
 import { listScopeObjects } from "../../edits/scopePlan.ts";
@@ -126,6 +128,7 @@ function toSteps({ fields, files }: UnitRemoval): Change {
   return {
     ...noChange,
     files,
+    targetIds: listTargetIds(fields),
     commands: new Map(groups.map(([id, group]) => [id, group.map(({ command }) => command)])),
   };
 }
@@ -168,14 +171,16 @@ async function combineSteps(
   resolved: readonly ChosenDispute[],
   removed: Change,
   review: ReviewRequest | undefined,
-): Promise<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">> {
+): Promise<Partial<Pick<UnitRemoval, "files" | "preview" | "applyLine" | "verdict">>> {
   const isReviewed = review !== undefined;
   const choices = resolved.flatMap(({ choice }) => choice ?? []);
-  if (choices.length === 0 && !isReviewed)
-    return { files: removed.files, verdict: await judgeApply(scope, extent, removed, []) };
+  if (choices.length === 0 && !isReviewed) return { verdict: await judgeApply(scope, extent, removed, []) };
   const trial = await tryChoices(objects, choices, true, removed);
   if ("failure" in trial)
-    return { files: [], verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` } };
+    return {
+      files: noEdits,
+      verdict: { outcome: "fails", text: `These edits do not work together: ${trial.failure}` },
+    };
   const steps = trial.hasOpenConflict ? { ...trial.steps, options: [] } : trial.steps;
   // Force waits for the open conflicts. A post-renderer's flags must not, or forcing those would undo its patch.
   const options = trial.preview.options
@@ -235,7 +240,7 @@ export function listLineRemovals(
 
 /** Combines the edits that delete lines with the edits that can be found only by rendering the unit. */
 export async function removeFields(
-  { context }: FixScope,
+  scope: FixScope,
   lineRemovals: readonly LineRemovalInFile[],
   options: LineRemovalOptions,
 ): Promise<UnitRemoval> {
@@ -244,17 +249,23 @@ export async function removeFields(
     edits.length === 0 ? [] : { path, uri, text, edits },
   );
   const { rowsById, files } = await leavePendingFields(
-    context,
+    scope.context,
     options.skipsRendering ? [] : pending,
     lineEdits,
     options,
   );
-  return {
-    isExportedLiveObject,
-    problems,
-    unknownAppliers,
-    fields: fields.map((row) => rowsById.get(row.id) ?? row),
-    disputes: [],
-    files,
-  };
+  const rows = fields.map((row) => rowsById.get(row.id) ?? row);
+  const removal = { isExportedLiveObject, problems, unknownAppliers, fields: rows, disputes: [] };
+  // A request at the cursor is judged like a plain manifest's, so that it renders nothing.
+  const build = options.skipsRendering ? undefined : scope.build;
+  const change = { files, targetIds: listTargetIds(rows) };
+  const approval = await approveFix({ ...scope, build, file: build?.file ?? scope.file }, change, "quickFix");
+  if (!("failure" in approval)) return { ...removal, files: approval.files };
+  const withdraw = (row: LocatedUnownedField): LocatedUnownedField =>
+    row.state === "ticked" ? { ...row, state: "unticked", reason: `${row.reason}; ${approval.failure}` } : row;
+  return { ...removal, fields: rows.map(withdraw), files: noEdits };
+}
+
+function listTargetIds(fields: readonly LocatedUnownedField[]): ReadonlySet<string> {
+  return new Set(fields.flatMap(({ state, objectId }) => (state === "ticked" ? objectId : [])));
 }

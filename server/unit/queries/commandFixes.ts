@@ -4,6 +4,7 @@ import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { getStandaloneCommand } from "../../../shared/ownership/model/finding.ts";
 import { getShellSyntax } from "../../../shared/util/shellQuoting.ts";
 import { compareByDrawback } from "../../checks/fixes/public.ts";
+import { noEdits } from "../edits/judge/approve.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, FileFix, ObjectFinding } from "../types/findings.ts";
 
@@ -28,7 +29,15 @@ export function addCopyCommandFixes(
     copiedLines.add(command.line);
     const title = `Copy command to ${command.purpose}`;
     return [
-      { id: "copy-command", title, preferred: false, findings: [finding], files: [], copies: command.line, version },
+      {
+        id: "copy-command",
+        title,
+        preferred: false,
+        findings: [finding],
+        files: noEdits,
+        copies: command.line,
+        version,
+      },
     ];
   });
   const runsFirst = ({ id, findings: [finding] }: FileFix): boolean =>

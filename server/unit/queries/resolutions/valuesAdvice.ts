@@ -5,7 +5,7 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findFieldSource } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
-import { locateReleaseValues } from "./valuesLocation.ts";
+import { locateReleaseValues } from "../../edits/strategies/valuesLocation.ts";
 
 /** The parts of an object that an upgrade may not change, and into which charts print their labels. */
 const immutablePointerPattern = /^\/spec\/(?:selector|volumeClaimTemplates)\//;

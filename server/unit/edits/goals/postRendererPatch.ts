@@ -1,0 +1,30 @@
+/** The last resort of a goal in a release: a patch in its post-renderer, which may change nothing else. */
+
+import { formatList } from "../../../../shared/util/text.ts";
+import type { Candidate } from "../candidate.ts";
+import type { Attempt, Goal, SearchScope } from "../goal.ts";
+import type { Effect } from "../judge/policy.ts";
+import type { SearchResult } from "../search.ts";
+import { searchEdit } from "../search.ts";
+
+/** Undefined if there is no patch to try. */
+export async function searchPatch<Tried extends Candidate>(
+  scope: SearchScope,
+  goal: Goal<Tried>,
+  patches: readonly Tried[],
+): Promise<SearchResult<Tried> | undefined> {
+  if (patches.length === 0) return undefined;
+  const listEffects = (attempt: Attempt<Tried>): readonly Effect[] =>
+    (goal.listEffects?.(attempt) ?? []).map((effect) =>
+      effect.names ? { hazard: "overreach", text: `${introduce()} change ${formatList(effect.names)}` } : effect,
+    );
+  const found = await searchEdit(scope, { ...goal, introduce, listEffects, isExact: () => true }, patches);
+  if (!("refusals" in found)) return found;
+  const refusal = found.misses.at(-1)?.refusal;
+  const miss = refusal ? `a post-renderer fails: ${refusal.message}` : "a post-renderer's patch does not change it";
+  return { reason: found.refusals.at(-1)?.text ?? miss };
+}
+
+function introduce(): string {
+  return "a post-renderer would also";
+}

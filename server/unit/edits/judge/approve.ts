@@ -1,0 +1,69 @@
+/** The only maker of `Approved`. The architecture test lists who may call `approve`. */
+
+import { isDeepStrictEqual } from "node:util";
+import { rangesTouch } from "../../../../shared/manifest/model.ts";
+import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
+import { flagValuesName } from "../../../repository/render/public.ts";
+import type { Approved, EditPolicy, FileEdits } from "../../types/change.ts";
+import type { PlanFix } from "../../types/findings.ts";
+import type { Effect } from "./policy.ts";
+import { findRefusedEffect } from "./policy.ts";
+import { judgeTexts } from "./texts.ts";
+
+export const noEdits: Approved = markApproved([]);
+
+export interface Approval {
+  readonly files: Approved;
+  readonly effects: readonly Effect[];
+}
+
+export function approve(
+  files: readonly FileEdits[],
+  effects: readonly Effect[],
+  policy: EditPolicy,
+): Approval | SimulationFailure {
+  const refused = findRefusedEffect(effects, policy);
+  if (refused !== undefined) return { failure: refused.text };
+  const isWritten = ({ path, edits, creation }: FileEdits): boolean =>
+    path !== flagValuesName && (edits.length > 0 || creation !== undefined);
+  return { files: markApproved(files.filter(isWritten)), effects };
+}
+
+/**
+ * Approves a fix that is not rendered: the undo of an edit, the repair of a patch or a reference, or the deletion of a
+ * line under the cursor. Undefined if its texts forbid it.
+ */
+export function approveUnrendered<Proposed extends Pick<PlanFix, "files">>(
+  fix: Proposed,
+): (Omit<Proposed, "files"> & { readonly files: Approved }) | undefined {
+  const approval = approve(fix.files, judgeTexts(fix.files), "quickFix");
+  return "failure" in approval ? undefined : { ...fix, files: approval.files };
+}
+
+/**
+ * Joins the edits of several units. Where two change the same place differently, the first wins. The other is
+ * `postponed` as a whole, because its edits were judged together.
+ */
+export function joinChanges<Part extends { readonly files: Approved }>(
+  parts: readonly Part[],
+): { readonly files: Approved; readonly postponed: readonly Part[] } {
+  const filesByPath = new Map<string, FileEdits>();
+  const postponed: Part[] = [];
+  for (const part of parts) {
+    const files = part.files.flatMap((file) => joinFileEdits(filesByPath.get(file.path), file) ?? []);
+    if (files.length < part.files.length) postponed.push(part);
+    else for (const file of files) filesByPath.set(file.path, file);
+  }
+  return { files: markApproved([...filesByPath.values()]), postponed };
+}
+
+function joinFileEdits(first: FileEdits | undefined, second: FileEdits): FileEdits | undefined {
+  if (first === undefined) return second;
+  if (second.edits.every((edit) => first.edits.some((other) => isDeepStrictEqual(edit, other)))) return first;
+  const overlaps = second.edits.some(({ range }) => first.edits.some((edit) => rangesTouch(edit.range, range)));
+  return overlaps || first.text !== second.text ? undefined : { ...first, edits: [...first.edits, ...second.edits] };
+}
+
+function markApproved(files: readonly FileEdits[]): Approved {
+  return files as Approved;
+}

@@ -1,0 +1,44 @@
+/** The judge's first stage: what can be told from the edited files alone, without rendering. */
+
+import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
+import { formatList } from "../../../../shared/util/text.ts";
+import { getPostRendererFiles } from "../../../io/files/public.ts";
+import type { RenderedUnit } from "../../../repository/catalog/public.ts";
+import type { Rendering } from "../../../repository/render/public.ts";
+import { flagValuesName } from "../../../repository/render/public.ts";
+import type { FileEdits } from "../../types/change.ts";
+import type { Candidate, CandidateTexts } from "../candidate.ts";
+import type { Effect } from "./policy.ts";
+
+/** Finds the files and values that no edit may write. `rendering` has the private inputs of a rendered unit. */
+export function judgeTexts(files: readonly FileEdits[], rendering?: Rendering): readonly Effect[] {
+  const written = files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0);
+  const generated = written.find(({ text }) => isGeneratedFile(text));
+  if (generated !== undefined) return [{ hazard: "forbiddenFile", text: explainGeneratedFile(generated.path) }];
+  // A patch or a chart's value may repeat much more than the value that changes, so the whole texts are searched.
+  const { privateInputs = [], passedValues } = rendering ?? {};
+  const publicFiles = written.filter(({ path }) => !privateInputs.some(({ file }) => file === path));
+  const copied = [...privateInputs, passedValues].find((input) =>
+    publicFiles.some(({ text, edits }) => input?.isCopiedBy(text, applyEdits(text, edits))),
+  );
+  return copied === undefined
+    ? []
+    : [{ hazard: "forbiddenValue", text: `the edit would copy a value from ${copied.name}. Change it by hand` }];
+}
+
+/** Names the other units that use a file which the candidate edits. */
+export function judgeSharedFiles(unit: RenderedUnit, { texts, neutralFile }: Candidate): readonly Effect[] {
+  const files = [...texts.keys()].filter((file) => file !== neutralFile);
+  const names = [...new Set(files.flatMap((file) => unit.listOtherUnitNamesUsing(file)))];
+  return names.length === 0
+    ? []
+    : [{ hazard: "otherUnits", text: `the file that sets it also serves ${formatList(names)}`, names }];
+}
+
+/** For an edit that sets a value, or its absence. One that leaves a field to its owner pins nothing. */
+export function judgePinning({ rendering: { postRenderer } }: RenderedUnit, texts: CandidateTexts): readonly Effect[] {
+  return postRenderer !== undefined && texts.has(getPostRendererFiles(postRenderer.folder).patches)
+    ? [{ hazard: "pinsValue", text: "its patch would override the chart from now on. Use resolve" }]
+    : [];
+}
