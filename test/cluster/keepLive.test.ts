@@ -10,6 +10,7 @@ import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
+import { takeTheirs } from "../support/intentLabels.ts";
 import { listMenu } from "../support/menu.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import { repositoryIn } from "../support/repository.ts";
@@ -260,7 +261,7 @@ test("the editor adds an env item that was set by hand to the chart's values", a
   const { range } =
     (await session.getDiagnostics(file)).find(({ code }) => code === "edited-by-hand") ?? expect.unreachable();
   const [{ title, files } = expect.unreachable()] = await listMenu(session, file, range);
-  expect(title).toBe("Take theirs: add env[DEBUG] to the file");
+  expect(title).toBe(`${takeTheirs}: add env[DEBUG] to the file`);
   for (const edited of files) writeFileSync(edited.path, applyEdits(edited.text, edited.edits));
   expect(parse(read("prod.yaml")).extraEnv).toEqual([{ name: "DEBUG", value: "1" }]);
 });

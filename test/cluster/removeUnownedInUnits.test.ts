@@ -10,6 +10,7 @@ import { parse } from "yaml";
 import type { Review, ReviewScope } from "../../shared/protocol/review.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
+import { takeTheirs } from "../support/intentLabels.ts";
 import { chooseInReview, listRows, readEditedFiles, requestReview } from "../support/review.ts";
 import { sharedFieldFiles } from "../support/sharedFields.ts";
 import { startWire } from "../support/wire.ts";
@@ -212,7 +213,7 @@ test("the command line leaves the fields and keeps the added items without askin
   const { root } = folderWith({ ...sharedFieldFiles, ...liveProd });
   const { stderr } = await cli("fix --unowned --write -k pay/prod --live live", { cwd: root });
   expect(stderr).toContain(
-    "Take theirs: write the live value of tolerations\nAfter these edits, the apply of pay/prod will succeed\n",
+    `${takeTheirs}: write the live value of tolerations\nAfter these edits, the apply of pay/prod will succeed\n`,
   );
   expect(stderr).not.toContain("kept tolerations");
   expect((await cli("check -k pay/prod --live live", { cwd: root })).code).toBe(0);

@@ -7,6 +7,7 @@ import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
 import { emptyPostRendererPatches } from "../../shared/manifest/postRendererTexts.ts";
+import { takeTheirs } from "../support/intentLabels.ts";
 import { editsOf } from "../support/menu.ts";
 import { clean, commit, flags, folder, installPackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -160,7 +161,7 @@ test("a patch says whose change it keeps, and is never chosen unasked", { timeou
   const { runOnChart, read, shell } = await install(printRole("configmaps"), inject);
   const { code, stdout } = await runOnChart("resolve --read-release --yes --write");
   expect(code).toBe(1);
-  expect(stdout).toContain("Take theirs: override the chart and your values from now on: write");
+  expect(stdout).toContain(`${takeTheirs}: override the chart and your values from now on: write`);
   expect(await shell("git status --porcelain")).toBe("");
   await runOnChart("resolve --choose rules=take-theirs --write");
   expect(read(patchesFile)).toMatch(/# Keeps a change by queue-operator, since \d{4}-\d\d-\d\d\./);

@@ -12,6 +12,7 @@ import { commands } from "../../server/cli/commands/index.ts";
 import { runProgram } from "../cluster/runProgram.ts";
 import { folderWith } from "../support/folder.ts";
 import { hideTools } from "../support/hideTools.ts";
+import { takeTheirs } from "../support/intentLabels.ts";
 import { startLspClient } from "../support/lspClient.ts";
 import { startSocksProxy } from "../support/proxies.ts";
 import { startHttpServer } from "../support/remoteSources.ts";
@@ -145,22 +146,22 @@ export function testResolveDialogue(openShell: ShellOpener): void {
   const choicePrompt = /Choose 1-.*: $/;
   const writePrompt = /\[y\/N\]: $/;
 
-  /** Waits for the first question. `takeTheirs` is the answer that edits the file. */
-  async function startResolve(): Promise<{ shell: Shell; session: Session; takeTheirs: string }> {
+  /** Waits for the first question. `theirsKey` is the answer that edits the file. */
+  async function startResolve(): Promise<{ shell: Shell; session: Session; theirsKey: string }> {
     const shell = openShell();
     const session = await startInTerminal(resolveArgs, shell);
-    const [, takeTheirs = ""] = await session.waitFor(/(\d)\) Take theirs/);
+    const [, theirsKey = ""] = await session.waitFor(new RegExp(String.raw`(\d)\) ${takeTheirs}`));
     await session.waitFor(choicePrompt);
-    return { shell, session, takeTheirs };
+    return { shell, session, theirsKey };
   }
 
   test("resolve asks again after a wrong answer, and writes after a valid one", async () => {
-    const { shell, session, takeTheirs } = await startResolve();
+    const { shell, session, theirsKey } = await startResolve();
     for (const wrongAnswer of ["9", "what?"]) {
       session.type(wrongAnswer + keys.enter);
       await session.waitFor(/That is not one of the choices\.\nChoose 1-.*: $/);
     }
-    session.type(`x${keys.backspace}${takeTheirs}${keys.enter}`);
+    session.type(`x${keys.backspace}${theirsKey}${keys.enter}`);
     await session.waitFor(writePrompt);
     session.type(`yse${keys.enter}`);
     await session.waitFor(/Type y or n\.\n.*\[y\/N\]: $/);
@@ -171,9 +172,9 @@ export function testResolveDialogue(openShell: ShellOpener): void {
   });
 
   test("resolve takes the choice that the arrow keys select", async () => {
-    const { shell, session, takeTheirs } = await startResolve();
-    session.type(keys.down.repeat(Number(takeTheirs) + 1) + keys.up);
-    await session.waitFor(/❯ \d\) Take theirs/);
+    const { shell, session, theirsKey } = await startResolve();
+    session.type(keys.down.repeat(Number(theirsKey) + 1) + keys.up);
+    await session.waitFor(new RegExp(String.raw`❯ \d\) ${takeTheirs}`));
     session.type(keys.enter);
     await session.waitFor(writePrompt);
     session.type(`y${keys.enter}`);
@@ -182,8 +183,8 @@ export function testResolveDialogue(openShell: ShellOpener): void {
   });
 
   test("resolve keeps an answer that is typed ahead", async () => {
-    const { shell, session, takeTheirs } = await startResolve();
-    session.type(`${takeTheirs}${keys.enter}y${keys.enter}`);
+    const { shell, session, theirsKey } = await startResolve();
+    session.type(`${theirsKey}${keys.enter}y${keys.enter}`);
     expectOutcome(await session.finish(), 0, /\[y\/N\]/);
     expect(readFile(shell, "web.yaml")).toBe(deploymentWithHotfix);
   });
@@ -200,8 +201,8 @@ export function testResolveDialogue(openShell: ShellOpener): void {
 
   /** Presses keys at the question whether to write, and checks that nothing was written. */
   async function refuseToWrite(pressed: string): Promise<Outcome> {
-    const { shell, session, takeTheirs } = await startResolve();
-    session.type(takeTheirs + keys.enter);
+    const { shell, session, theirsKey } = await startResolve();
+    session.type(theirsKey + keys.enter);
     await session.waitFor(writePrompt);
     session.type(pressed);
     const outcome = await session.finish();

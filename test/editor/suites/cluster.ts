@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
+import { keepMine, takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   applyFix,
@@ -82,7 +83,7 @@ export const run: () => Promise<void> = suite({
     await openHover(await open("web.yaml"), "replicas:", "theirs", "Compare");
     await shows(".editor.original .view-line", "replicas: 5");
     await showsInPreview("replicas: 3");
-    await shows(`.editor.modified ${lens}`, "Take theirs");
+    await shows(`.editor.modified ${lens}`, takeTheirs);
     assert.equal(await statusBar(), "1 apply conflict · admin");
     await picture("compare");
   },
@@ -105,8 +106,8 @@ export const run: () => Promise<void> = suite({
     await writeFile("forced.yaml", (await open("web.yaml")).getText().replace("spec:\n", "spec:\n  replicas: 4\n"));
     const document = await open("forced.yaml");
     await eventually("one conflict", () => findings(document).length === 1);
-    await clickLens("Keep mine");
-    await showsChosen("replicas", "Keep mine");
+    await clickLens(keepMine);
+    await showsChosen("replicas", keepMine);
     await showsVerdict("will succeed if you apply once with --force-conflicts");
     await showsInReview("replicas: 5 → 4");
     await picture("force-review");

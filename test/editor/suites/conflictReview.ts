@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
+import { keepMine, mergeBoth, takeTheirs } from "../../support/intentLabels.ts";
 import {
   chooseQuickFix,
   findings,
@@ -118,7 +119,7 @@ async function openOrdersReview(): Promise<void> {
   await open("orders/orders.yaml");
   await shows(statusItem, "6 ");
   await openWholeReview();
-  await showsChosen("app.properties", "Merge");
+  await showsChosen("app.properties", mergeBoth);
 }
 
 async function assertNoScrolling(): Promise<void> {
@@ -148,10 +149,10 @@ export const conflictReviewSteps: Tests = {
     await showsInWebView("header", "3 of 6 conflicts are open");
     await showsInWebView(".count", "2 conflicts");
     await shows(lens, "Conflict with kubectl edit");
-    await hides(lens, "Take theirs");
+    await hides(lens, takeTheirs);
     await picture("five-conflicts-open");
     await assertNoScrolling();
-    await chooseInReview("rules", "Keep mine");
+    await chooseInReview("rules", keepMine);
     await showsInWebView(".theirs del", "/webhooks");
     await showsInWebView(".harm", "/webhooks");
     for (const shade of ["light", "dark", "contrast"] as const) {
@@ -161,7 +162,7 @@ export const conflictReviewSteps: Tests = {
     }
     await inTheme("light");
     await assertNoScrolling();
-    await chooseInReview("resources", "Take theirs");
+    await chooseInReview("resources", takeTheirs);
     await showsVerdict("will succeed");
     await showsInWebView("footer pre", "kubectl apply --server-side --force-conflicts");
     await picture("five-conflicts-decided");
@@ -169,8 +170,8 @@ export const conflictReviewSteps: Tests = {
 
   "the review needs no scrolling sideways at 400 pixels' width": async () => {
     await openOrdersReview();
-    await chooseInReview("rules", "Keep mine");
-    await chooseInReview("resources", "Keep mine");
+    await chooseInReview("rules", keepMine);
+    await chooseInReview("resources", keepMine);
     try {
       const { width } = await measureInWebView("main");
       // The file and the review share the change of the window's width.
@@ -190,12 +191,12 @@ export const conflictReviewSteps: Tests = {
     await openOrdersReview();
     await showsFocus(".row.open", "resources");
     await press("ArrowRight");
-    await showsFocus('[aria-label*="resources"] .choice', "Keep mine");
+    await showsFocus('[aria-label*="resources"] .choice', keepMine);
     await press("ArrowRight", "Space");
-    await showsChosen("resources", "Take theirs");
-    await showsFocus('[aria-label*="resources"] .choice', "Take theirs");
+    await showsChosen("resources", takeTheirs);
+    await showsFocus('[aria-label*="resources"] .choice', takeTheirs);
     await press("ArrowDown", "Tab", "Enter");
-    await showsChosen("rules", "Take theirs");
+    await showsChosen("rules", takeTheirs);
     await showsInWebView('[role="status"]', "will succeed");
     await picture("five-conflicts-keyboard");
     await vscode.env.clipboard.writeText("");
@@ -229,7 +230,7 @@ export const conflictReviewSteps: Tests = {
     await showsInWebView("footer pre", "--post-renderer=sh");
     await picture("post-renderer-open");
     assert.doesNotMatch((await textsInWebView("main")).join(), /--force-conflicts|Y2VydA/);
-    await chooseInReview("mode", "Keep mine");
+    await chooseInReview("mode", keepMine);
     await picture("post-renderer-decided");
     const command = await acceptReviewAndCopy("and copy the command");
     await picture("post-renderer-steps");
@@ -258,7 +259,7 @@ export const conflictReviewSteps: Tests = {
     await open("cache/prod.yaml");
     await shows(statusItem, "1 ");
     await openWholeReview();
-    await chooseInReview("conf", "Take theirs");
+    await chooseInReview("conf", takeTheirs);
     await showsInReview("override the chart and your values from now on");
     await picture("post-renderer-pins");
     await runInShell(`export HELM_DATA_HOME="$PWD/cache/.helm"; ${await acceptReviewAndCopy("and copy the command")}`);

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
+import { keepMine, takeOver, takeTheirs } from "../../support/intentLabels.ts";
 import {
   findings,
   inTheme,
@@ -81,8 +82,8 @@ export const contestedFieldSteps: Tests = {
     await settle(document);
     await picture("take-over-lens");
 
-    await clickLens("Take over");
-    await showsChosen("image", "Take over");
+    await clickLens(takeOver);
+    await showsChosen("image", takeOver);
     await showsVerdict("will succeed");
     await picture("take-over-review");
     const command = await acceptReviewAndCopy("Copy the command");
@@ -99,11 +100,11 @@ export const contestedFieldSteps: Tests = {
     await runInShell("kubectl set image deployment/hotfixed web=registry.example.com/web:0.9");
     await open("hotfixed/web.yaml");
     await showsDecoration(/live: 4/);
-    await shows(lens, "Keep mine");
+    await shows(lens, keepMine);
     await pictureInBothThemes("tinted-lines");
-    await clickLens("Keep mine");
-    await showsChosen("replicas", "Keep mine");
-    await chooseInReview("image", "Keep mine");
+    await clickLens(keepMine);
+    await showsChosen("replicas", keepMine);
+    await chooseInReview("image", keepMine);
     const command = await acceptReviewAndCopy("Copy the command");
     assert.match(command, / -f hotfixed\/web\.yaml /);
     await picture("review-accepted");
@@ -113,7 +114,7 @@ export const contestedFieldSteps: Tests = {
 
     await runInShell("kubectl set image deployment/hotfixed web=registry.example.com/web:1-hotfix");
     await showsVerdict("The cluster has changed since this review");
-    await shows(lens, "Take theirs");
+    await shows(lens, takeTheirs);
     assert.doesNotMatch((await textsInWebView("main")).join(), /--force-conflicts|✓/);
     await pictureInBothThemes("review-overtaken");
     await clickInWebView("footer button.main", "Review again");
@@ -131,12 +132,12 @@ export const contestedFieldSteps: Tests = {
     await runInShell("kubectl apply --server-side -k prod && kubectl apply --server-side -k stage", "shared");
     await runInShell(`kubectl patch configmap/shared-prod -p '{"data":{"level":"debug"}}'`);
     await open("shared/base/settings.yaml");
-    await clickLens("Take theirs");
+    await clickLens(takeTheirs);
     await eventually("the saved patch", () => assert.match(readFromDisk("shared/prod/kustomization.yaml"), /debug/));
     const { document, selection } = vscode.window.activeTextEditor ?? assert.fail("no editor is active");
     assert.equal(vscode.workspace.asRelativePath(document.uri), "shared/prod/kustomization.yaml");
     assert.ok(selection.active.line > 1);
-    await hides(lens, "Take theirs");
+    await hides(lens, takeTheirs);
     await picture("edit-of-another-file");
     await press("Control+z");
     await eventually("the undo", () => assert.equal(document.getText(), overlay));
@@ -169,11 +170,11 @@ export const contestedFieldSteps: Tests = {
     await runInShell("helm install levels levels");
     await runInShell(`kubectl patch configmap/levels -p '{"data":{"level":"debug"}}'`);
     const template = await open("levels/templates/settings.yaml");
-    await shows(lens, "Take theirs");
+    await shows(lens, takeTheirs);
     await settle(template);
     await picture("template-lens");
     assert.equal((await textsOf(lens)).filter((text) => text.includes("will fail")).length, 1);
-    await clickLens("Take theirs");
+    await clickLens(takeTheirs);
     await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
     await eventually("no finding", () => assert.deepEqual(findings(template), []));
     assert.equal(
@@ -191,7 +192,7 @@ export const contestedFieldSteps: Tests = {
     await runInShell(`kubectl patch configmap/bare -p '{"data":{"level":"debug"}}'`);
     await open("bare/templates/settings.yaml");
     await clickLens("Conflict with");
-    await chooseInReview("level", "Take theirs");
+    await chooseInReview("level", takeTheirs);
     await showsVerdict("will succeed");
     await closeReview();
   },

@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
+import { leaveToThem, mergeBoth, takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   chooseQuickFix,
@@ -62,8 +63,8 @@ interface Job {
 }
 
 async function showsAllConflicts(): Promise<void> {
-  await showsChosen("replicas", "Leave it to them");
-  await showsChosen("tolerations", "Take theirs");
+  await showsChosen("replicas", leaveToThem);
+  await showsChosen("tolerations", takeTheirs);
   assert.equal((await listReviewedFields()).length, 3);
 }
 
@@ -85,7 +86,7 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
     await showsAllConflicts();
   }
   await picture(`day-${name}-review`);
-  await chooseInReview("cpu", "Leave it to them");
+  await chooseInReview("cpu", leaveToThem);
   await showsVerdict("will succeed");
   await clickReviewLink("Show the edits");
   await shows(".editor.modified .view-line", "spot");
@@ -168,7 +169,7 @@ export const run: () => Promise<void> = suite({
     void executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await showsStatus(/1 apply conflict/);
-    await chooseQuickFix(document, "ingress", "Take theirs", "day-old-conflict");
+    await chooseQuickFix(document, "ingress", takeTheirs, "day-old-conflict");
     await shows(treeRow, "3 old problems in cart.yaml");
     await showsStatus(/no change/);
     await hides(badge, "");
@@ -180,8 +181,8 @@ export const run: () => Promise<void> = suite({
     const policy = await open("plain/policy.yaml");
     await replace(policy, "ledger", "refunds");
     await shows(lens, "Fix: Resolve the conflict");
-    await chooseQuickFix(policy, "ingress", "Merge", "day-merge");
-    await showsChosen("ingress", "Merge");
+    await chooseQuickFix(policy, "ingress", mergeBoth, "day-merge");
+    await showsChosen("ingress", mergeBoth);
     await clickReviewLink("Show the edits");
     await eventually("the item", () =>
       assert.match(readProposedText() ?? "", /^ {4}- from: \[\{podSelector: \{matchLabels: \{app: scraper\}\}\}\]$/m),
@@ -189,7 +190,7 @@ export const run: () => Promise<void> = suite({
     await picture("day-merge-review");
     await closeReview();
     const placement = await open("pay/prod/placement.yaml");
-    await chooseQuickFix(placement, "tolerations", "Take theirs", "day-patch-live-value");
+    await chooseQuickFix(placement, "tolerations", takeTheirs, "day-patch-live-value");
     await eventually("the item", () =>
       assert.match(placement.getText(), /^ {6}- \{key: spot, operator: Exists, effect: NoSchedule\}$/m),
     );

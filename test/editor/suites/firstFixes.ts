@@ -1,6 +1,7 @@
 /** First fixes that must finish their job, as steps of a suite that is connected and has kubectl on its PATH. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
+import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
 import {
   findings,
   fixes,
@@ -90,7 +91,7 @@ export const firstFixSteps: Tests = {
     await eventually("both findings", () => assert.equal(findings(document).length, 2));
     await openQuickFixes(document, "caBundle", ": leave it to");
     await press("Enter");
-    for (const name of names) await showsChosen(name, "Leave it to them");
+    for (const name of names) await showsChosen(name, leaveToThem);
     await showsVerdict("will succeed");
     await picture("first-command-review");
     await runInShell(await acceptReviewAndCopy("Save hooks.yaml and copy the command"));
@@ -125,7 +126,7 @@ export const firstFixSteps: Tests = {
       await choosing;
       await eventually("the role to count", async () => {
         const titles = (await fixes(document, "mode")).map(({ title }) => title);
-        assert.ok(titles.some((title) => title.startsWith("Take theirs") && title.includes("for now")));
+        assert.ok(titles.some((title) => title.startsWith(takeTheirs) && title.includes("for now")));
         assert.ok(!titles.includes('Say what "tuner" is…'));
       });
     } finally {

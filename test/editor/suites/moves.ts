@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
+import { takeOver } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   chooseQuickFix,
@@ -93,7 +94,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the finding", async () =>
       assert.match(findings(document)[0]?.message ?? "", /won't delete data\.skipLogin/),
     );
-    await chooseQuickFix(document, "data:\n  mode", "Take over from Terraform", "retire-fixes");
+    await chooseQuickFix(document, "data:\n  mode", `${takeOver} from Terraform`, "retire-fixes");
     await showsVerdict("will succeed");
     await pictures("retire-review");
     await showsInReview("data.skipLogin");

@@ -1,6 +1,7 @@
 /** Takes the pictures of the README and the walkthrough, which scripts/pictures.ts then cuts out. */
 
 import * as vscode from "vscode";
+import { keepMine, leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
 import { applyFix, findings, hover, open, putCaret, settle, showHover } from "./editor.ts";
 import { hides, picture, press, shows } from "./page.ts";
 import { lens, showsDecoration, showsInPreview } from "./preview.ts";
@@ -75,7 +76,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await narrowEditor();
   await vscode.commands.executeCommand("fieldOwnership.previewApply");
   await showsInPreview("Apply will fail");
-  await shows(lens, "Leave it to them");
+  await shows(lens, leaveToThem);
   await picture(`preview-${name}`);
   await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
 
@@ -84,9 +85,9 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await openWholeReview();
   await showsVerdict("will fail until you choose");
   await picture(`review-open-${name}`);
-  await chooseInReview("tolerations", "Take theirs");
-  await chooseInReview("image", "Keep mine");
-  await chooseInReview("LOG_LEVEL", "Take theirs");
+  await chooseInReview("tolerations", takeTheirs);
+  await chooseInReview("image", keepMine);
+  await chooseInReview("LOG_LEVEL", takeTheirs);
   await showsVerdict("will succeed");
   await picture(`review-${name}`);
   await closeReview();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
+import { takeTheirs } from "../../support/intentLabels.ts";
 import {
   chooseInMenu,
   chooseQuickFix,
@@ -62,7 +63,7 @@ export const run: () => Promise<void> = suite({
     await showsFinding(document, "1.0.0", "size");
     await picture("helm-charts-conflict");
     await press("Escape");
-    await chooseQuickFix(document, "1.0.0", "Take theirs", "helm-charts-fixes");
+    await chooseQuickFix(document, "1.0.0", takeTheirs, "helm-charts-fixes");
     await eventually("the override", () => assert.match(document.getText(), /^ {4}valuesInline:\n {6}size: other\n/m));
     await eventually("one lens", async () => assert.deepEqual(await textsOf(lens), ["Preview search: no change"]));
     assert.deepEqual(squiggles(document), []);

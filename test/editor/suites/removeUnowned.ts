@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
+import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
 import {
   chooseQuickFix,
   findings,
@@ -114,13 +115,13 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await showsInReview("1 more conflict cannot be solved by a removal");
       await pictures("remove-all");
       await clickReviewLink("Resolve");
-      await showsChosen("replicas", "Leave it to them");
+      await showsChosen("replicas", leaveToThem);
       await showsVerdict("will fail until you choose");
       await showsInReview("A new cluster would lack replicas (defaults to 1)");
       await pictures("remove-unowned");
       await clickReviewLink("Show the edits");
       await eventually("the diff", () => assert.equal(readProposedText(), manifest.replace("  replicas: 2\n", "")));
-      await chooseInReview("limits.memory", "Leave it to them");
+      await chooseInReview("limits.memory", leaveToThem);
       await eventually("a diff without the limit", () => assert.match(readProposedText() ?? "", /--log=info\]\n$/));
       await picture("remove-unowned-edits");
       await closeReview();
@@ -150,13 +151,13 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
         await open("pay/base/deployment.yaml");
         await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
         await openWholeReview();
-        await showsChosen("replicas", "Leave it to them");
+        await showsChosen("replicas", leaveToThem);
         await picture("remove-unowned-overlay-open");
-        await chooseInReview("tolerations", "Take theirs");
+        await chooseInReview("tolerations", takeTheirs);
         await showsVerdict("the apply of pay/prod will succeed");
         await takeChoiceBack("tolerations");
         await showsVerdict("will fail until you choose");
-        await chooseInReview("tolerations", "Take theirs");
+        await chooseInReview("tolerations", takeTheirs);
         await showsVerdict("will succeed");
         await picture("remove-unowned-overlay");
         await acceptReview("Save");

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { performance } from "node:perf_hooks";
 import * as vscode from "vscode";
+import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
 import {
   appliedAs,
   applyFix,
@@ -92,7 +93,7 @@ export const run: () => Promise<void> = suite({
     const before = document.getText();
     assert.match(before, /^ {2}replicas: 2 .*\n/m);
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
-    await openHover(document, "replicas:", "kube-controller-manager", "Leave it to them");
+    await openHover(document, "replicas:", "kube-controller-manager", leaveToThem);
     await eventually("the edit", () => assert.equal(document.getText(), before.replace(/^ {2}replicas: 2 .*\n/m, "")));
     await vscode.commands.executeCommand("workbench.action.files.revert");
     await eventually("the text as it was", () => document.getText() === before);
@@ -215,7 +216,7 @@ export const run: () => Promise<void> = suite({
   "a list gets the item that it lacks": async () => {
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
-    await applyFix(document, "tolerations:", "Take theirs");
+    await applyFix(document, "tolerations:", takeTheirs);
     await eventually("the others' conflicts", () =>
       assert.deepEqual(squiggles(document).map(nameOnly), ["replicas", "image", "value"]),
     );

@@ -1,6 +1,7 @@
 /** Ten screenshots of conflicts, with the side bar and the minimap open. See ../situations/main.ts. */
 
 import * as vscode from "vscode";
+import { keepMine, mergeBoth, takeTheirs } from "../../support/intentLabels.ts";
 import { inTheme, open, openHover, placeOf, settle, statusItem } from "./editor.ts";
 import { hides, picture, shows, showsInWebView, standsStill } from "./page.ts";
 import { clickLens, lens, showsDecoration } from "./preview.ts";
@@ -30,7 +31,7 @@ export const run: () => Promise<void> = suite({
     await shoot("01");
   },
   "02 both sides have edited a text": async () => {
-    await showLine("deploy/orders.yaml", "app.properties:", "Merge");
+    await showLine("deploy/orders.yaml", "app.properties:", mergeBoth);
     await showsDecoration(/size=40/);
     await shoot("02");
   },
@@ -62,21 +63,21 @@ export const run: () => Promise<void> = suite({
     await showLine("deploy/orders.yaml", "  rules:", "kubectl patch");
     await clickLens("Compare", `.codelens-decoration:has-text("kubectl patch") a`);
     await shows(".editor.original .view-line", "/webhooks");
-    await shows(`.editor.modified ${lens}`, "Keep mine");
+    await shows(`.editor.modified ${lens}`, keepMine);
     await shoot("08");
   },
   "09 the review of five conflicts": async () => {
-    await showLine("deploy/orders.yaml", "app.properties:", "Merge");
+    await showLine("deploy/orders.yaml", "app.properties:", mergeBoth);
     await openWholeReview();
     await showsInWebView("main", "webhooks");
-    await hides(lens, "Take theirs");
+    await hides(lens, takeTheirs);
     await shoot("09");
   },
   "10 the review of an export": async () => {
     await showLine("deploy/search.yaml", "apiVersion:", "Turn this export");
     await clickLens("Turn this export");
     await showsInWebView("main", "replicas");
-    await hides(lens, "Take theirs");
+    await hides(lens, takeTheirs);
     await shoot("10");
   },
 });

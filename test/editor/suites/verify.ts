@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
+import { keepMine, takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   hover,
@@ -39,7 +40,7 @@ const dialog = ".monaco-dialog-box";
 /** The verdicts above the objects of the open file, from top to bottom. */
 async function lenses(): Promise<string[]> {
   const texts = await textsOf(
-    '.codelens-decoration:not(:has(a:has-text("Keep mine"), a:has-text("Take theirs"))) a:visible:first-child',
+    `.codelens-decoration:not(:has(a:has-text("${keepMine}"), a:has-text("${takeTheirs}"))) a:visible:first-child`,
   );
   return texts.map((text) => text.trim());
 }

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
+import { keepMine, leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   open,
@@ -56,11 +57,11 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     const original = document.getText();
     await openPreview("Apply will fail (4 apply conflicts)");
-    await shows(lens, "Leave it to them");
+    await shows(lens, leaveToThem);
     await pictures("preview");
-    await clickLens("Leave it to them");
-    await showsChosen("replicas", "Leave it to them");
-    for (const field of ["tolerations", "image", "LOG_LEVEL"]) await chooseInReview(field, "Take theirs");
+    await clickLens(leaveToThem);
+    await showsChosen("replicas", leaveToThem);
+    for (const field of ["tolerations", "image", "LOG_LEVEL"]) await chooseInReview(field, takeTheirs);
     await showsVerdict("will succeed");
     await picture("preview-resolved");
     await acceptReview("Save storefront.yaml");
@@ -76,7 +77,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/network-policy.yaml");
     await openPreview("Apply will fail");
     const { version } = document;
-    await clickLens("Keep mine");
+    await clickLens(keepMine);
     assert.match(await acceptReviewAndCopy("Copy the"), /--force-conflicts/);
     await picture("preview-force");
     assert.equal(document.version, version);
@@ -102,7 +103,7 @@ export const run: () => Promise<void> = suite({
     await shows(`${row}.focused`, "Remove replicas");
     await picture("preview-keyboard");
     await press("Enter");
-    await showsChosen("replicas", "Leave it to them");
+    await showsChosen("replicas", leaveToThem);
   },
 
   "contested lines show their live value, a note names the current line's manager, and the toggle all": async () => {
@@ -209,7 +210,7 @@ export const run: () => Promise<void> = suite({
     await openPreview("Apply of prod will fail");
     const { version } = base;
     const overlay = readFromDisk("prod/kustomization.yaml");
-    await clickLens("Leave it to them");
+    await clickLens(leaveToThem);
     await showsVerdict("the apply of prod will succeed");
     await picture("overlay-review");
     await acceptReview("Save kustomization.yaml");
@@ -243,11 +244,11 @@ export const run: () => Promise<void> = suite({
       await pictures("chart-menu");
       await click(row, "Preview apply");
       await showsInPreview("$(zap)");
-      await shows(lens, "Take theirs");
+      await shows(lens, takeTheirs);
       assert.deepEqual(await textsOf(".codicon-zap"), []);
       await picture("chart-preview");
-      await clickLens("Take theirs");
-      await showsChosen("level", "Take theirs");
+      await clickLens(takeTheirs);
+      await showsChosen("level", takeTheirs);
       await picture("chart-review");
       await acceptReview("Save values.yaml");
       assert.equal(readFromDisk("chart/values.yaml"), "level: debug\n");

@@ -5,6 +5,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { printJson } from "../../../shared/fieldpath/json.ts";
+import { labelIntent } from "../../../shared/intents.ts";
 import { cli } from "../../support/cli.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { folderWith } from "../../support/folder.ts";
@@ -186,7 +187,9 @@ test("if the deployed kustomization is a base itself, its file is offered with t
   const { read, resolve } = setUp({}, printLive(web, [["64Mi", "1Gi"]]));
   const output = await resolve("--yes", "base");
   expect(output).toMatch(
-    /Take theirs: .*\(the edit also changes dev and prod\), which also affects Deployment shop\/web of dev/,
+    new RegExp(
+      String.raw`${labelIntent("take-theirs")}: .*\(the edit also changes dev and prod\), which also affects Deployment shop\/web of dev`,
+    ),
   );
   expect(output).not.toContain("(recommended)");
   await resolve("--write --choose memory=take-theirs", "base");

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
+import { keepMine } from "../../support/intentLabels.ts";
 import { live, manifest, printLive, setUp } from "../../support/resolve.ts";
 
 const settled = manifest.replace("  replicas: 2\n", "");
@@ -46,7 +47,7 @@ test.each([
   ["a probe under a server-side apply", probe, editedProbe, serverSide, "let the next apply replace"],
 ])("%s is the user's choice", async (_name, lines, liveLines, flags, purpose) => {
   const { stdout } = await resolve(lines, liveLines, flags);
-  expect(stdout).toContain(`[keep-mine] Keep mine: run a command to ${purpose}`);
+  expect(stdout).toContain(`[keep-mine] ${keepMine}: run a command to ${purpose}`);
   expect(stdout).not.toContain("(recommended)");
   const chosen = await resolve(lines, liveLines, `${flags} --choose-all kubectl-edit=keep-mine --write`);
   expect(chosen.stdout).toContain("The apply will then succeed");

@@ -5,6 +5,7 @@ import { toObjectSelector } from "../../../server/repository/deployers/fieldHand
 import { handOverFromHelmRelease } from "../../../server/repository/deployers/flux/fieldHandover.ts";
 import { fromPlainJson } from "../../../shared/fieldpath/value.ts";
 import { fluxKustomization, type LiveState, printDeployment, setUpRepository } from "../../support/contestedImage.ts";
+import { leaveToThem } from "../../support/intentLabels.ts";
 
 const inTwoNamespaces = {
   "apps/blue.yaml": printDeployment("web", "blue"),
@@ -72,7 +73,9 @@ const argoStates = listStates({ applier: "argocd-controller", application: "shop
 test("Argo CD's rule has the destination's namespace if the manifest has none", async () => {
   const files = { "app.yaml": printApplication(), ...inTwoNamespaces, "apps/blue.yaml": printDeployment("web") };
   const { run, read } = setUpRepository(files, argoStates);
-  expect(await run("resolve -f app.yaml")).toMatch(/Leave it to them.*ignore rule in app.yaml \(recommended\)/);
+  expect(await run("resolve -f app.yaml")).toMatch(
+    new RegExp(String.raw`${leaveToThem}.*ignore rule in app.yaml \(recommended\)`),
+  );
   await run("resolve -f app.yaml --yes --write");
   expect(parse(read("app.yaml")).spec.ignoreDifferences).toMatchObject([blueTarget]);
 });

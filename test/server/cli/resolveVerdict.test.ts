@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
+import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
 import { answering, live, manifest, setUp } from "../../support/resolve.ts";
 
 const successPattern = /Nothing to resolve|will then succeed/;
@@ -154,7 +155,7 @@ describe("what a choice costs", () => {
     const remark = "your next edit of it will conflict";
     expect((await run("resolve --yes")).stdout).toMatch(new RegExp(`\\[take-theirs\\].*\\n +${remark}`));
     expect((await run("resolve --yes --choose image=take-theirs")).stdout).toMatch(
-      new RegExp(`image: Take theirs\\n +${remark}`),
+      new RegExp(`image: ${takeTheirs}\\n +${remark}`),
     );
   });
 
@@ -174,7 +175,9 @@ describe("what a choice costs", () => {
         { intent: "keep-mine", dropsEdit: false },
       ]);
       expect((await run("resolve")).stdout).toMatch(/\[leave\].*\n +drops your edit/);
-      expect((await run("resolve --choose replicas=leave")).stdout).toMatch(/Leave it to them\n +drops your edit/);
+      expect((await run("resolve --choose replicas=leave")).stdout).toMatch(
+        new RegExp(String.raw`${leaveToThem}\n +drops your edit`),
+      );
     });
 
     test("is kept by fix --unowned, even if an autoscaler sets the field", async () => {

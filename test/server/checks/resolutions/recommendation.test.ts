@@ -14,6 +14,7 @@ import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
 import { intents } from "../../../../shared/intents.ts";
 import type { CommitHistory } from "../../../../shared/ownership/model/history.ts";
 import { readFixture } from "../../../support/fixture.ts";
+import { takeTheirs } from "../../../support/intentLabels.ts";
 
 interface History {
   kind: string;
@@ -227,8 +228,8 @@ test.each([
 });
 
 test.each([
-  ["[a]", /^Take theirs: add "?c/],
-  ["[a, c]", /^Take theirs: drop your edit/],
+  ["[a]", new RegExp(`^${takeTheirs}: add "?c`)],
+  ["[a, c]", new RegExp(`^${takeTheirs}: drop your edit`)],
 ])("Take theirs drops an edit only if it undoes one: from %s", (base, title) => {
   const place = (value: string): string => `spec:\n  externalIPs: ${value}`;
   const { contested } = judge({

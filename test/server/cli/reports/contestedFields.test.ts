@@ -8,6 +8,7 @@ import { cli } from "../../../support/cli.ts";
 import { liveCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
+import { takeOver, takeTheirs } from "../../../support/intentLabels.ts";
 import { answering, live, manifest, setUp } from "../../../support/resolve.ts";
 import { startSession } from "../../../support/session.ts";
 
@@ -154,7 +155,9 @@ describe("resolve", () => {
   test("a question shows both values, and the result marks the one that is discarded", async () => {
     const { stdout } = await setUp(manifest, live).run("resolve", answering("", "2", "n"));
     expect(stdout).toMatch(/2 of 2\n {2}✗ image +2 → 1 /);
-    expect(stdout).toMatch(/image: Take theirs\n.*\n {6}theirs {2}app:2\n {6}mine {4}app:1 {2}\(discarded\)\n/);
+    expect(stdout).toMatch(
+      new RegExp(String.raw`image: ${takeTheirs}\n.*\n {6}theirs {2}app:2\n {6}mine {4}app:1 {2}\(discarded\)\n`),
+    );
   });
 
   test("many fields of one manager are listed once, open or chosen", async () => {
@@ -165,7 +168,7 @@ describe("resolve", () => {
     ]);
     expect((await run("resolve --verbose")).match(/Choose with /g)).toHaveLength(10);
     const chosen = await run("resolve --choose-all kubectl-client-side-apply=take-over");
-    expect(chosen).toContain("10 fields of 5 objects (data.a and data.b): Take over");
+    expect(chosen).toContain(`10 fields of 5 objects (data.a and data.b): ${takeOver}`);
     expect(chosen).toContain("run the 5 commands that --write prints");
   });
 });

@@ -12,6 +12,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { createAdoptedRelease } from "../../../support/adoptedRelease.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
+import { keepMine, leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
 import { requestReview } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
@@ -39,7 +40,7 @@ function waitForRow(workspace: TestWorkspace, uri: string, text: string): Promis
   );
 }
 
-async function keepMine({ editor, request }: TestWorkspace, uri: string, names: readonly string[]): Promise<void> {
+async function chooseMine({ editor, request }: TestWorkspace, uri: string, names: readonly string[]): Promise<void> {
   const choices = Object.fromEntries(names.map((name) => [fieldOf(name), "keep-mine"]));
   const { fingerprint } = await requestReview(editor, { uri, choices });
   await request(acceptReviewRequest, { uri, choices, fingerprint });
@@ -49,7 +50,7 @@ test("after Keep mine the lens offers the command, until the other manager write
   const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
   const uri = await workspace.open("web.yaml");
   await waitForRow(workspace, uri, "Conflict with kubectl edit");
-  await keepMine(workspace, uri, ["web"]);
+  await chooseMine(workspace, uri, ["web"]);
   expect(await waitForRow(workspace, uri, "Keeping mine")).toEqual([
     "$(error) Apply will fail (1 apply conflict) | Decided: copy the command with force",
     "$(error) Apply fails until forced · Keeping mine over kubectl edit | Copy the forced apply",
@@ -74,7 +75,7 @@ test("a decided conflict does not mention force while another file of the apply 
   });
   const uri = await workspace.open("web.yaml");
   await waitForRow(workspace, uri, "Conflict with kubectl edit");
-  await keepMine(workspace, uri, ["web"]);
+  await chooseMine(workspace, uri, ["web"]);
   const rows = await waitForRow(workspace, uri, "Keeping mine");
   expect(rows.at(-1)).toBe("Keeping mine over kubectl edit | Resolve the other conflicts…");
   expect(rows.join()).not.toContain("force");
@@ -116,7 +117,7 @@ test("a field of a packed chart is named in its lens, and has no live value besi
   execFileSync("tar", ["czf", fileURLToPath(workspace.uriOf("shop.tgz")), "-C", root, "chart"]);
   const uri = await workspace.open("values.yaml");
   expect((await waitForRow(workspace, uri, "Conflict with")).at(-1)).toMatch(
-    /^Conflict with kubectl edit · replicas of Deployment web \| Keep mine…/,
+    new RegExp(String.raw`^Conflict with kubectl edit · replicas of Deployment web \| ${keepMine}…`),
   );
   expect(await workspace.request(liveValuesRequest, { uri, firstLine: 0, lastLine: 20 })).toEqual([]);
 });
@@ -139,11 +140,13 @@ test("only the hover offers to leave a field to an edit by hand, and its tooltip
   const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
   const uri = await workspace.open("web.yaml");
   const rows = await waitForRow(workspace, uri, "Conflict with");
-  expect(rows.at(-1)).toBe("Conflict with kubectl edit | Keep mine… | Take theirs | Compare");
+  expect(rows.at(-1)).toBe(`Conflict with kubectl edit | ${keepMine}… | ${takeTheirs} | Compare`);
   const hover = JSON.stringify(await workspace.editor.hover(uri, { line: 6, character: 4 }));
-  expect(hover).toMatch(/ · \[Take theirs\]\(\S+ \\"Copies the live 5 into your files/);
+  expect(hover).toMatch(new RegExp(String.raw` · \[${takeTheirs}\]\(\S+ \\"Copies the live 5 into your files`));
   expect(hover).toMatch(
-    / · \[Leave it to them\]\(\S+ \\"Your files stop setting it, and leave it as it is in the cluster/,
+    new RegExp(
+      String.raw` · \[${leaveToThem}\]\(\S+ \\"Your files stop setting it, and leave it as it is in the cluster`,
+    ),
   );
 });
 

@@ -8,6 +8,7 @@ import { type ApplyWorkspaceEditParams, ApplyWorkspaceEditRequest, type Hover } 
 import { formatHoverLinks } from "../../../../server/editor/lsp/hoverLinks.ts";
 import { type ApplyFixParams, applyFixRequest, workspaceTrustedNotification } from "../../../../shared/messages.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { keepMine, leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { startWire, type WireOptions } from "../../../support/wire.ts";
 
@@ -73,7 +74,7 @@ test("the VS Code client gets command links, and a fix link applies its edit unl
 
 test("other editors get the fix names as plain text", async () => {
   const { lastLine } = await start({});
-  expect(await lastLine()).toBe("Keep mine… · Take theirs · ★ Leave it to them");
+  expect(await lastLine()).toBe(`${keepMine}… · ${takeTheirs} · ★ ${leaveToThem}`);
 });
 
 test("an untrusted workspace gets no links", async () => {

@@ -6,6 +6,7 @@ import { CodeLensRequest } from "vscode-languageserver";
 import { stringify } from "yaml";
 import { type LiveValue, liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { reviewCommand } from "../../../../shared/protocol/review.ts";
+import { keepMine, mergeBoth, takeTheirs } from "../../../support/intentLabels.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { applyFileEdits, clickResolution } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
@@ -32,10 +33,7 @@ const metadata = { name: "web", namespace: "shop", labels: { app: "web" } };
 const print = (manifest: Manifest): string => stringify({ ...manifest, metadata: manifest.metadata ?? metadata });
 
 /** Git is read in the background, so this waits for a lens that has `awaitedLabel`. */
-async function show(
-  { applied, live, file = applied, fieldsV1, isApplierUnknown }: History,
-  awaitedLabel = "Keep mine",
-) {
+async function show({ applied, live, file = applied, fieldsV1, isApplierUnknown }: History, awaitedLabel = keepMine) {
   const createEntry = (manager: string, operation: string, time: string, fields: object) => ({
     manager,
     operation,
@@ -105,11 +103,11 @@ test("Keep mine names the route that was added by hand", async () => {
   const live = createIngress("/api", "/webhooks");
   const { click, ...shown } = await show({ applied: createIngress("/api"), live, fieldsV1: ownsRules });
   expect(shown.message).toContain('is missing the path "/webhooks" of shop.example.com');
-  expect(shown.lens).toEqual(["Conflict with kubectl edit", "Keep mine…", "Take theirs", "Compare"]);
+  expect(shown.lens).toEqual(["Conflict with kubectl edit", `${keepMine}…`, takeTheirs, "Compare"]);
   expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
   expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
-  expect(shown.titles).toContain("Keep mine: remove /webhooks from rules…");
-  expect(await click("Take theirs")).toEqual([print(live)]);
+  expect(shown.titles).toContain(`${keepMine}: remove /webhooks from rules…`);
+  expect(await click(takeTheirs)).toEqual([print(live)]);
 });
 
 test("Keep mine counts several lost routes, and leaves out the one that the user removed", async () => {
@@ -120,7 +118,7 @@ test("Keep mine counts several lost routes, and leaves out the one that the user
       live: createIngress("/api", "/old", "/webhooks", "/admin"),
       fieldsV1: ownsRules,
     },
-    "Merge",
+    mergeBoth,
   );
   expect(shown.notes).toEqual(["paths:   live also has /webhooks, /admin"]);
   expect(shown.hover).toContain('which removes the paths "/webhooks" of shop.example.com and "/admin" of');
@@ -151,22 +149,24 @@ const editedPool = {
 };
 
 test("two edits of one text are named by their lines, and merge", async () => {
-  const shown = await show({ ...editedPool, file: createSettings(10, "0.10") }, "Merge");
+  const shown = await show({ ...editedPool, file: createSettings(10, "0.10") }, mergeBoth);
   expect(shown.message).toContain(
     'line 2 of the text: live "db.pool.size=40", file "db.pool.size=10"; you changed line 7',
   );
-  expect(shown.lens).toEqual(["Conflict with kubectl edit", "Keep mine…", "Take theirs…", "★ Merge…", "Compare"]);
+  expect(shown.lens).toEqual([
+    "Conflict with kubectl edit",
+    `${keepMine}…`,
+    `${takeTheirs}…`,
+    `★ ${mergeBoth}…`,
+    "Compare",
+  ]);
   expect(shown.notes).toEqual(["db.pool.size=10   live: db.pool.size=40"]);
   expect(shown.hover).toContain("    theirs  db.pool.size=40n    mine    tracing.sample=0.10");
   expect(shown.hover).not.toContain("server.port");
   expect(shown.hover).toContain("Writes their line 2 and your line 7 into your files");
   expect(shown.hover).toContain('Overwrites the live line 2 ("db.pool.size=40") with yours');
   expect(shown.hover).toContain("Copies the live text into your files. Your edit of line 7 is dropped");
-  expect(shown.titles.slice(0, 3)).toEqual([
-    "Merge: keep both changes to data.app.properties… (recommended)",
-    "Keep mine: overwrite line 2 of data.app.properties…",
-    "Take theirs: drop your edit of data.app.properties",
-  ]);
+  expect(shown.titles.slice(0, 3)).toMatchSnapshot();
 });
 
 test("an unknown applier holds back neither the two values nor the edits that every tool shares", async () => {
@@ -177,24 +177,24 @@ test("an unknown applier holds back neither the two values nor the edits that ev
   });
   const versions = { applied: create(10, "0.05"), live: create(40, "0.05"), file: create(10, "0.10") };
   const history = { ...editedPool, ...versions, isApplierUnknown: true };
-  const { lens, hover, click } = await show(history, "Merge");
-  expect(lens).toEqual(["$(warning) May conflict with kubectl edit", "Take theirs…", "Merge", "Compare"]);
+  const { lens, hover, click } = await show(history, mergeBoth);
+  expect(lens).toEqual(["$(warning) May conflict with kubectl edit", `${takeTheirs}…`, mergeBoth, "Compare"]);
   expect(hover).toContain("theirs  db.pool.size=40");
-  expect(await click("Merge")).toEqual([print(create(40, "0.10"))]);
+  expect(await click(mergeBoth)).toEqual([print(create(40, "0.10"))]);
 });
 
 test("Take theirs names the line of a text that only they edited", async () => {
   const { lens, hover, click } = await show(editedPool);
-  expect(lens.slice(1, 3)).toEqual(["Keep mine…", "Take theirs"]);
+  expect(lens.slice(1, 3)).toEqual([`${keepMine}…`, takeTheirs]);
   expect(hover).toContain('Copies the live line 2 ("db.pool.size=40") into your files');
-  expect(await click("Take theirs")).toEqual([print(editedPool.live)]);
+  expect(await click(takeTheirs)).toEqual([print(editedPool.live)]);
 });
 
 test("a line that both edited is not merged", async () => {
-  const { lens, allLenses, hover } = await show({ ...editedPool, file: createSettings(20, "0.05") }, "Take theirs…");
+  const { lens, allLenses, hover } = await show({ ...editedPool, file: createSettings(20, "0.05") }, `${takeTheirs}…`);
   // The label does not say that the edit is dropped, so the click must not edit at once.
-  expect(allLenses.find(({ title }) => title === "Take theirs…")?.command).toBe(reviewCommand);
-  expect(lens.join()).not.toContain("Merge");
+  expect(allLenses.find(({ title }) => title === `${takeTheirs}…`)?.command).toBe(reviewCommand);
+  expect(lens.join()).not.toContain(mergeBoth);
   expect(hover).toContain("Your edit of line 2 is dropped");
 });
 

@@ -13,6 +13,7 @@ import { acceptReviewRequest, type Review } from "../../../../shared/protocol/re
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
+import { leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
 import { clickResolution, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
 
@@ -139,7 +140,7 @@ test("an overlay's entry and the line of its own base are removed in one edit", 
   const editedTexts = { "prod/kustomization.yaml": "resources: [../base]\n", "base/web.yaml": withoutReplicas };
   // The base is another file, so the click opens the review.
   expect(await click(fixes[0])).toEqual({});
-  expect(await hover()).toContain("[★ Leave it to them");
+  expect(await hover()).toContain(`[★ ${leaveToThem}`);
   expect(readEditedFiles(root, (await review()).files)).toEqual(editedTexts);
   const otherEditor = await open(files, "prod/kustomization.yaml", false);
   expect(readEditedTexts(otherEditor.root, otherEditor.fixes[0])).toEqual(editedTexts);
@@ -215,7 +216,7 @@ test("a chart's squiggle and lens show before any search, and still answer durin
   expect(countSearches()).toBe(0);
   const listLenses = () => editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   const lenses = await listLenses();
-  expect(JSON.stringify(lenses)).toContain("Take theirs");
+  expect(JSON.stringify(lenses)).toContain(takeTheirs);
   await vi.waitFor(() => expect(countSearches()).toBeGreaterThan(0), 60_000);
   expect(await findReplicas()).toEqual(diagnostics);
   expect(await listLenses()).toEqual(lenses);

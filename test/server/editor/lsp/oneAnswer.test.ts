@@ -9,6 +9,7 @@ import {
   type OwnershipTreeNode,
 } from "../../../../shared/protocol/units.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
+import { takeTheirs } from "../../../support/intentLabels.ts";
 import { createPicker } from "../../../support/picker.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
@@ -249,7 +250,7 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
     expect((await getLenses(file)).join().includes("Fix: ")).toBe(fails(model));
     const replicas = { start: { line: 6, character: 4 }, end: { line: 6, character: 4 } };
     const titles = (await editor.fixes(uri, replicas, await editor.diagnostics(uri))).map(({ title }) => title);
-    expect(titles.some((title) => title.startsWith("Take theirs: "))).toBe(fails(model));
+    expect(titles.some((title) => title.startsWith(`${takeTheirs}: `))).toBe(fails(model));
     const rows = units.flatMap(({ children = [] }) => children).filter(({ label }) => label === `Deployment ${name}`);
     expect(rows.map(({ outcome }) => outcome)).toEqual([action]);
     const icon = editor.statuses.get(uri)?.icon;

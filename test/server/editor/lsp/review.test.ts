@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { CodeLensRequest, type Command } from "vscode-languageserver";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { acceptReviewRequest, compareFieldRequest, type Review } from "../../../../shared/protocol/review.ts";
+import { keepMine, leaveToThem, takeOver, takeTheirs } from "../../../support/intentLabels.ts";
 import { applyFileEdits, chooseInReview, clickResolution, listRows, requestReview } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
@@ -41,7 +42,7 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
   expect(diagnostics.map(({ message }) => message)).toEqual([
     "Apply will fail: the autoscaler sets replicas (live 5, file 3). Recommended: leave it to them",
   ]);
-  const labels = ["Keep mine…", "Take theirs", "★ Leave it to them"];
+  const labels = [`${keepMine}…`, takeTheirs, `★ ${leaveToThem}`];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
   expect(outcome?.title).toBe("Conflict with the autoscaler");
   expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
@@ -54,12 +55,7 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
     "Compare",
   ]);
   const fixes = await editor.fixes(uri, { start: replicas, end: replicas }, diagnostics);
-  expect(fixes.map(({ title }) => title)).toEqual([
-    "Remove replicas: leave it to the autoscaler (recommended)",
-    "Take theirs: set replicas to 5, for now",
-    "Keep mine: overwrite replicas with 3, for now…",
-    "Remove all fields I don't own (1)…",
-  ]);
+  expect(fixes.map(({ title }) => title)).toMatchSnapshot();
   expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(
     lenses.toReversed().map((lens) => lens.arguments),
   );
@@ -76,7 +72,7 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
     () => listLensCommands(workspace, uri),
     (commands) => !commands.some(({ title }) => title.includes("Leave")),
   );
-  expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the autoscaler", "Keep mine…", "Compare"]);
+  expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the autoscaler", `${keepMine}…`, "Compare"]);
   expect((await editor.diagnostics(uri))[0]?.message).toMatch(/\. Possible: keep mine$/);
 });
 
@@ -199,10 +195,10 @@ test("a take-over differs from keeping mine by the manager's other fields", asyn
   expect(await listLensCommands(workspace, uri)).toEqual(
     expect.arrayContaining([
       expect.objectContaining({
-        title: expect.stringMatching(/Take over…$/),
+        title: expect.stringMatching(new RegExp(`${takeOver}…$`)),
         tooltip: "Keeps your 3, and makes all fields of Terraform yours",
       }),
-      expect.objectContaining({ title: "Keep mine…", tooltip: "Overwrites the live 5 with your 3" }),
+      expect.objectContaining({ title: `${keepMine}…`, tooltip: "Overwrites the live 5 with your 3" }),
     ]),
   );
 });
@@ -281,7 +277,7 @@ test("Compare is one diff of the file against the file with their side taken, wi
     mine: printConfig("ConfigMap", "warn"),
   });
   // The apply overwrites theirs anyway, so Keep mine would do nothing.
-  expect(comparison?.choices[0]?.title).toBe("Take theirs…");
+  expect(comparison?.choices[0]?.title).toBe(`${takeTheirs}…`);
 });
 
 test("the lens of an overwrite names the manager, cut short and without icons", async () => {

@@ -16,6 +16,7 @@ import {
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
 } from "../../../../shared/protocol/units.ts";
+import { keepMine, leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace } from "../../../support/workspace.ts";
 
@@ -112,9 +113,9 @@ test("a base of several overlays shows the verdict of each", async () => {
     "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     resolveLens,
     "Conflict with the autoscaler",
-    "Keep mine…",
-    "Take theirs",
-    "★ Leave it to them",
+    `${keepMine}…`,
+    takeTheirs,
+    `★ ${leaveToThem}`,
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({

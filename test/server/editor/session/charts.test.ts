@@ -5,6 +5,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { createFakeCluster } from "../../../support/cluster.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
+import { takeTheirs } from "../../../support/intentLabels.ts";
 import { listMenu } from "../../../support/menu.ts";
 import { listSkipped } from "../../../support/plans.ts";
 import { type SessionFixture, startSession } from "../../../support/session.ts";
@@ -138,7 +139,7 @@ test("findings, hovers and fixes are located at the value or the template line",
 
   const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
   expect(fixes.find(({ id }) => id === "take-theirs")).toMatchObject({
-    title: "Take theirs: set replicas to 5, for now",
+    title: `${takeTheirs}: set replicas to 5, for now`,
     files: [{ edits: [{ range: rangeOf(prod, "3"), newText: "5" }] }],
   });
 });
