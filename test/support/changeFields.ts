@@ -6,7 +6,7 @@ import type { FieldChange } from "../../server/checks/resolutions/public.ts";
 import { openWorkspace } from "../../server/commit/planner/public.ts";
 import { readSettings } from "../../server/editor/lsp/editorSettings.ts";
 import type { SetResult } from "../../server/unit/edits/goals/setFields.ts";
-import { setFields } from "../../server/unit/edits/goals/setFields.ts";
+import { setRenderedFields } from "../../server/unit/edits/goals/setFields.ts";
 import { createUnitSession } from "../../server/unit/session/session.ts";
 import { fromPlainJson, stringAt, type Value } from "../../shared/fieldpath/value.ts";
 import { decodeLiveObject, type Snapshot } from "../../shared/ownership/model/snapshot.ts";
@@ -70,7 +70,7 @@ export async function changeFieldInUnit({
             live: change.value === undefined ? undefined : fromPlainJson(change.value),
           };
     const scope = { analysis, build, fileAt: sources.openFiles.createDetached, earlierTexts: new Map() };
-    const result = await setFields({ ...scope, policy: "unasked" }, [{ snapshot, objectIndex, field }]);
+    const result = await setRenderedFields({ ...scope, policy: "unasked" }, [{ snapshot, objectIndex, field }]);
     const editedTexts = "reason" in result ? new Map<string, string>() : result.texts;
     const edited = await build.renderEdited({ texts: editedTexts, trace: "objects" });
     return {

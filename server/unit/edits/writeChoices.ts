@@ -31,7 +31,7 @@ import type { FieldToChange } from "./goals/fieldChange.ts";
 import { describeLeavingEffects, leaveFieldToOwner } from "./goals/leaveField.ts";
 import { leaveFieldByLookup, leaveKeysAfterInstall, leaveWholeObject } from "./goals/leaveRequiredField.ts";
 import type { SetResult } from "./goals/setFields.ts";
-import { setFields } from "./goals/setFields.ts";
+import { setRenderedFields } from "./goals/setFields.ts";
 import type { Effect } from "./judge/policy.ts";
 import { hasHazard, listAffectedNames, toFieldEffects } from "./judge/policy.ts";
 import { judgePinning } from "./judge/texts.ts";
@@ -173,7 +173,10 @@ async function writeByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   const made = await (build === undefined
     ? patchGeneratedManifest(object.scope, targets, earlierTexts)
-    : setFields({ analysis: context.analysis, build, fileAt, earlierTexts, policy: choice.policy }, joinedTargets));
+    : setRenderedFields(
+        { analysis: context.analysis, build, fileAt, earlierTexts, policy: choice.policy },
+        joinedTargets,
+      ));
   if (made === undefined) return { failure: explainUnpatchedManifest(file) };
   if ("reason" in made) return { failure: made.reason };
   const { texts, textsBefore } = made;
@@ -274,7 +277,7 @@ async function patchGeneratedManifest(
   });
   const fileAt = (path: string, text: string): OpenFile => findSourceFile(context, path, text);
   return context.builds.withTemporaryBuild(unit, file, (build) =>
-    setFields({ analysis: context.analysis, build, fileAt, earlierTexts, policy: "unasked" }, fields),
+    setRenderedFields({ analysis: context.analysis, build, fileAt, earlierTexts, policy: "unasked" }, fields),
   );
 }
 

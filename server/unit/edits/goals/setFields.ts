@@ -38,7 +38,7 @@ export type SetResult = MadeEdits | Failure;
 
 const nothingMade: MadeEdits = { texts: new Map(), textsBefore: new Map(), effects: [] };
 
-export async function setFields(scope: BuildScope, fields: readonly FieldToChange[]): Promise<SetResult> {
+export async function setRenderedFields(scope: BuildScope, fields: readonly FieldToChange[]): Promise<SetResult> {
   if (fields.length > maxFields)
     return { reason: `only ${maxFields} fields are tried at a time. Run the command again` };
   return editInTurn(scope, fields, changeField);
