@@ -2,6 +2,7 @@
  * Guesses the edits of a release's values that give a field a wanted value: first through the values that were traced
  * to the field or appear in its text, then through those that are named like it and are seen to reach it.
  */
+import { basename } from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
 import { type FieldPath, getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
@@ -18,11 +19,13 @@ import {
 import { removeValueFromYamlText, toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { orderKeysLike } from "../../../../shared/manifest/neighbourStyle.ts";
 import { type KeyPath, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
+import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { FieldChange } from "../../../checks/resolutions/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
-import type { Candidate, EditedText } from "../candidate.ts";
-import { toGuess } from "../candidate.ts";
+import { flagValuesName } from "../../../repository/render/public.ts";
+import type { Candidate, CandidateEdit, EditedText, RenderedField } from "../candidate.ts";
+import { describeRemoval, toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
 import { stripPrefixAndSuffix } from "../renderedFix.ts";
 import { listImageGuesses, listTagKeys } from "./imageValues.ts";
@@ -53,6 +56,7 @@ interface KnownField extends ChartField {
 
 /** Limits the candidate edits of chart values, since verifying each one runs Helm. */
 const maxGuesses = 12;
+const maxOverrides = 2;
 
 /** The words in the keys of the values that set a field, where charts use others than the field's name. */
 const keyPatternsByField: ReadonlyMap<string, RegExp> = new Map([
@@ -73,11 +77,37 @@ export async function* guessChartValues(change: PendingChange): AsyncGenerator<C
     yield toGuess(edit);
 }
 
-async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
-  const { unit, object } = chartField;
+/** Proposes to take a list item out of the value that supplies it. */
+export function listItemRemovals({ unit, object, snapshot, path }: RenderedField): readonly CandidateEdit[] {
+  if (unit.release === undefined || path.at(-1)?.kind === "field") return [];
+  const { type } = snapshot.kind;
+  const fixedObject = withoutFields(object.value, [path], type);
+  const field = withKnownValues({ unit, object, fixedObject, change: { path, live: undefined }, type });
+  if (field === undefined) return [];
+  return listWritesIntoFilledLists(field).flatMap((writes) =>
+    listValuesLocations(
+      unit,
+      writes.map(({ keys }) => keys),
+    ).flatMap((location) => {
+      const text = writeGuess(field, location, writes);
+      const place = location.file === flagValuesName ? "with a flag" : `from ${basename(location.file)}`;
+      return text === undefined ? [] : { ...describeRemoval(place), texts: new Map([[location.file, text]]) };
+    }),
+  );
+}
+
+/** Undefined if the release has no values that can be edited. */
+function withKnownValues(field: ChartField): KnownField | undefined {
+  const { unit, object } = field;
   const probe = unit.rendering.probeValues?.();
-  if (probe === undefined || listValuesLocations(unit, []).length === 0) return;
-  const field = { ...chartField, known: indexKnownValues(probe, stringAt(object.value, "metadata", "name") ?? "") };
+  if (probe === undefined || listValuesLocations(unit, []).length === 0) return undefined;
+  return { ...field, known: indexKnownValues(probe, stringAt(object.value, "metadata", "name") ?? "") };
+}
+
+async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
+  const { unit } = chartField;
+  const field = withKnownValues(chartField);
+  if (field === undefined) return;
   const triedTexts = new Set<string>();
   for await (const writes of withPublicKeysFirst(listGuesses(field))) {
     const keyPaths = writes.map(({ keys }) => keys);
@@ -171,7 +201,13 @@ function listTracedWrites(field: KnownField): readonly Guess[] {
           ? listImageGuesses(known, chartValue.path.slice(0, -1), rendered, wanted)
           : [];
       const { writes } = traceDifferences(field, keys, wanted);
-      return known.get(chartValue.path) === rendered ? [writes] : [...imageGuesses, writes];
+      // An empty value of the same name in a deeper section often overrides the traced one for a single object.
+      const overrides = known
+        .listKeys((key, value) => key === chartValue.path.at(-1) && (value === null || value === ""))
+        .filter((other) => other.length > chartValue.path.length)
+        .slice(0, maxOverrides)
+        .map((other) => writes.map((write) => ({ ...write, keys: other })));
+      return [...(known.get(chartValue.path) === rendered ? [] : imageGuesses), writes, ...overrides];
     }
     const writes = listDifferingValues(rendered, wanted, chartValue.path);
     // Labels and annotations are assembled from several values, so a new one need not go where its siblings are.

@@ -1,7 +1,7 @@
 /** All strategies, in order of preference. Later ones cost more to find, or affect more than their field. */
 
 import { listTemplateEdits, listValueEdits, listValueRemovals, listWebhookPolicyEdits } from "./chartEdits.ts";
-import { guessChartValues } from "./chartValues.ts";
+import { guessChartValues, listItemRemovals } from "./chartValues.ts";
 import { listDeployerPatches } from "./controllerEdits.ts";
 import { guessDeclaringFileEdits } from "./declaringFile.ts";
 import { listOverlayEdits } from "./overlayEdits.ts";
@@ -14,6 +14,7 @@ export const strategies: readonly Strategy[] = [
   { set: listTracedEdits, omit: listOverlayEdits },
   { omit: listWebhookPolicyEdits },
   { omit: listValueRemovals },
+  { omit: listItemRemovals },
   { set: guessChartValues, omit: listValueEdits },
   { set: (change) => change.searchOmission() },
   { set: guessDeclaringFileEdits, omit: listDeployerPatches },
