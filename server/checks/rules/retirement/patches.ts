@@ -190,7 +190,8 @@ function encodeEntry(entry: ManagedFieldsEntry): Value {
 
 /**
  * Builds the patch that removes live values. Undefined if one is not found. The patch tests each value first, except in
- * a Secret, whose values must not appear in a command: there it tests `resourceVersion`.
+ * a Secret, whose values must not appear in a command: there it tests `resourceVersion`. A list item is tested by its
+ * merge key alone, since the rest may be a password in an environment variable.
  */
 export function buildRemovalPatch(
   snapshot: Snapshot,
@@ -215,8 +216,8 @@ export function buildRemovalPatch(
           ),
         ]
       : fields.flatMap(({ path, keys, value }) => [
-          ...createMergeKeyTests(live.object, path.slice(0, -1), keys),
-          createPatchOperation("test", keys, value),
+          ...createMergeKeyTests(live.object, path, keys),
+          ...(path.at(-1)?.kind === "key" ? [] : [createPatchOperation("test", keys, value)]),
         ]);
   // List items are removed back to front, so that the remaining indexes stay valid.
   const lastFirst = fields.toSorted((a, b) => compareValues(b.keys, a.keys));
