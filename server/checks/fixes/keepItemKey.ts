@@ -15,8 +15,9 @@ export const restoreMergeKey: FixProvider = {
   id: "keep-item-key",
   findingCodes: ["moved-item", "partial-key"],
   propose(target) {
-    const { snapshot, code, wantsPreferredOnly } = target;
-    const liveItemPath = wantsPreferredOnly ? undefined : findLiveItemPath(target);
+    const { snapshot, code, wantsPreferredOnly, isDisputed } = target;
+    const liveItemPath =
+      wantsPreferredOnly || (isDisputed && code === "moved-item") ? undefined : findLiveItemPath(target);
     // Do not create a duplicate item.
     if (
       liveItemPath === undefined ||

@@ -33,6 +33,7 @@ import { getOrCompute, memoize, withOwnMemoizedResults } from "../../../shared/u
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
+import { isNewInFile } from "../rules/validity/changedKeys.ts";
 import { findDisputeSubject } from "./disputeSubject.ts";
 import { findFlippingField } from "./flippingField.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
@@ -156,6 +157,7 @@ export function dropsOwnEdit(
   isRecommended: boolean,
 ): boolean {
   if (isRecommended || kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
+  if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
   if (intent === "take-theirs" && keepsOwnItems(snapshot, field)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.
   if (habit === "rewrites" && isOutdatedExport(snapshot)) return false;

@@ -111,11 +111,11 @@ const wordsByAction = {
     },
   }),
   "keep-mine: restore key": (_, dispute) => ({
-    short: { action: (name) => `restore ${name}` },
+    short: { action: (name) => `set ${name} in the cluster` },
     long: {
-      effect: "Changes it back in the cluster, by a command",
+      effect: "Changes it in the cluster, by a command",
       purpose: describePurposeOfForce(dispute),
-      advice: () => "To undo that edit, change it back in the cluster before you apply",
+      advice: () => "To keep yours, change the item in the cluster before you apply",
     },
   }),
 

@@ -23,7 +23,7 @@ export interface Dispute {
   /**
    * `conflict`: the apply fails. `overwrite`: the apply silently replaces the other manager's value. `extra`: the live
    * object has fields that the file lacks. `lost-item`: a client-side apply drops a list item that the file has.
-   * `changed-key`: the merge key of a list item was changed in the cluster. `excluded`: the apply keeps a live field
+   * `changed-key`: a list item has another merge key in the cluster. `excluded`: the apply keeps a live field
    * that is mutually exclusive with a field in the file, or a part of an item that is invalid without the rest.
    */
   readonly kind: "conflict" | "overwrite" | "extra" | "lost-item" | "changed-key" | "excluded";

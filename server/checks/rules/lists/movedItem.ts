@@ -5,6 +5,7 @@ import { findInvalidFields } from "../../../../shared/ownership/refusals/validat
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
+import { findChangedKey } from "../validity/changedKeys.ts";
 import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";
 
 /**
@@ -15,8 +16,8 @@ import { explainInvalidField, isValueInvalidInIsolation } from "../validity/inva
  * the server refuses the result, as with two ports of the same name. If only this file set the old item, the new one
  * takes its place. That is a hint, or a warning if other managers' fields disappear with the old item.
  *
- * What to do: keep the old key, or remove the old item from the other manager's files first. Copy the fields
- * that would disappear into the new item.
+ * What to do: keep the old key, or give the live item the new one with the command of Keep mine. If another tool
+ * deploys the old item, change it there too. Copy the fields that would disappear into the new item.
  */
 export const movedItem: Rule = {
   code: "moved-item",
@@ -46,6 +47,15 @@ export const movedItem: Rule = {
           rows: findRowsOf(snapshot, [{ path: from }, { path: to }]),
           fields: [to, from],
           severity: managers.length > 0 ? "warning" : "hint",
+        });
+      else if (findChangedKey(snapshot, to) !== undefined)
+        report({
+          path: to,
+          managers,
+          verdict: "fails",
+          detail: explainInvalidField(snapshot, errorFromKeyChange).detail,
+          rows: findRowsOf(snapshot, [{ path: from }, { path: to }]),
+          severity: "error",
         });
       else
         report({

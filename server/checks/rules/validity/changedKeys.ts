@@ -1,22 +1,27 @@
 /**
- * Finds the list items whose merge key was changed in the cluster by hand, such as a port's number. The API server sees
- * another item, so the apply adds the file's beside it.
+ * Finds the list items that have another merge key in the cluster than in the file, such as a port's number. The API
+ * server sees two items, so the apply adds the file's beside the live one.
  */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { asMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
+import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   findRekeyedItems,
   listItemsOnlyInManifest,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
+import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
@@ -32,14 +37,16 @@ import {
   formatShortValue,
 } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { memoize } from "../../../../shared/util/collections.ts";
+import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { RowFinding } from "../rule.ts";
 
+type LiveItem = Pick<Leftover, "path" | "live" | "owner">;
+
 export interface ChangedKey {
   /** The list item in the live object. The `path` property below is the path of the matching item in the file. */
-  readonly liveItem: Leftover;
+  readonly liveItem: LiveItem;
   readonly path: FieldPath;
   /** The key fields that differ. */
   readonly fields: readonly { readonly name: string; readonly live: Value; readonly sent: Value }[];
@@ -47,14 +54,13 @@ export interface ChangedKey {
   readonly failsApply: boolean;
 }
 
-/**
- * Pairs the live items that were edited by hand with the file's items. Drops a pair if either of its items also matches
- * another.
- */
+/** Pairs the live items that stay with the file's. Drops a pair if either of its items also matches another. */
 export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = memoize((snapshot) => {
-  const liveItems = findLeftovers(snapshot).filter(
+  const editedItems = findLeftovers(snapshot).filter(
     ({ role, fate, path }) => role === "hand" && fate === "stays" && path.at(-1)?.kind === "key",
   );
+  const isListed = ({ path }: LiveItem): boolean => editedItems.some((item) => equalPaths(item.path, path));
+  const liveItems = [...editedItems, ...listClashingItems(snapshot).filter((item) => !isListed(item))];
   const pairs = liveItems.flatMap((liveItem) =>
     listItemsOnlyInManifest(snapshot, liveItem.path.slice(0, -1)).flatMap(
       (fileItem) => pairItems(snapshot, liveItem, fileItem) ?? [],
@@ -65,6 +71,22 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
       !pairs.some((other) => other !== pair && (other.liveItem === pair.liveItem || equalPaths(other.path, pair.path))),
   );
 });
+
+/** The items that only the live object has, and beside which the server refuses one of the file, whoever holds them. */
+function listClashingItems(snapshot: Snapshot): readonly LiveItem[] {
+  const { live, object, kind } = snapshot;
+  if (live.state !== "live") return [];
+  const paths = findInvalidFields(snapshot).flatMap(({ problem }) =>
+    "other" in problem ? [problem.other.slice(0, -1)] : [],
+  );
+  return [...groupBy(paths, (path) => printPath(path)).values()].flatMap(([path]) => {
+    if (path.at(-1)?.kind !== "key" || valueAtPath(object.value, path, kind.type) !== undefined) return [];
+    const value = valueAtPath(live.live.object, path, kind.type);
+    const holders = listOwnersAtOrBelow(live.live, path, kind.type);
+    const owner = listOtherHolders(snapshot, { holders })[0] ?? holders.at(-1);
+    return value === undefined || owner === undefined ? [] : [{ path, live: value, owner }];
+  });
+}
 
 /** Finds the changed key whose item contains `path`, under either the file's key or the live key. */
 export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
@@ -82,15 +104,15 @@ type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];
  * assumed if the server refuses the two items together, as with two ports of the same name, or if the file's item has a
  * name and differs from the live item only in its merge key.
  */
-function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }: FileItem): ChangedKey | undefined {
-  if (isNewInFile(snapshot, path) || hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type))
-    return undefined;
+function pairItems(snapshot: Snapshot, liveItem: LiveItem, { path, value, keys }: FileItem): ChangedKey | undefined {
+  if (hasPlaceholderAtOrBelow(snapshot.object, path, snapshot.kind.type)) return undefined;
   const failsApply = findInvalidFields(snapshot).some(
     ({ path: invalidPath, problem }) =>
       "other" in problem && isAtOrBelow(invalidPath, path) && isAtOrBelow(problem.other, liveItem.path),
   );
   const otherFields = [...asMap(value)].filter(([name]) => !keys.includes(name));
   const isSameOtherwise =
+    !isNewInFile(snapshot, path) &&
     otherFields.some(([name]) => name === "name") &&
     otherFields.every(([name, sent]) => equalValues(sent, valueAt(liveItem.live, name) ?? null));
   const element = path.at(-1);
@@ -102,7 +124,7 @@ function pairItems(snapshot: Snapshot, liveItem: Leftover, { path, value, keys }
 }
 
 /** Whether the user has added the item, or changed its key, since the last apply. Then the cluster never had it. */
-function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
+export function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
   const { kind } = snapshot;
   const lastApplied = findBase(snapshot).record;
   const wasNotApplied = lastApplied !== undefined && valueAtPath(lastApplied, path, kind.type) === undefined;
@@ -128,7 +150,12 @@ export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): Advised
   ];
   const operations = listOperations("live", "sent");
   if (simulateCommand(snapshot, { kind: "jsonPatch", operations }) === undefined) return undefined;
-  const command = buildPatchCommand(target, "put the file's value back", operations, listOperations("sent", "live"));
+  const command = buildPatchCommand(
+    target,
+    "give the live item the file's key",
+    operations,
+    listOperations("sent", "live"),
+  );
   return command && { ...command, runsFirst: true };
 }
 
@@ -151,14 +178,20 @@ export function getItemToKeep(snapshot: Snapshot, { liveItem, path, fields }: Ch
   return new Map(entries);
 }
 
-/** Builds the finding for a list item whose merge key was changed in the cluster. */
+/** Builds the finding for a list item that has another merge key in the cluster. */
 export function describeChangedKey(snapshot: Snapshot, { liveItem, path, fields, failsApply }: ChangedKey): RowFinding {
   const keyNames = formatList(fields.map(({ name }) => (/^(?:containerP|p)ort$/.test(name) ? "number" : name)));
   const name = stringAt(liveItem.live, "name");
   const itemName =
     name === undefined ? formatShortFieldPath(path) : `${formatShortFieldPath(path.slice(0, -1))}[${name}]`;
   const formatSide = (side: "live" | "sent"): string => fields.map((field) => formatShortValue(field[side])).join("/");
-  const edit = `the ${keyNames} of ${itemName} was changed in the cluster with ${formatOwnerNames(snapshot, [liveItem.owner])} (live ${formatSide("live")}, file ${formatSide("sent")})`;
+  const owner = formatOwnerNames(snapshot, [liveItem.owner]);
+  const sides = `(live ${formatSide("live")}, file ${formatSide("sent")})`;
+  const base = findFieldBase(snapshot, path);
+  const wasApplied = base.kind === "proven" ? base.value !== null : isManualEdit(snapshot, [liveItem.owner]);
+  const edit = wasApplied
+    ? `the ${keyNames} of ${itemName} was changed in the cluster with ${owner} ${sides}`
+    : `the entry of ${owner} keeps ${itemName} with another ${keyNames} ${sides}`;
   return {
     path,
     rows: findRowsOf(snapshot, [{ path }, liveItem]),

@@ -61,14 +61,12 @@ export const invalidField: Rule = {
         certainty,
       });
     }
-    for (const change of findChangedKeys(snapshot)) if (change.failsApply) report(describeChangedKey(snapshot, change));
+    // The moved-item rule reports the errors that the user's edit of a merge key causes.
+    const isRekeyed = (path: FieldPath): boolean => findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(path, to));
+    for (const change of findChangedKeys(snapshot))
+      if (change.failsApply && !isRekeyed(change.path)) report(describeChangedKey(snapshot, change));
     for (const violation of findInvalidFields(snapshot)) {
-      // The moved-item rule reports validation errors that a changed merge key causes.
-      if (
-        !isValueInvalidInIsolation(violation) &&
-        findRekeyedItems(snapshot).some(({ to }) => isAtOrBelow(violation.path, to))
-      )
-        continue;
+      if (!isValueInvalidInIsolation(violation) && isRekeyed(violation.path)) continue;
       const changedKey = "other" in violation.problem ? findChangedKey(snapshot, violation.path) : undefined;
       if (changedKey?.failsApply) continue;
       const certaintyOverride = !isBuiltInKind(snapshot.object) && {
