@@ -140,7 +140,9 @@ async function tryChange(
   if (updated.status < 300) {
     return isSame(read(JSON.parse(updated.text)), read(live)) ? undefined : { refused: undefined };
   }
-  if ((await cluster.request(creation)).status >= 300) return undefined;
+  // A new CRD may have the live one's name. The server validates it before it finds that the name is taken.
+  const created = await cluster.request(creation);
+  if (created.status >= 300 && !(created.status === 409 && place === path)) return undefined;
   const { details } = JSON.parse(updated.text) as {
     readonly details?: { readonly causes?: readonly { readonly message: string }[] };
   };

@@ -279,13 +279,13 @@ function listBuiltInImmutableFields(
 }
 
 /**
- * Evaluates a table condition: `.immutable` requires that field to be true, `!` negates, and an empty condition always
- * holds.
+ * Evaluates a table condition: `.immutable` requires that field to be true or a text, `!` negates, and an empty
+ * condition always holds.
  */
 function meetsImmutabilityCondition(live: Value, condition: string): boolean {
   if (condition === "") return true;
   const steps = condition.replace(/^!?\./, "").split(".");
-  return (valueAt(live, ...steps) === true) !== condition.startsWith("!");
+  return Boolean(valueAt(live, ...steps)) !== condition.startsWith("!");
 }
 
 /**
