@@ -130,10 +130,13 @@ test.each(Object.entries(textsByHazard))("%s", async (hazard, otherTexts) => {
   const connection = { ...client, dispose: () => undefined };
   const read = (name: string) => readFileSync(path.join(root, name), "utf8");
 
+  const inputs = `--helm chart --release shop --values common.yaml --values secrets.yaml -n ${namespace}`;
+  const run = (line: string) =>
+    cli(`${line} --write ${inputs} --kubeconfig ${cluster.kubeconfig}`, { cwd: root, client: connection, variables });
+  expect((await run("fix")).stderr).toContain("kubectl ownership resolve");
+  expect(read(template), "fix asks no strategy").toBe(files[template]);
   for (const [line, , policy] of routes.filter(([, goal]) => isTried(goal))) {
-    const inputs = `--helm chart --release shop --values common.yaml --values secrets.yaml -n ${namespace}`;
-    const world = { cwd: root, client: connection, variables };
-    const { stdout, stderr } = await cli(`${line} --write ${inputs} --kubeconfig ${cluster.kubeconfig}`, world);
+    const { stdout, stderr } = await run(line);
     const isWritten = Object.entries(files).some(([name, text]) => read(name) !== text);
     expect.soft(isWritten, `${line}\n${stdout}${stderr}`).toBe(isAccepted(policy));
     expect(stdout + stderr).not.toContain(password);

@@ -14,7 +14,8 @@ const filesByStride: Readonly<Record<number, string>> = {
       cluster/admission cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
       server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase
       server/checks/fixes/sequences.property server/cli/refusals server/editor/lsp/oneAnswer server/unit/plan/samePlan`,
-  4: `cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
+  4: `cluster/editHazards cluster/lastingChoices
+      cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
       cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages
       server/cli/argoSync server/commit/changes/changedFiles server/editor/lsp/changes`,
   5: `cluster/chartCrds cluster/helmfileServerSide cluster/stalePatches cluster/valueCures

@@ -2,8 +2,9 @@
  * The `fix` command: the CLI version of the editor's "Fix all" and "Remove Fields I Don't Own". It also writes live
  * values back. It prints a diff, and edits the files with `--write`.
  */
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
-import { formatCount } from "../../../shared/util/text.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { joinChanges } from "../../unit/edits/public.ts";
 import { countActions, listFindings } from "../../unit/plan/public.ts";
 import type { Rewrite } from "../../unit/types/public.ts";
@@ -138,13 +139,20 @@ function listFixNotes({ getFileName }: PlanRun, rewrites: readonly Rewrite[]): r
 }
 
 function describeRemainingErrors({ plans }: PlanRun, rewrites: readonly Rewrite[]): readonly string[] {
-  const countErrors = (findings: readonly Finding[]): number =>
-    findings.filter(({ severity }) => severity === "error").length;
-  const remainingErrorCount =
-    countErrors(listFindings(plans)) - countErrors(rewrites.flatMap(({ resolved = [] }) => resolved));
-  return remainingErrorCount > 0
-    ? [`No safe fix for ${formatCount(remainingErrorCount, "error")}: see kubectl ownership check`]
-    : [];
+  const selectErrors = (findings: readonly Finding[]): readonly Finding[] =>
+    findings.filter(({ severity }) => severity === "error");
+  const errors = selectErrors(listFindings(plans));
+  const resolved = selectErrors(rewrites.flatMap((rewrite) => rewrite.resolved ?? []));
+  if (errors.length <= resolved.length) return [];
+  // `resolve` searches edits by rendering, which a pipeline that runs `fix` has not asked for.
+  const resolvedPaths = new Set(resolved.map(({ path }) => printPath(path)));
+  const recommended = errors
+    .filter(({ path }) => !resolvedPaths.has(printPath(path)))
+    .flatMap(({ contested }) => contested?.offers.find(({ isRecommended }) => isRecommended) ?? []);
+  const titles = [...new Set(recommended.map(({ title }) => `"${title}"`))];
+  const next =
+    titles.length === 0 ? "see kubectl ownership check" : `kubectl ownership resolve tries ${formatList(titles)}`;
+  return [`No safe fix for ${formatCount(errors.length - resolved.length, "error")}: ${next}`];
 }
 
 function summarizeFixRun({ plans }: PlanRun, fileCount: number, isWritten: boolean, refusedCount: number): string {
