@@ -220,7 +220,7 @@ function printEmptyEntry(manager: string): string {
 }
 
 describe("removing live fields that no apply deletes", () => {
-  test("the patch tests the values first, and removes list items from the end", async () =>
+  test("the patch tests the keys of list items first, and removes them from the end", async () =>
     expect(
       await readCommand(
         "keep-mine",
@@ -251,9 +251,9 @@ spec:
     ).toBe(
       `kubectl patch Deployment.v1.apps/web --type=json -p '${JSON.stringify([
         { op: "test", path: "/spec/template/spec/containers/0/name", value: "web" },
-        { op: "test", path: "/spec/template/spec/containers/0/env/1", value: { name: "B", value: "b" } },
+        { op: "test", path: "/spec/template/spec/containers/0/env/1/name", value: "B" },
         { op: "test", path: "/spec/template/spec/containers/0/name", value: "web" },
-        { op: "test", path: "/spec/template/spec/containers/0/env/2", value: { name: "C" } },
+        { op: "test", path: "/spec/template/spec/containers/0/env/2/name", value: "C" },
         { op: "remove", path: "/spec/template/spec/containers/0/env/2" },
         { op: "remove", path: "/spec/template/spec/containers/0/env/1" },
       ])}' ${at}`,
