@@ -4,7 +4,7 @@ import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
 import type { Candidate, CandidateEdit, CandidateTexts } from "./candidate.ts";
 import type { Goal, SearchScope } from "./goal.ts";
-import type { Effect } from "./judge/policy.ts";
+import type { Effect, Hazard } from "./judge/policy.ts";
 import { findRefusedEffect, hasHazard } from "./judge/policy.ts";
 import { judgeCandidate, missedGoal } from "./judge/rendering.ts";
 
@@ -22,8 +22,14 @@ export interface FailedSearch {
   readonly misses: readonly Rendering[];
 }
 
-/** `reason` says why no file is changed, phrased to end a sentence. */
-export type SearchResult<Tried extends Candidate = CandidateEdit> = FoundEdit<Tried> | { readonly reason: string };
+export interface NoEdit {
+  /** Why no file is changed, phrased to end a sentence. */
+  readonly reason: string;
+  /** Set if the judge refused an edit. */
+  readonly hazard?: Hazard | undefined;
+}
+
+export type SearchResult<Tried extends Candidate = CandidateEdit> = FoundEdit<Tried> | NoEdit;
 
 export async function searchEdit<Tried extends Candidate>(
   scope: SearchScope,

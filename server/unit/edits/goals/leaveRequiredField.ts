@@ -72,7 +72,9 @@ export async function leaveKeysAfterInstall(
   };
 }
 
-/** Finds the chart value that takes the object out of the release. The caller must protect the live one from deletion. */
+/**
+ * Finds the chart value that takes the object out of the release. The caller must protect the live one from deletion.
+ */
 export async function leaveWholeObject(scope: SearchScope, snapshot: Snapshot): Promise<SearchResult> {
   const { kind } = snapshot.object;
   const unit = await renderWithEdits(scope, "fields");

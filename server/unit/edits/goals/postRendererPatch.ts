@@ -22,7 +22,8 @@ export async function searchPatch<Tried extends Candidate>(
   if (!("refusals" in found)) return found;
   const refusal = found.misses.at(-1)?.refusal;
   const miss = refusal ? `a post-renderer fails: ${refusal.message}` : "a post-renderer's patch does not change it";
-  return { reason: found.refusals.at(-1)?.text ?? miss };
+  const { text = miss, hazard } = found.refusals.at(-1) ?? {};
+  return { reason: text, hazard };
 }
 
 function introduce(): string {

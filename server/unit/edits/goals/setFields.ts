@@ -14,7 +14,7 @@ import type { Candidate } from "../candidate.ts";
 import { isRefusedBy } from "../judge/policy.ts";
 import { listValueChanges } from "../renderedFix.ts";
 import { listBuildSnapshots } from "../scope.ts";
-import type { FoundEdit } from "../search.ts";
+import type { FoundEdit, NoEdit } from "../search.ts";
 import { listPostRendererPatches, mentionUnusedPostRenderer } from "../strategies/postRendererEdits.ts";
 import { listExactRemoval } from "../strategies/tracedEdits.ts";
 import type { BuildScope } from "./fieldChange.ts";
@@ -27,14 +27,9 @@ import { renderWithSources } from "./sourcedUnit.ts";
 /** Limits the fields changed in one run, since each one renders the unit at least once. */
 const maxFields = 50;
 
-interface Failure {
-  /** Phrased to end a sentence. */
-  readonly reason: string;
-}
-
 type MadeEdits = Pick<FoundEdit, "texts" | "textsBefore" | "effects">;
 
-export type SetResult = MadeEdits | Failure;
+export type SetResult = MadeEdits | NoEdit;
 
 const nothingMade: MadeEdits = { texts: new Map(), textsBefore: new Map(), effects: [] };
 
@@ -85,7 +80,7 @@ async function changeAtOnce(
   if ("reason" in change) return change;
   if (equalValues(change.fixedObject, change.object.value)) return nothingMade;
   const found = await searchValueEdit(change);
-  if (!("reason" in found)) return found;
+  if (isFinal(found)) return found;
   if (changes.length > 1) {
     const inSteps = await editInTurn(scope, changes, (next, step) => changeAtOnce(next, target, [step], false));
     if (!("reason" in inSteps)) return inSteps;
@@ -101,7 +96,7 @@ async function prepareChange(
   buildScope: BuildScope,
   { snapshot, objectIndex, field: targetField, suitsEveryRelease = false }: FieldToChange,
   changes: readonly FieldChange[],
-): Promise<PendingChange | Failure> {
+): Promise<PendingChange | NoEdit> {
   const { analysis, build, earlierTexts } = buildScope;
   const { type } = snapshot.kind;
   const [first = targetField] = changes;
@@ -136,7 +131,7 @@ async function prepareChange(
 }
 
 /** Tries a patch in the release's post-renderer, once the search for another edit has ended in `failure`. */
-async function patchAfterRendering(change: PendingChange, failure: Failure): Promise<SetResult> {
+async function patchAfterRendering(change: PendingChange, failure: NoEdit): Promise<SetResult> {
   const { scope, unit, object, snapshot, field, fixedObject } = change;
   const isRemoval = field.live === undefined;
   if (snapshot.object.hasMaskedValues && !isRemoval) return failure;
@@ -144,5 +139,10 @@ async function patchAfterRendering(change: PendingChange, failure: Failure): Pro
   const patches = listPostRendererPatches({ build: unit, object, snapshot, fixedObject, changes }, field.path);
   const patch = await searchPatch(scope, createValueGoal(change), patches);
   if (patch === undefined) return { reason: mentionUnusedPostRenderer(unit, failure.reason) };
-  return "reason" in patch ? { reason: `${patch.reason}, and ${failure.reason}` } : patch;
+  return isFinal(patch) ? patch : { reason: `${patch.reason}, and ${failure.reason}` };
+}
+
+/** A value that belongs in a private file is for the user to write there, so no further place is tried or named. */
+function isFinal(result: SetResult): result is MadeEdits | (NoEdit & { readonly hazard: "forbiddenValue" }) {
+  return !("reason" in result) || result.hazard === "forbiddenValue";
 }

@@ -73,7 +73,7 @@ export async function searchValueEdit(change: PendingChange): Promise<SearchResu
   const [refusal] = found.refusals;
   if (refusal?.hazard === "forbiddenFile")
     return { reason: `${refusal.text}, and no other file was found that can override it` };
-  if (refusal !== undefined) return { reason: refusal.text };
+  if (refusal !== undefined) return { reason: refusal.text, hazard: refusal.hazard };
   const [rejection] = found.misses.flatMap((miss) => miss.refusal ?? miss.errors?.[0] ?? []);
   return rejection !== undefined && unit.release !== undefined && unit.rendering.errors === undefined
     ? { reason: `the chart rejects the edit that was tried: ${rejection.message}` }

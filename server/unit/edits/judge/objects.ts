@@ -40,8 +40,8 @@ import { judgeNeededFlags } from "./rendering.ts";
 import { judgeTexts } from "./texts.ts";
 
 /**
- * "renamed": the object has a generated name that changed with its content. "given-up": a choice takes the object out of
- * its release, and leaves it in the cluster.
+ * "renamed": the object has a generated name that changed with its content. "given-up": a choice takes the object out
+ * of its release, and leaves it in the cluster.
  */
 export type EditedSnapshot = Snapshot | "renamed" | "given-up";
 
@@ -56,7 +56,9 @@ export interface EditedObjects {
 
 const unedited: EditedObjects = { snapshots: new Map(), created: [], effects: [] };
 
-/** For edits without a choice: quick fixes, Fix all, and removals that nobody contests. `scope.file` is the applied one. */
+/**
+ * For edits without a choice: quick fixes, Fix all, and removals that nobody contests. `scope.file` is the applied one.
+ */
 export async function approveFix(
   scope: FixScope,
   change: Pick<Change, "files" | "targetIds">,
@@ -76,7 +78,7 @@ export async function judgeObjects(
   { files, targetIds }: Pick<Change, "files" | "targetIds">,
   givenUp: ReadonlySet<UnitObject>,
 ): Promise<EditedObjects> {
-  const effects = [...judgeTexts(files, objects[0]?.scope.build?.rendering)];
+  const effects = [...judgeTexts(files, ...new Set(objects.flatMap(({ scope }) => scope.build?.rendering ?? [])))];
   if (effects.length > 0) return { ...unedited, effects };
   const snapshots = new Map<UnitObject, EditedSnapshot>();
   const created: ObjectEffects[] = [];

@@ -11,15 +11,15 @@ import type { FileEdits } from "../../types/change.ts";
 import type { Candidate, CandidateTexts } from "../candidate.ts";
 import type { Effect } from "./policy.ts";
 
-/** Finds the files and values that no edit may write. `rendering` has the private inputs of a rendered unit. */
-export function judgeTexts(files: readonly FileEdits[], rendering?: Rendering): readonly Effect[] {
+/** Finds the files and values that no edit may write. The unit's `renderings` have its private inputs. */
+export function judgeTexts(files: readonly FileEdits[], ...renderings: readonly Rendering[]): readonly Effect[] {
   const written = files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0);
   const generated = written.find(({ text }) => isGeneratedFile(text));
   if (generated !== undefined) return [{ hazard: "forbiddenFile", text: explainGeneratedFile(generated.path) }];
   // A patch or a chart's value may repeat much more than the value that changes, so the whole texts are searched.
-  const { privateInputs = [], passedValues } = rendering ?? {};
+  const privateInputs = renderings.flatMap((rendering) => rendering.privateInputs ?? []);
   const publicFiles = written.filter(({ path }) => !privateInputs.some(({ file }) => file === path));
-  const copied = [...privateInputs, passedValues].find((input) =>
+  const copied = [...privateInputs, ...renderings.map(({ passedValues }) => passedValues)].find((input) =>
     publicFiles.some(({ text, edits }) => input?.isCopiedBy(text, applyEdits(text, edits))),
   );
   return copied === undefined

@@ -1,7 +1,7 @@
 /**
- * Tries one resolution, or all chosen ones of an apply together: writes their edits, renders the unit from them, and
- * simulates the apply. Invariant: the effects cover every object that an edit, a command or an option reaches, and not
- * only the disputed ones.
+ * The judge's last stage: tries one resolution, or all chosen ones of an apply together, with their commands and
+ * options. Invariant: the effects cover every object that an edit, a command or an option reaches, and not only the
+ * disputed ones.
  */
 
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";

@@ -87,8 +87,8 @@ function splitAddedMap(change: ValueChange): readonly ValueChange[] {
 }
 
 /**
- * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Undefined for a Secret,
- * whose values are masked. `texts` holds the unit's files, including the overrides that earlier fixes wrote.
+ * Converts a fix of a rendered object into an override of chart values or into an overlay patch. Undefined for a
+ * Secret, whose values are masked. `texts` holds the unit's files, including the overrides that earlier fixes wrote.
  */
 export function buildOverlayOrValuesEdit(
   fix: RenderedObjectFix,
