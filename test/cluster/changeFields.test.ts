@@ -177,5 +177,8 @@ test("a new variable goes to its live position in the values, or is refused if o
   expect(texts).toEqual({ "prod.yaml": `extraEnv:\n- name: HOST\n  value: db\n${urlItem}` });
   const appending = pod(`    env:\n    - {name: URL, value: $(HOST)/x}\n${extraEnv}`);
   const { result } = await change({ ...inChart(appending, "extraEnv: []\n", none), ...request });
-  expect(result).toEqual({ reason: expect.stringContaining("would change the order of containers[app].env") });
+  expect(result).toEqual({
+    hazard: "overreach",
+    reason: expect.stringContaining("would change the order of containers[app].env"),
+  });
 });

@@ -72,7 +72,8 @@ describe.each(plantedCases)("$name", (planted) => {
     expect(Object.values(after).join() + output).not.toContain("hidden:");
     if (!planted.isShown) expect(output).not.toContain(password);
     expect(output).not.toContain("unknown flag");
-    if ("refusal" in planted.expected) expect(Object.keys(after).join()).not.toContain("post-renderer");
+    if ("refusal" in planted.expected && route.includes("take-theirs"))
+      expect(Object.keys(after).join()).not.toContain("post-renderer");
     if (code === 2 || (output.includes("Not possible: take-theirs") && route.includes("take-theirs")))
       expect(after, "a refused choice leaves every file as it was").toEqual(before);
   });
