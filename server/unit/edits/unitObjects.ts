@@ -41,7 +41,10 @@ export interface Choice extends DisputeChoice {
 }
 
 /** Whether a choice also decides the field of another dispute. */
-export function decidesToo({ object, proposal }: Choice, other: Omit<UnitDispute, "finding">): boolean {
+export function decidesToo(
+  { object, proposal }: Pick<Choice, "object" | "proposal">,
+  other: Omit<UnitDispute, "finding">,
+): boolean {
   return (
     other.object === object && proposal.coupled?.some((path) => equalPaths(path, other.dispute.field.path)) === true
   );

@@ -121,11 +121,11 @@ function runFailedBuild(unit: PredictedUnit): PredictedUnit {
   return decision === undefined ? unit : { ...unit, decision, objects };
 }
 
-type Change = ReadonlyMap<PlannedObject, ApplyStep>;
+type Steps = ReadonlyMap<PlannedObject, ApplyStep>;
 
 function describeUnit(
   { unit: { name, parent }, gaps, deployment }: PredictedUnit,
-  steps: Change,
+  steps: Steps,
 ): Omit<UnitSteps, "failsToBuild"> {
   const isFromChart = parent?.source.kind === "chart";
   return {
@@ -162,7 +162,7 @@ function toStep(planned: PlannedObject, getLiveObject?: ComparisonInputs["getLiv
 /** Returns the unit's objects with their fates, and the findings of the run. */
 function recordRun(
   unit: PredictedUnit,
-  steps: Change,
+  steps: Steps,
   run: UnitRun,
   settings: RuleSettings,
 ): Pick<PredictedUnit, "objects" | "findings"> {

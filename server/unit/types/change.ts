@@ -19,7 +19,7 @@ export interface FileEdits {
 /** What is done before an apply, and its options. */
 export interface Change {
   readonly files: readonly FileEdits[];
-  /** The IDs of the objects that the edits are meant for. Whoever made the edits has simulated these. */
+  /** The IDs of the objects that the edits are meant for. The caller has simulated these. */
   readonly targetIds: ReadonlySet<string>;
   /** The commands to run before the apply, keyed by the ID of the object that they change. */
   readonly commands: ReadonlyMap<string, readonly AdvisedCommand[]>;

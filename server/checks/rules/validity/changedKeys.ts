@@ -72,7 +72,7 @@ export const findChangedKeys: (snapshot: Snapshot) => readonly ChangedKey[] = me
   );
 });
 
-/** The items that only the live object has, and beside which the server refuses one of the file, whoever holds them. */
+/** The live items, of any field manager, that the file lacks and beside which the server refuses one of its own. */
 function listClashingItems(snapshot: Snapshot): readonly LiveItem[] {
   const { live, object, kind } = snapshot;
   if (live.state !== "live") return [];

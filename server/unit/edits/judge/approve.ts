@@ -30,8 +30,8 @@ export function approve(
 }
 
 /**
- * Approves a fix that is not rendered: the undo of an edit, the repair of a patch or a reference, or the deletion of a
- * line under the cursor. Undefined if its texts forbid it.
+ * Approves a fix that is not rendered: the undo of an edit, or the repair of a patch or a reference. Undefined if its
+ * texts forbid it.
  */
 export function approveUnrendered<Proposed extends Pick<PlanFix, "files">>(
   fix: Proposed,

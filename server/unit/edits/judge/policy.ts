@@ -42,7 +42,7 @@ const never = {
   chosen: "refuse",
 } as const;
 
-export const rulingsByHazard: Readonly<Record<Hazard, Readonly<Record<EditPolicy, Ruling>>>> = {
+const rulingsByHazard: Readonly<Record<Hazard, Readonly<Record<EditPolicy, Ruling>>>> = {
   forbiddenFile: never,
   forbiddenValue: never,
   missedGoal: never,

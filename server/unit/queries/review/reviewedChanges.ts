@@ -67,8 +67,7 @@ function groupCoupledDisputes(targets: readonly UnitDispute[]): ReadonlyMap<Unit
       listProposals(lead.dispute, intent),
     );
     const partners = targets.filter(
-      (other) =>
-        !grouped.has(other) && proposals.some((proposal) => decidesToo({ ...lead, proposal, policy: "chosen" }, other)),
+      (other) => !grouped.has(other) && proposals.some((proposal) => decidesToo({ ...lead, proposal }, other)),
     );
     partnersByLead.set(lead, partners);
     for (const partner of partners) {
