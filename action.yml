@@ -5,7 +5,7 @@ inputs:
     description: The folder or file to check, with its subfolders.
     default: .
   changed-since:
-    description: A Git revision. Only the units that the changes since then affect are checked.
+    description: A Git revision. Only what the changes since then affect is checked.
     default: ${{ github.event.pull_request.base.sha }}
   base:
     description: A Git revision to compare with instead of a cluster, so that the job needs no credentials.

@@ -24,7 +24,7 @@ export function registerComparison(host: FeatureHost, diffView: DiffView): void 
 
   async function compareField(params: FieldParams): Promise<void> {
     const comparison = await host.request(compareFieldRequest, params);
-    if (comparison === null) return void notify("This field is no longer contested.");
+    if (comparison === null) return void notify("This field no longer conflicts.");
     const { title, theirs, mine } = comparison;
     const tab = {
       id: tabIdPrefix + JSON.stringify(params),

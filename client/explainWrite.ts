@@ -65,7 +65,7 @@ const writeKinds: readonly WriteKindItem[] = [
   },
   {
     label: "Scale to a number of replicas…",
-    description: "as autoscalers do",
+    description: "as an HPA does",
     how: "merge",
     subresource: "scale",
     manager: "my-autoscaler",

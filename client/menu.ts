@@ -212,7 +212,7 @@ const firstWorkspaceRows: readonly QuickPickRow[] = [
 /** Lists the other commands that need no manifest. Most of them are not in the palette. */
 function listOtherWorkspaceRows(host: FeatureHost): readonly QuickPickRow[] {
   return [
-    createCommandRow("Choose the base…", chooseBaseCommand, "the branch that your changes start from"),
+    createCommandRow("Choose the base branch…", chooseBaseCommand, "the branch that your changes start from"),
     createCommandRow("Open a live object by name…", openByNameCommand, "such as deployment/web"),
     createCommandRow("Allow or revoke downloads…", allowFetchingCommand, "of remote charts and bases"),
     createCommandRow("Refresh", refreshCommand),
@@ -362,7 +362,7 @@ async function chooseCluster(menu: OpenMenu): Promise<void> {
   }
   if (namespace !== undefined) rows.push(createSeparator("Namespace"), createNamespaceRow(menu, namespace));
   rows.push(createSeparator("Without a cluster"), {
-    label: "A saved live object…",
+    label: "A dump of the live object…",
     description: "kubectl get -o yaml --show-managed-fields",
     run: () => chooseSavedObjectsFile(location),
   });
@@ -394,7 +394,7 @@ function createNamespaceRow(
 async function chooseSavedObjectsFile({ uri }: DocumentPositionParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(uri));
   const file = await pickYamlFile({
-    title: "A live object, saved with its managed fields",
+    title: "The output of kubectl get -o yaml --show-managed-fields",
     ...(folder && { defaultUri: folder.uri }),
   });
   if (file === undefined) return;

@@ -12,14 +12,18 @@ const choices: readonly (Pick<QuickPickRow, "label" | "description"> & { readonl
     label: "A controller",
     description: "an operator or another program that keeps writing its fields",
   },
-  { role: "deployer", label: "A deployer", description: "a pipeline or tool that applies manifests, or used to" },
+  {
+    role: "deployer",
+    label: "A deployment tool",
+    description: "a pipeline or tool that applies manifests, or used to",
+  },
   { role: "hand", label: "An edit by hand", description: "a person's dashboard or script" },
 ];
 
 export async function chooseRole(host: FeatureHost, { manager, ...location }: ChooseRoleParams): Promise<void> {
   const folder = vscode.workspace.getWorkspaceFolder(vscode.Uri.parse(location.uri));
   if (folder === undefined)
-    return void notify("A role is saved in the workspace. Open the repository's folder and choose again.");
+    return void notify("The answer is saved in the workspace. Open the repository's folder and choose again.");
   const menu = await host.request(statusMenuRequest, location);
   const configFile = locateProjectConfig(folder, menu?.ruleFile);
   const rows = choices.map(

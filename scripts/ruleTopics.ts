@@ -12,7 +12,7 @@ export const ruleCodesByTopic: Readonly<Record<string, readonly string[]>> = {
     ],
     ...["controlled-object", "injected-placeholder", "autoscaled-replicas", "shared-field", "over-claimed"],
   ],
-  "Deletions and leftovers": [
+  "Deletions and orphaned fields": [
     "removes-object",
     "recreates-object",
     "reinstalls-release",

@@ -64,7 +64,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
   "live.files": {
     default: [],
     description:
-      "Saved live objects to compare with instead of a cluster: files made by `kubectl get … -o yaml --show-managed-fields`, as globs relative to the workspace folder. An object that is saved there is not read from the cluster.",
+      "Dumps of live objects to compare with instead of a cluster: files made by `kubectl get … -o yaml --show-managed-fields`, as globs relative to the workspace folder. An object that is in a dump is not read from the cluster.",
   },
   "cluster.connect": {
     default: "ask",
@@ -125,7 +125,7 @@ export const settings: { readonly [Name in keyof Settings]: SettingDefinition<Se
   },
   "owners.liveValues": {
     default: true,
-    description: "Tint each line that another manager contests, and show the live value at its end.",
+    description: "Tint each line that conflicts with another manager's value, and show the live value at its end.",
   },
   "fetch.allowedHosts": {
     default: [],

@@ -17,15 +17,15 @@ describe("npm run demo", () => {
     const parts = [
       "1. Who sets what",
       "examples/shop/storefront.yaml:3:1",
-      "the autoscaler",
+      "the HPA",
       "2. Will the apply work?",
       "Deployment storefront · pods restart",
-      "conflicts with the autoscaler",
+      "conflicts with the HPA",
       `${path.normalize("examples/shop/storefront.yaml")}:11`,
       "will fail: 6 conflicts.",
       "To choose: kubectl ownership resolve",
       "3. Resolve it",
-      "-  replicas: 2 # before the autoscaler came",
+      "-  replicas: 2 # before the HPA came",
       "+        - key: example.dev/pool",
       "Apply once with --force-conflicts",
       "The apply will then succeed",
@@ -43,7 +43,7 @@ describe("npm run demo", () => {
     const [, changes = ""] = output.split("3. Resolve it");
     expect(changes.match(/^- .*/gm)).toEqual([
       "-      caBundle: Cg== # a placeholder: the CA injector fills it in",
-      "-  replicas: 2 # before the autoscaler came",
+      "-  replicas: 2 # before the HPA came",
     ]);
   });
 

@@ -1,4 +1,4 @@
-/** The "Choose Base…" command: sets the branch that the user's changes are compared with. */
+/** The "Choose Base Branch…" command: sets the branch that the user's changes are compared with. */
 import * as vscode from "vscode";
 import { findChangeBase, listBranches } from "../../shared/changeBase.ts";
 import { escapeUiText } from "../plainText.ts";

@@ -33,7 +33,7 @@ export function buildOwnerColumn(owners: readonly LineOwners[], firstVisibleLine
   };
 }
 
-/** Formats a label: "the autoscaler", "kubectl edit + this file" or "Helm + 2 others". */
+/** Formats a label: "the HPA", "kubectl edit + this file" or "Helm + 2 others". */
 function formatManagerNames({ others, isOwn }: LineOwners): string {
   const [firstManager = "", ...moreManagers] = isOwn ? [...others, ownLabel] : others;
   const allNames = [firstManager, ...moreManagers].join(" + ");

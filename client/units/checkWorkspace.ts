@@ -30,7 +30,7 @@ export async function checkWorkspace(host: FeatureHost, onPlanned: () => void): 
     const subscription = host.checkProgress.event(({ done, total }) => {
       const increment = Math.max(0, (100 * done) / total - reportedPercent);
       reportedPercent += increment;
-      progress.report({ increment, message: `${done} of ${total} units` });
+      progress.report({ increment, message: `${done} of ${total}` });
       onPlanned();
     });
     try {

@@ -8,7 +8,7 @@ metadata:
     app.kubernetes.io/name: storefront
     app.kubernetes.io/part-of: shop
 spec:
-  replicas: 2 # before the autoscaler came
+  replicas: 2 # before the HPA came
   selector:
     matchLabels:
       app.kubernetes.io/name: storefront

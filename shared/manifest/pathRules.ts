@@ -370,7 +370,11 @@ class PathRulesReader {
     for (const [name, rawRole] of value) {
       const role = configurableRoles.find((knownRole) => knownRole === rawRole);
       if (role !== undefined) entries.push([name, role]);
-      else this.reportWarning([...settingPath, field(name)], `the role of ${name} is ${configurableRoles.join(", ")}`);
+      else
+        this.reportWarning(
+          [...settingPath, field(name)],
+          `the type of ${name} must be one of ${configurableRoles.join(", ")}`,
+        );
     }
     return Object.fromEntries(entries);
   }

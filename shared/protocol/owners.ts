@@ -15,7 +15,7 @@ export interface FieldOwners {
   readonly others: readonly string[];
   /** Whether the manager that applies this file owns the field. */
   readonly isOwn: boolean;
-  /** The end-of-line note, such as "the autoscaler sets this · live 5". Absent if there are no other managers. */
+  /** The end-of-line note, such as "the HPA sets this · live 5". Absent if there are no other managers. */
   readonly note?: string;
   /** Whether another line of the same field has the same note. */
   readonly isRepeated: boolean;

@@ -66,7 +66,7 @@ class YamlEvaluator {
     const keyError = this.keyErrorsByMap.get(value);
     if (keyError !== undefined) throw keyError;
     if (typeof value === "number" && !Number.isFinite(value) && this.lastNonFiniteNode !== undefined)
-      throw createBadValueError(this.lastNonFiniteNode, "JSON has no infinite number and no NaN");
+      throw createBadValueError(this.lastNonFiniteNode, "infinity and NaN cannot be converted to JSON");
     if (value instanceof Map || Array.isArray(value))
       for (const item of value.values()) this.assertJsonSerializable(item);
   }
@@ -98,7 +98,7 @@ class YamlEvaluator {
     }
     const size = this.sizesByCollection.get(target);
     if (size === undefined || target.value === undefined)
-      throw new YamlError("bad-value", "the anchor contains itself here", alias.start, alias.end);
+      throw new YamlError("bad-value", "this alias refers to the anchor that contains it", alias.start, alias.end);
     this.nodeCount += size.nodeCount + 1;
     this.countAliasedNodes(alias, size.nodeCount + 1);
     this.maxNestingHeight = Math.max(this.maxNestingHeight, size.height);
@@ -217,7 +217,7 @@ function resolveScalarNode(node: ScalarNode): ResolvedScalar {
     return node.style === "plain" || node.style === "absent" ? resolvePlainScalar(node.text) : node.text;
   const resolvedScalar = resolveTaggedScalar(node.text, node.tag);
   if (resolvedScalar === undefined)
-    throw createBadValueError(node, `this is no ${node.tag.replace(/^tag:yaml\.org,2002:/, "!!")}`);
+    throw createBadValueError(node, `this is not a valid ${node.tag.replace(/^tag:yaml\.org,2002:/, "!!")}`);
   return resolvedScalar;
 }
 

@@ -114,7 +114,7 @@ class JsonTreeReader {
     try {
       return JSON.parse(this.text.slice(start, this.pos));
     } catch {
-      throw new YamlError("syntax", "this string holds an escape that JSON does not know", start, this.pos);
+      throw new YamlError("syntax", "this string has an invalid escape sequence", start, this.pos);
     }
   }
 
@@ -136,7 +136,7 @@ class JsonTreeReader {
   }
 
   private createSyntaxError(): YamlError {
-    return new YamlError("syntax", "this is no JSON", this.pos, this.pos + 1);
+    return new YamlError("syntax", "this is not valid JSON", this.pos, this.pos + 1);
   }
 }
 

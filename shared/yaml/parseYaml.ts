@@ -136,7 +136,7 @@ class Parser {
     const { start, end, text: name } = token;
     const target = this.nodesByAnchor.get(name);
     if (target === undefined)
-      throw createSyntaxError(token, "no anchor of this name stands before the alias in its document");
+      throw createSyntaxError(token, "unknown anchor: define it before the alias, in the same document");
     const node: AliasNode = { kind: "alias", start, end, anchor: undefined, tag: undefined, uses: [], name, target };
     target.uses.push(node);
     return node;

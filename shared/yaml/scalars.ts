@@ -56,7 +56,7 @@ export function scanQuotedScalar(cursor: Cursor): ScannedScalar {
   let text = "";
   for (;;) {
     if (cursor.isAtDocumentMarker())
-      throw new YamlError("syntax", "a quoted string is cut by a document marker", cursor.pos, cursor.pos + 3);
+      throw new YamlError("syntax", "unexpected document marker inside a quoted string", cursor.pos, cursor.pos + 3);
     if (cursor.peek() === 0)
       throw new YamlError("syntax", "this quoted string has no closing quote", start, findLineEnd(cursor.text, start));
     let hasEscapedBreak = false;
@@ -105,7 +105,7 @@ function scanWhitespace(cursor: Cursor, followsEscapedBreak: boolean, minColumn:
   for (let code = cursor.peek(); ; code = cursor.peek()) {
     if (isSpaceOrTab(code)) {
       if (code === tabCode && firstBreak !== undefined && cursor.column < minColumn)
-        throw new YamlError("syntax", "a tab stands where only spaces may indent", cursor.pos, cursor.pos + 1);
+        throw new YamlError("syntax", "tabs are not allowed in indentation", cursor.pos, cursor.pos + 1);
       cursor.pos++;
     } else if (isLineBreak(code)) {
       const lineBreak = cursor.consumeLineBreak();
@@ -171,7 +171,7 @@ function consumeEscape(cursor: Cursor): string {
     /^[0-9A-Fa-f]+$/.test(digits) && digits.length === hexDigitCount ? Number.parseInt(digits, 16) : Number.NaN;
   if (hexDigitCount > 0 && code <= 0x10ffff && (code < 0xd800 || code > 0xdfff)) return String.fromCodePoint(code);
   const escapeText = cursor.text.slice(start, hexDigitCount > 0 ? cursor.pos : start + 2);
-  throw new YamlError("syntax", "this is no escape that kubectl knows", start, start + escapeText.length);
+  throw new YamlError("syntax", "invalid escape sequence", start, start + escapeText.length);
 }
 
 /**
@@ -251,7 +251,7 @@ function skipBlankLines(
     while ((column === 0 || cursor.column < column) && cursor.peek() === spaceCode) cursor.pos++;
     maxColumn = Math.max(maxColumn, cursor.column);
     if ((column === 0 || cursor.column < column) && cursor.peek() === tabCode)
-      throw new YamlError("syntax", "a tab stands where only spaces may indent", cursor.pos, cursor.pos + 1);
+      throw new YamlError("syntax", "tabs are not allowed in indentation", cursor.pos, cursor.pos + 1);
     if (!isLineBreak(cursor.peek())) return { breaks, column: maxColumn, end };
     end = cursor.pos;
     breaks += cursor.consumeLineBreak();

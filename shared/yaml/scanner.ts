@@ -324,7 +324,12 @@ export class Scanner {
       cursor.pos === start + 1 ||
       !(isWhitespaceOrEnd(cursor.peek()) || "?:,]}%@`".includes(cursor.text.charAt(cursor.pos)))
     )
-      throw new YamlError("syntax", `the name of an ${kind} has letters, digits, _ and - only`, start, cursor.pos + 1);
+      throw new YamlError(
+        "syntax",
+        `the name of an ${kind} may contain only letters, digits, _ and -`,
+        start,
+        cursor.pos + 1,
+      );
     this.pushToken(kind, start, cursor.pos, cursor.text.slice(start + 1, cursor.pos));
   }
 
@@ -454,7 +459,7 @@ function scanTag(cursor: Cursor): string {
   const [tagText = "!", verbatim, handle, suffix] = tagPattern.exec(cursor.text) ?? [];
   cursor.pos += tagText.length;
   if ((handle !== undefined && handle !== "!") || !isWhitespaceOrEnd(cursor.peek()))
-    throw new YamlError("syntax", "this is no tag that kubectl knows", start, cursor.pos);
+    throw new YamlError("syntax", "invalid YAML tag", start, cursor.pos);
   return verbatim ?? (handle === undefined ? tagText : `tag:yaml.org,2002:${suffix}`);
 }
 
@@ -480,9 +485,10 @@ function hasTemplateControlLine(scalar: string): boolean {
 /** The error for a character that cannot start any YAML token. */
 function createBadCharacterError({ text, pos, column }: Cursor): YamlError {
   const code = text.charCodeAt(pos);
-  if (code === 0x25 && column === 0) return new YamlError("syntax", "kubectl takes no directives", pos, pos + 1);
+  if (code === 0x25 && column === 0)
+    return new YamlError("syntax", "kubectl does not support YAML directives", pos, pos + 1);
   const characterDescription = code === tabCode ? "a tab" : `\`${text.charAt(pos)}\``;
-  return new YamlError("syntax", `nothing can start with ${characterDescription} here`, pos, pos + 1);
+  return new YamlError("syntax", `a key or value cannot start with ${characterDescription} here`, pos, pos + 1);
 }
 
 /**
@@ -495,9 +501,9 @@ function createMisplacedColonError({ text, pos, lineStart }: Cursor, previousTok
   const isFirstOnLine = text.slice(0, previousToken.start).search(/(?:^|[\r\n])[ \t]*$/) >= 0;
   if (isFirstOnLine) return createMissingColonError(text, previousToken.start);
   const start = lineStart + text.slice(lineStart, pos).search(/\S/);
-  return new YamlError("syntax", "no key can stand here: the line continues the value above it", start, pos);
+  return new YamlError("syntax", "unexpected key: this indentation continues the value above", start, pos);
 }
 
 function createMissingColonError(text: string, start: number): YamlError {
-  return new YamlError("syntax", "a key needs a colon behind it", start, Math.max(findLineEnd(text, start), start + 1));
+  return new YamlError("syntax", "missing colon after the key", start, Math.max(findLineEnd(text, start), start + 1));
 }

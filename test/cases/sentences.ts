@@ -7,9 +7,9 @@ type Sentence = readonly [id: string, sentence: string, ...texts: string[]];
 export const sentences: readonly Sentence[] = [
   [
     "C01a",
-    "one conflict on the replicas line, naming the autoscaler",
+    "one conflict on the replicas line, naming the HPA",
     "7 [replicas]: 2\nerror apply-conflict: ",
-    "the autoscaler sets replicas (live 5, file 2)",
+    "the HPA sets replicas (live 5, file 2)",
   ],
   [
     "C01a",
@@ -17,12 +17,7 @@ export const sentences: readonly Sentence[] = [
     "★ leave: ",
     "the manifest of C01c",
   ],
-  [
-    "C01b",
-    "no conflict; the hover says that ownership would be shared",
-    "//- findings\nnone",
-    "Also set by the autoscaler",
-  ],
+  ["C01b", "no conflict; the hover says that ownership would be shared", "//- findings\nnone", "Also set by the HPA"],
   [
     "C01b",
     "the applier becomes a second owner",

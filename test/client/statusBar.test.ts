@@ -52,9 +52,9 @@ test("while the review has the focus, the status item follows the reviewed file 
     tooltip: expect.stringContaining("prod: 1 apply conflict"),
     command: { command: showStatusMenuCommand },
   });
-  sendStatus({ uri: changesStatusUri, status: { icon: "dataLoss", text: "data loss: claim a/b", tooltip: "" } });
+  sendStatus({ uri: changesStatusUri, status: { icon: "dataLoss", text: "data loss: PVC a/b", tooltip: "" } });
   expect(item).toMatchObject({
-    text: "$(warning) data loss: claim a/b · this file: no change",
+    text: "$(warning) data loss: PVC a/b · this file: no change",
     command: showChangesCommand,
   });
   sendStatus({ uri: changesStatusUri });

@@ -149,9 +149,7 @@ describe.concurrent("with saved live objects", () => {
     const result = await checkSaved("crds-folder-silent", `${ledger} -n books`);
     expect(result.findings).toEqual(["chart/crds/p.yaml:3 warning skipped-crds"]);
     const { message, command } = findFinding(result, "skipped-crds") ?? {};
-    expect(message).toMatch(
-      /plans\.books.* differs from the cluster, and quotas\.books.* is not among the saved objects/,
-    );
+    expect(message).toMatch(/plans\.books.* differs from the cluster, and quotas\.books.* is not in the dump/);
     // What an apply would do to a CRD that was not saved is not known.
     expect([message, command]).toEqual([expect.stringContaining("No command is offered"), undefined]);
   });

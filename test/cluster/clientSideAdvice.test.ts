@@ -41,9 +41,7 @@ test("Helm 3 resets replicas once, then the autoscaler decides", async () => {
   };
   await release(given);
   await scale(given);
-  expect(await adviceFor(given)).toContain(
-    "To leave it to the autoscaler, remove the line, after one reset to the default",
-  );
+  expect(await adviceFor(given)).toContain("To leave it to the HPA, remove the line, after one reset to the default");
   write("left.yaml", left);
   write("released.yaml", await must("helm3", ["get", "manifest", "released"]));
   expect((await run("check", ["-f", "left.yaml"])).stdout).toContain(

@@ -150,7 +150,7 @@ describe.concurrent("a StatefulSet", () => {
     const finding = await check("immutable-field", "-f", write("db.yaml", renamed));
     expect(finding).toMatchObject({
       dataLoss: true,
-      advice: expect.stringContaining("new, empty claims journal-db-N"),
+      advice: expect.stringContaining("new, empty PVCs journal-db-N"),
     });
     expect(finding.command).toBeUndefined();
     await kubectl("delete", "statefulset/db", "--cascade=orphan");

@@ -121,7 +121,7 @@ test("no command hands over replicas that would be cut", async () => {
   const { run, attempt, check, get } = await open("hand-over-cuts-replicas");
   const findings = await check("-f flux.yaml");
   expect(findings).toMatchObject([
-    { code: "left-behind", advice: expect.stringContaining("would cut replicas from 3 to 1 and delete claims") },
+    { code: "left-behind", advice: expect.stringContaining("would cut replicas from 3 to 1 and delete PVCs") },
   ]);
   expect(findings[0]?.command).toBeUndefined();
   const { objects, commands } = JSON.parse(

@@ -155,7 +155,7 @@ async function expectFaithfulReview(layout: Layout, before: Tree, after: Tree): 
   const listedFiles = changedFiles.filter(({ status }) => status === "notChecked" || status === "unread");
   for (const { file } of listedFiles) expect(comment).toContain(file);
   if (breaksBuild || differingIds.size + listedFiles.length > 0)
-    expect(comment).not.toMatch(/^### No changes|no apply unit is affected|empty plan/);
+    expect(comment).not.toMatch(/^### No changes|nothing deployed is affected|empty plan/);
 
   // An object that differs is in the plan, unless its unit fails or is listed as removed.
   const planned = units.flatMap(({ objects }) => objects);

@@ -212,7 +212,7 @@ function getWriteTime(entry: ManagedFieldsEntry): number {
 }
 
 /**
- * Counts fields per owner: "Set by this file (22 fields) and the autoscaler (1)". The count for a whole object excludes
+ * Counts fields per owner: "Set by this file (22 fields) and the HPA (1)". The count for a whole object excludes
  * status, which no file sets.
  */
 export function describeFieldCountsByOwner(subject: OwnerDescriptionContext, path: FieldPath): string | undefined {

@@ -194,7 +194,7 @@ const unownedLegend: readonly string[] = [
 ];
 
 /**
- * Formats an entry: "- the autoscaler: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40
+ * Formats an entry: "- the HPA: kube-controller-manager (by scaling), a controller, last write 2026-11-28 17:40
  * UTC".
  */
 function formatManagedFieldsEntry(entry: ManagedFieldsEntry, context: RoleContext): string {

@@ -61,7 +61,7 @@ export function buildMigrationDiff(
 /** The maximum number of conflicts listed, to keep terminal output readable. */
 const maxListedConflicts = 5;
 
-/** Formats a conflict: "replicas, set by the autoscaler (live 5, file 3)". */
+/** Formats a conflict: "replicas, set by the HPA (live 5, file 3)". */
 function describeConflict(snapshot: Snapshot, { path, managers, live, sent }: FieldConflict): string {
   const names = [...new Set(managers.map((owner) => getManagerDisplayName(owner, snapshot.names)))];
   return `${formatShortFieldPath(path)}, set by ${formatList(names)} (${describeValueChange(snapshot, { path, live, sent })})`;

@@ -57,7 +57,7 @@ function describeManagers(managers: readonly ManagerSummary[], { options, now }:
   if (managers.length === 0) return [];
   const shownManagers = managers.slice(0, Math.max(options.limit, minManagerRows));
   const [heading = "", ...rows] = alignColumns([
-    ["MANAGER", "ROLE", "OBJECTS", "LAST WRITE", "KINDS"],
+    ["MANAGER", "TYPE", "OBJECTS", "LAST WRITE", "KINDS"],
     ...shownManagers.map(({ manager, roles, objectCount, lastWrite, kinds }) => [
       truncate(formatManager(manager), maxManagerWidth),
       roles.map(([role]) => role).join(", "),
@@ -102,7 +102,7 @@ function describeSharedDeployments(findings: readonly SharedDeployment[], contex
     ({ deployers }) => deployers.map(({ manager }) => manager).toSorted(),
     context,
   );
-  return describeList("Two deployers", groups, context, ({ first: { object, deployers }, count }) => {
+  return describeList("Deployed by two tools", groups, context, ({ first: { object, deployers }, count }) => {
     const writers = deployers.map(
       ({ manager, time }) => `${formatManager(manager)} (${formatWriteTime(time, context.now)})`,
     );
@@ -182,7 +182,7 @@ function listFindingCounts({ handEdits, sharedDeployments, goneVersions }: Audit
   const goneCount = new Set(goneVersions.map(({ object }) => object)).size;
   const counts: string[] = [];
   if (handEdits.length > 0) counts.push(`${formatCount(handEdits.length, "edit")} by hand`);
-  if (sharedDeployments.length > 0) counts.push(`${sharedDeployments.length} with two deployers`);
+  if (sharedDeployments.length > 0) counts.push(`${sharedDeployments.length} deployed by two tools`);
   if (goneCount > 0) counts.push(`${goneCount} with an API version that is gone`);
   return counts;
 }
@@ -206,7 +206,7 @@ function listVerdictNotes({ managers, olderEditCount, untrackedCount }: Audit): 
     );
   if (unknownCount > 0)
     notes.push(
-      `${formatCount(unknownCount, "manager")} of unknown role may also deploy or edit: -o roles prints a block to fill in`,
+      `${formatCount(unknownCount, "unknown manager")} may also deploy or edit: -o roles prints a block to fill in`,
     );
   return notes.map(capitalize);
 }

@@ -20,7 +20,7 @@ export function formatRolesBlock(managers: readonly ManagerSummary[], names: Man
   const settings = managers.filter(isSetting);
   const lines = [
     "# For .field-ownership.yaml. Replace each unknown by deployer, hand or controller, or delete its line.",
-    "# The roles in comments were detected: uncomment one only to correct it.",
+    "# The types in comments were detected: uncomment one only to correct it.",
     "paths:",
     '- path: "**"',
     "  roles:",

@@ -21,7 +21,7 @@ export const auditCommand: CliCommand<AuditOptions> = {
     "See who writes in a namespace": "-n shop",
     "Find this week's edits by hand of workloads": "deploy,sts,ds -A --since 7d",
     "Fail a nightly job on new edits by hand": "-A --since 25h --fail-on edited-by-hand --out-of-scope Secret",
-    "Start the roles of .field-ownership.yaml": "-A -o roles",
+    "List the managers, to classify them in .field-ownership.yaml": "-A -o roles",
   },
   notes: [
     "Without types, every kind that can be written is listed, except Events. Only metadata is read.",

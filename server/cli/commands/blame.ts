@@ -32,7 +32,7 @@ const watchFlags: FlagGroup<Pick<BlameOptions, "watches" | "showsStatus">> = {
   read(parsedFlags) {
     const watches = parsedFlags.getBoolean("watch");
     if (watches && parsedFlags.getString("live") !== undefined)
-      throw new UsageError("--watch needs a cluster: the saved objects of --live do not change");
+      throw new UsageError("--watch needs a cluster: the dump of --live does not change");
     const showsStatus = parsedFlags.getBoolean("show-status");
     if (showsStatus && !watches) throw new UsageError("--show-status is for a watch: add --watch");
     return { watches, showsStatus };

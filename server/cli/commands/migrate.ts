@@ -44,7 +44,7 @@ const sharedFlags = combineFlags(
 
 export const migrateCommand: CliCommand<MigrateOptions> = {
   name: "migrate",
-  summary: "Plan the move to server-side apply, or retire a former deployer",
+  summary: "Plan the move to server-side apply, or remove an old field manager",
   usage: "(-f PATH | -k FOLDER | --helm CHART) [flags]",
   examples: {
     "Print what the migration removes, and the commands that perform it": "-R -f deploy --field-manager ci",
@@ -62,7 +62,7 @@ export const migrateCommand: CliCommand<MigrateOptions> = {
         return `where to write the undo script (default: undo-migration${getShellSyntax().scriptExtension})`;
       },
     },
-    { name: "retire", value: "MANAGER", description: "retire a former deployer: a field manager, a tool, or all" },
+    { name: "retire", value: "MANAGER", description: "remove this old field manager: its name, a tool, or all" },
     { name: "object", value: "KIND/NAME", description: "with --retire: only this object" },
     {
       name: "script",

@@ -52,8 +52,8 @@ const sharedFlags = combineFlags(resolveInputFlags, createOutputFlags("text", "j
 
 export const resolveCommand: CliCommand<ResolveOptions> = {
   name: "resolve",
-  summary: "Choose what becomes of each contested field, and get the apply through",
-  usage: "[--yes] [--choose PATH=INTENT] [--write] [flags] (-f PATH | -k FOLDER | --helm CHART | -- DEPLOY_COMMAND)",
+  summary: "Choose what becomes of each conflicting field, and get the apply through",
+  usage: "[--yes] [--choose PATH=CHOICE] [--write] [flags] (-f PATH | -k FOLDER | --helm CHART | -- DEPLOY_COMMAND)",
   takesDeployCommand: true,
   examples: {
     "Answer one question per field": "-k overlays/prod",
@@ -62,7 +62,7 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
     "Also decide two fields, and write": "-f deploy/ --yes --choose image=keep-mine --choose replicas=leave --write",
   },
   notes: [
-    `Intents: ${intents.join(", ")}.`,
+    `Choices: ${intents.join(", ")}.`,
     "Exit codes: 0 resolved, 1 a field is open or not checked, or the apply still fails, 2 bad usage or input,",
     "3 no answer or no permission, 74 nothing was written: something has changed since it was read, or a write failed.",
   ].join("\n"),
@@ -71,13 +71,13 @@ export const resolveCommand: CliCommand<ResolveOptions> = {
     { name: "yes", short: "y", description: "take the recommended resolutions, and ask nothing" },
     {
       name: "choose",
-      value: "PATH=INTENT",
+      value: "PATH=CHOICE",
       description: "decide the fields at a path, which KIND/NAME: may precede (repeatable)",
     },
     {
       name: "choose-all",
-      value: "MANAGER=INTENT",
-      description: "decide a manager's other fields, where that intent is possible (repeatable)",
+      value: "MANAGER=CHOICE",
+      description: "decide a manager's other fields, where that choice is possible (repeatable)",
     },
     ...verifyFlags.flags,
     { name: "write", description: "change the files without asking; otherwise only the diff is printed" },
@@ -209,11 +209,11 @@ function findChoiceProblem(
   const unknownManager = managerChoices.find((choice) => !fields.some(({ finding }) => namesManager(choice, finding)));
   if (unknownManager !== undefined) {
     const names = [...new Set(fields.flatMap(({ finding }) => finding.managers.map(({ manager }) => manager)))];
-    return `no contested field belongs to ${unknownManager.text}${names.length === 0 ? "" : `, only to ${formatList(names, 8)}`}`;
+    return `no conflicting field belongs to ${unknownManager.text}${names.length === 0 ? "" : `, only to ${formatList(names, 8)}`}`;
   }
   const unmatched = choices.find((choice) => !fields.some(({ finding }) => namesField(choice, finding)));
   if (unmatched !== undefined)
-    return `no contested field is named ${unmatched.text}: run resolve without --choose to list them`;
+    return `no conflicting field is named ${unmatched.text}: run resolve without --choose to list them`;
   for (const { finding, dispute } of fields) {
     const intent = findChosenIntent(choices, finding);
     if (intent === undefined || dispute.chosen === intent) continue;

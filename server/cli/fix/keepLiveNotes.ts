@@ -14,7 +14,11 @@ export function listKeepLiveOutcomes(
   rewrites: readonly Rewrite[],
   overlappingRewrites: readonly Rewrite[],
 ): readonly KeepLiveOutcome[] {
-  const postponement = { state: "refused", detail: "another unit changes the same lines", warnings: [] } as const;
+  const postponement = {
+    state: "refused",
+    detail: "the edit for another overlay or release changes the same lines",
+    warnings: [],
+  } as const;
   return rewrites.flatMap((rewrite) =>
     (rewrite.keptLive?.outcomes ?? []).map((outcome) =>
       outcome.state === "kept" && overlappingRewrites.includes(rewrite) ? { ...outcome, ...postponement } : outcome,

@@ -35,10 +35,10 @@ const ciFlags: FlagGroup<Pick<CheckOptions, "changedSince" | "base" | "shard" | 
     {
       name: "changed-since",
       value: "REF",
-      description: "only the units that the changes since this Git revision affect",
+      description: "only what the changes since this Git revision affect",
     },
     { name: "base", value: "REF", description: "compare with what this Git revision deploys, without a cluster" },
-    { name: "shard", value: "I/N", description: "only the I-th of N shares of the units, counted from 1" },
+    { name: "shard", value: "I/N", description: "only the I-th of N shares of the work, counted from 1" },
     {
       name: "fail-on",
       value: "SEVERITY",
@@ -96,7 +96,7 @@ export const verboseFlags: FlagGroup<Pick<CheckOptions, "isVerbose">> = {
     {
       name: "verbose",
       section: "report",
-      description: "print every change and contested field in full, and fold nothing",
+      description: "print every change and conflict in full, and fold nothing",
     },
   ],
   read: (parsedFlags) => (parsedFlags.getBoolean("verbose") ? { isVerbose: true } : {}),

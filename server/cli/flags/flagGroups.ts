@@ -120,7 +120,7 @@ export const clusterFlags: FlagGroup<ClusterFlags> = {
       {
         name: "live",
         value: "PATH",
-        description: "use saved live objects (kubectl get -o yaml --show-managed-fields), not a cluster",
+        description: "use a dump of live objects (kubectl get -o yaml --show-managed-fields), not a cluster",
       },
       { name: "crds", value: "PATH", description: "CRDs of kinds that the cluster does not have (repeatable)" },
     ]),
@@ -203,7 +203,7 @@ export const applyMethodFlags: FlagGroup<
       parsedFlags.getString("read-release") === undefined ? undefined : parsedFlags.getBoolean("read-release");
     if (readRelease && parsedFlags.getString("live") !== undefined)
       throw new UsageError(
-        "--read-release asks the cluster, --live compares with saved objects: give --released FILE with it",
+        "--read-release asks the cluster, --live compares with a dump: give --released FILE with it",
       );
     const explicitMethod = parsedFlags.getChoice("apply-with", applyMethods);
     const serverSide =

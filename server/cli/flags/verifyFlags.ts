@@ -6,7 +6,7 @@ export const verifyFlags: FlagGroup<{ readonly verify: boolean }> = {
   read(parsedFlags) {
     const verify = parsedFlags.getBoolean("verify");
     if (verify && parsedFlags.getString("live") !== undefined)
-      throw new UsageError("--verify asks the cluster, --live compares with saved objects: use one of them");
+      throw new UsageError("--verify asks the cluster, --live compares with a dump: use one of them");
     if (verify && parsedFlags.getString("base") !== undefined)
       throw new UsageError("--verify asks the cluster, --base works without one: use one of them");
     return { verify };

@@ -3,7 +3,6 @@
 import path from "node:path";
 import { hideLogin } from "../../../shared/masking/commandValues.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
-import { formatCount } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
 import { openOwnershipService } from "../../commit/planner/public.ts";
 import { isInShard } from "../../commit/selection/shards.ts";
@@ -12,7 +11,13 @@ import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } fro
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { RenderCaches } from "../../repository/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
-import { countActions, listFindings, listSentObjects, splitPreexisting } from "../../unit/plan/public.ts";
+import {
+  countActions,
+  formatUnitCounts,
+  listFindings,
+  listSentObjects,
+  splitPreexisting,
+} from "../../unit/plan/public.ts";
 import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
@@ -169,7 +174,7 @@ async function planWithSavedLiveFiles(
   const inputProblems = subject.problems.filter((problem) => !base?.hadProblem(problem));
   printErrors(inputProblems);
   for (const problem of subject.problems)
-    if (base?.hadProblem(problem)) printNote(`not counted, as in the base: ${problem}`);
+    if (base?.hadProblem(problem)) printNote(`not counted, as on the base branch: ${problem}`);
   // Collect the CRDs among the inputs, so that a custom resource applied together with its CRD is checked against that
   // schema.
   const inputCrds = inputs.flatMap(({ text, name, path = name }) =>
@@ -213,7 +218,7 @@ async function planWithSavedLiveFiles(
       accepted: options.outOfScope,
     });
     if (options.changedSince !== undefined)
-      printNote(`the changes since ${base?.name} affect ${formatCount(units.length, "apply unit")}`);
+      printNote(`the changes since ${base?.name} affect ${formatUnitCounts(units)}`);
     const planOptions = {
       ...request,
       ...toDryRunOptions(options, printNote),

@@ -40,7 +40,7 @@ function readsSubfolders(options: SavedInputOptions, cwd: string): boolean {
   return recursive || ![".", ...checkedPaths].some(isInLiveFolder);
 }
 
-export const liveSubfolderAdvice = "keep the saved objects apart from your own files, and name their folder";
+export const liveSubfolderAdvice = "keep the dump apart from your own files, and name its folder";
 
 /** The warning about the subfolders that were not read; empty if there are none. */
 export function describeSkippedFolders({ skippedFolders = [] }: InputReadResult, advice: string): readonly string[] {

@@ -89,9 +89,9 @@ function printRetirements(
   { manager }: RetireOptions,
   notCheckedCount: number,
 ): string {
-  const subject = manager === allManagers ? "a former deployer" : `a former deployer named ${manager}`;
+  const subject = manager === allManagers ? "an old manager" : `an old manager named ${manager}`;
   const scope = notCheckedCount === 0 ? "no object" : "no object that was checked";
-  const sections = [objects.length === 0 ? `Nothing to retire: ${scope} has ${subject}` : formatRetirements(objects)];
+  const sections = [objects.length === 0 ? `Nothing to remove: ${scope} has ${subject}` : formatRetirements(objects)];
   if (notCheckedCount > 0) sections.push(`${notCheckedCount} not checked, and therefore not covered`);
   if (files !== undefined) sections.push(...describeSteps(objects, files));
   return `${sections.join("\n\n").split("\n").map(sanitizeLine).join("\n")}\n`;

@@ -66,7 +66,7 @@ function toDump(files: InputReadResult, contents: readonly SavedContent[]): Dump
   if (countWith("managedFields") === 0 || 2 * countWith("managedFields", "uid", "resourceVersion") < objects.length)
     return undefined;
   const warnings = [
-    ...describeSkippedFolders(files, "they hold more manifests than saved objects"),
+    ...describeSkippedFolders(files, "they hold more manifests than exported objects"),
     ...describeSyntaxErrors(contents, "warning"),
     ...describeSkippedDocuments(contents),
   ];

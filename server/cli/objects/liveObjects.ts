@@ -43,7 +43,7 @@ export const liveObjectFlags: FlagGroup<LiveObjectOptions> = {
       name: "filename",
       short: "f",
       value: "PATH",
-      description: "manifests, or objects saved with --show-managed-fields; - for stdin",
+      description: "manifests, or a dump made with --show-managed-fields; - for stdin",
     },
     { name: "recursive", short: "R", description: "include subfolders" },
     ...selectorFlags.flags,

@@ -1,19 +1,20 @@
 /** What a report adds in a run with `--base`: that no cluster was asked, and the problems that the base already had. */
 import { createHash } from "node:crypto";
-import { formatCount, formatList } from "../../../shared/util/text.ts";
+import { formatList } from "../../../shared/util/text.ts";
+import { formatUnitCounts } from "../../unit/plan/public.ts";
 import type { PlanRun } from "../model.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import { type CiAnnotation, toRepositoryPath } from "./annotations.ts";
 
 export function printBaseNotes({ preexisting = [], caveat }: PlanRun): string {
   const names = formatList([...new Set(preexisting.map(({ unit }) => unit.name))]);
-  const units = formatCount(
-    preexisting.length,
-    preexisting.every(({ isUnaffected }) => isUnaffected) ? "unaffected apply unit" : "apply unit",
-  );
+  const units = formatUnitCounts(preexisting.map(({ unit }) => unit));
+  const remark = preexisting.every(({ isUnaffected }) => isUnaffected) ? " that the change does not affect" : "";
   const lines: string[] = [];
   if (preexisting.length > 0)
-    lines.push(`Not counted: problems that the base already had, in ${units} (${names}); -o json lists them`);
+    lines.push(
+      `Not counted: problems that the base branch already had, in ${units}${remark} (${names}); -o json lists them`,
+    );
   if (caveat) lines.push(caveat);
   return lines.map((line) => `${sanitizeLine(line)}\n`).join("");
 }

@@ -92,7 +92,7 @@ export function printMarkdown(
     { title: `${countOf("notVerified")} not verified`, items: listTexts("notVerified"), isFolded: true },
     { title: formatCount(countOf("notes"), "note"), items: listTexts("notes"), isFolded: true },
     {
-      title: `${formatCount(sumCounts(preexistingItems), "problem")} that the base already had`,
+      title: `${formatCount(sumCounts(preexistingItems), "problem")} that the base branch already had`,
       items: printItems(preexistingItems),
       isFolded: true,
     },
@@ -167,7 +167,7 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
     [formatActionCounts({ ...counts, fail: 0, outOfScope: 0, notChecked }), describeOutOfScope(plans)]
       .filter(Boolean)
       .join(", "),
-    notChecked < counts.notChecked && `${listOldGaps(run).length} not checked in the base either`,
+    notChecked < counts.notChecked && `${listOldGaps(run).length} not checked on the base branch either`,
     countOf("notVerified") > 0 && `${countOf("notVerified")} not verified`,
     openChanges,
     describeDeferredChanges(plans),
@@ -185,7 +185,7 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
   if (losses.length > 0) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
   if (outcome === "unchanged" && isComplete && errorCount === 0 && openChanges === "")
     return `### No changes: ${details}`;
-  return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "no apply unit is affected" : "nothing was checked")}`;
+  return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "nothing deployed is affected" : "nothing was checked")}`;
 }
 
 function describeRestarts(plans: readonly Plan[]): readonly string[] {

@@ -184,11 +184,11 @@ function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined)
     case "absent":
       return undefined;
     case "ownersUnknown":
-      return "the saved object has no managedFields; save it again with --show-managed-fields. If that adds nothing, the live object has none either: a server-side apply then fails where it changes a value, unless you force it";
+      return "the object in the dump has no managedFields; save it again with --show-managed-fields. If that adds nothing, the live object has none either: a server-side apply then fails where it changes a value, unless you force it";
     case "pending":
       return "the cluster did not answer in time; try again";
     case "off":
-      return savedLivePath === undefined ? live.message : `it is not among the live objects saved in ${savedLivePath}`;
+      return savedLivePath === undefined ? live.message : `it is not in the dump ${savedLivePath}`;
     default:
       return live.message;
   }

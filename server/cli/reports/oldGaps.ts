@@ -33,5 +33,5 @@ export function describeOldGaps(run: PlanRun): readonly string[] {
   if (oldGaps.length === 0) return [];
   const causes = [...new Set(oldGaps.map(({ cause }) => cause))].sort().join(", ");
   const units = listTitles(oldGaps.map(({ plan }) => ({ title: plan.unit.name, environment: plan.environment })));
-  return [`Untouched, and not checked in the base either: ${oldGaps.length} (${causes}) in ${listFirst(units)}`];
+  return [`Untouched, and not checked on the base branch either: ${oldGaps.length} (${causes}) in ${listFirst(units)}`];
 }

@@ -14,6 +14,7 @@ import {
   describeOutOfScope,
   foldProblems,
   formatActionCounts,
+  formatUnitCounts,
   listFindings,
   listReasonsNotChecked,
   listSentObjects,
@@ -79,7 +80,7 @@ export function printTextReport(run: PlanRun, options: TextOptions, followsDiff 
     if (verified !== undefined) blocks.push(formatServerAnswer(object, verified.summary, verified.details));
   }
   if (listFindings(shownPlans).length < listFindings(run.plans).length)
-    blocks.push("More findings have the same cause, a release with two deployers: --verbose shows them");
+    blocks.push("More findings have the same cause, a release that two tools deploy: --verbose shows them");
   const isVerbose = options.isVerbose === true;
   const omitsChanges = followsDiff || (needsShortReport(run.plans) && !isVerbose);
   const changeLines = omitsChanges
@@ -145,23 +146,24 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
     );
   const noFindingsText =
     isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
-  const extent = run.hasOnlyAffectedUnits ? "the affected apply units" : formatCount(files, "file");
-  return `${formatCount(objectCount, "object")} in ${extent}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
+  const extent = run.hasOnlyAffectedUnits ? "checked for this change" : `in ${formatCount(files, "file")}`;
+  return `${formatCount(objectCount, "object")} ${extent}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
 
 /**
- * Says what fails: "Apply will fail for 1 of 3 apply units and 2 of 14 objects". `formatObjects` words the number of
+ * Says what fails: "Apply will fail for 1 overlay and 2 of 14 objects". `formatObjects` words the number of
  * failing objects.
  */
 export function describeFailures(plans: readonly Plan[], formatObjects: (count: number) => string): string {
-  const unitCount = plans.filter(willUnitFail).length;
+  const failingUnits = plans.filter(willUnitFail).map(({ unit }) => unit);
+  const unitCount = failingUnits.length;
   const objectCount = summarize(plans).counts.fail - unitCount;
   const totalCount = plans.filter(
     ({ objects, findings, gaps }) => objects.length + findings.length + gaps.length > 0,
   ).length;
   if (unitCount === 1 && totalCount === 1) return "Apply will fail";
   const subjects = [
-    unitCount > 0 && `${unitCount} of ${totalCount} apply units`,
+    unitCount > 0 && formatUnitCounts(failingUnits),
     objectCount > 0 && formatObjects(objectCount),
   ].filter(Boolean);
   return subjects.length === 0 ? "Apply will fail" : `Apply will fail for ${subjects.join(" and ")}`;

@@ -106,7 +106,7 @@ export function listShortFindings(
       const count = repeats.length === 0 ? "" : ` (${repeats.length + 1} times)`;
       return `${formatLocation(first)}: ${finding.severity}: ${composeFindingHeadline(finding)}${count} [${finding.code}]`;
     }),
-    `${omittedCount === 0 ? "" : `and ${formatCount(omittedCount, "more finding")}; `}-o json lists all, and a check of one unit shows them with their advice`,
+    `${omittedCount === 0 ? "" : `and ${formatCount(omittedCount, "more finding")}; `}-o json lists all, and a check of one folder or release shows them with their advice`,
   ];
 }
 

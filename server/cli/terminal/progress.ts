@@ -27,8 +27,8 @@ export function createProgressLine({
     isShown = true;
   }
   return {
-    start: (fileCount) => print(`Finding the apply units of ${fileCount} files`, fileCount >= 50),
-    show: (done, total) => print(`Checked ${done} of ${total} apply units`, total > 1),
+    start: (fileCount) => print(`Finding what deploys ${fileCount} files`, fileCount >= 50),
+    show: (done, total) => print(`Checked ${done} of ${total}`, total > 1),
     showChartSearch: (position, fieldCount) =>
       print(`Searching the chart for field ${position} of ${fieldCount}`, true),
     // A line that wraps could not be erased.

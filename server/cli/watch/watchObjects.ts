@@ -29,7 +29,7 @@ export async function watchObjects(
     if (source.from !== "cluster")
       return failWith(
         environment,
-        `--watch needs a cluster, but ${source.file} holds saved objects: name the object as TYPE/NAME`,
+        `--watch needs a cluster, but ${source.file} is a dump: name the object as TYPE/NAME`,
       );
     const { apiVersion, kind, name = "" } = subject.object;
     const key = { apiVersion, kind, namespace: stringAt(live.object, "metadata", "namespace"), name };

@@ -72,5 +72,5 @@ export function retainScaledClaims({ file, range }: SourceLocation, text: string
   if (retaining === written) return undefined;
   const edited = { path: file, text, edits: [{ range: line, newText: retaining }] };
   const step: FixStep = (changes) => (changes.some(({ path }) => path === file) ? undefined : [...changes, edited]);
-  return { title: "Keep the claims: set whenScaled to Retain", needsUndo: false, steps: [step] };
+  return { title: "Keep the PVCs: set whenScaled to Retain", needsUndo: false, steps: [step] };
 }

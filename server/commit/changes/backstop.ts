@@ -90,7 +90,7 @@ async function explainUnchangedObjects(
   });
   const names = silentObjects.flatMap((planned) => (isIdle(planned) ? [] : formatObjectKey(planned.object)));
   const place = context.isRealCluster ? "the cluster" : "the last commit that built";
-  const note = `${formatList(names)} ${pluralize(names.length, "differs", "differ")} from the base, but not from ${place}`;
+  const note = `${formatList(names)} ${pluralize(names.length, "differs", "differ")} from the base branch, but not from ${place}`;
   const noted = withNote(plan, names.length === 0 ? undefined : note);
   return unapplied.length === 0 ? noted : { ...noted, unapplied: [...(plan.unapplied ?? []), ...unapplied] };
 }

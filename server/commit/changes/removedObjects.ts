@@ -212,7 +212,7 @@ function describeUnpredictedRemoval({ unit }: Plan, key: ObjectKey): Gap {
     cause: "unknown-input",
     kinds: [key.kind],
     reason: `${formatObjectKey(key)} is no longer in the files, and whether it is deleted could not be predicted`,
-    nextStep: "Compare with the deployer's own diff",
+    nextStep: "Compare with your deployment tool's own diff",
     ...unit.declaredAt,
   };
 }

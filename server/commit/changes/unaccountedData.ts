@@ -327,7 +327,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
           deletionLosesData(cascaded) &&
           (cascaded.isLeftOut || !(await isTakenOver(cascaded.key, cascaded.deployedBy)))
         )
-          add(planDeletion({ ...cascaded, race: "It is known only from the files of the base" }, owner));
+          add(planDeletion({ ...cascaded, race: "It is known only from the files of the base branch" }, owner));
       }
     const ungenerated = hasDoubtfulGenerator ? children.filter(({ id }) => changes.droppedIds.has(id)) : [];
     for (const child of ungenerated.filter(isDeletedIfUngenerated)) {
@@ -395,7 +395,7 @@ export function createDataAccount(sides: Sides, changes: UnitChanges, isSimulate
   };
 }
 
-const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty claims" };
+const emptyClaimsFate: DataFate = { kind: "atRisk", reason: "the one that replaces it starts on empty PVCs" };
 
 /** Whether an object whose volume claims outlive it gets another name or namespace, and so starts with new claims. */
 function leavesClaimsBehind(

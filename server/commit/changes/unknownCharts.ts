@@ -136,7 +136,7 @@ export async function findDroppedStorage(
     const statement: FindingStatement = {
       verdict: "mayLoseData",
       dataLoss: true,
-      detail: `delete the claims of release ${former.name}: ${cause}, and ${problem.message}`,
+      detail: `delete the PVCs of release ${former.name}: ${cause}, and ${problem.message}`,
       advice: `Back up the data first${problem.nextStep ? `. To see what is deleted: ${lowerFirst(formatNextStep(problem.nextStep))}` : ""}`,
     };
     const draft = { ...statement, rule: removesObject, ...unit.declaredAt };

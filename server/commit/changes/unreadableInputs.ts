@@ -43,7 +43,10 @@ export function createUnreadableInputFinder(sides: Sides, loadTexts: LoadTexts):
       const [code, description] = gapByProblem[problem];
       const isRead = readFiles?.has(file) || file === toWorkingTreePath(revision, unit.declaredAt.file);
       if (isRead || (await hasChangedInput(sides, await getClosure(unreadable), unit, former)))
-        return { code, message: `${toSlashes(path.relative(revision.root, file))} is ${description} in the base` };
+        return {
+          code,
+          message: `${toSlashes(path.relative(revision.root, file))} is ${description} on the base branch`,
+        };
     }
     return undefined;
   };

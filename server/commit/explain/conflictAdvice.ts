@@ -19,7 +19,7 @@ export function adviseOnConflict(
   const { role, kind, revertsChanges } = classifyManager({ names: { aliases: {}, us: [] } }, owner);
   const force = options.forceConflicts ?? "a forced apply";
   if (kind === "autoscaler")
-    return `If an autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
+    return `If an HPA or another autoscaler still scales this object, remove the field from the manifest. Otherwise use ${force}`;
   if (role === "controller" && revertsChanges === "yes")
     return "Leave the field to that controller: remove it from the manifest, unless it is a list with items of yours. After a forced apply it would be written again";
   if (role === "controller" || hasPlatformOptOut(owner.manager))
@@ -35,7 +35,7 @@ export function adviseOnConflict(
   const acceptance = objectKind === "Secret" ? "leave the field out" : "use the live value";
   if (role === "hand") return adviseOnManualEdit(force, acceptance);
   if (role !== "deployer") return `${capitalize(acceptance)}, or overwrite it with ${force}`;
-  return `Deploy this field from one place only. If that deployer is no longer used, retire it with ${retireCommand}. Overwriting it with ${force} leaves its other fields behind`;
+  return `Deploy this field from one place only. If that tool is no longer used, remove its field manager with ${retireCommand}. Overwriting it with ${force} leaves its other fields behind`;
 }
 
 /** The kinds whose deletion may destroy data, as errors name them. */

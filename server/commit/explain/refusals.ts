@@ -153,7 +153,7 @@ const validationErrors: readonly KnownApplyError[] = [
     pattern: /updates to statefulset spec for fields other than/g,
     reason: "changes an immutable field, such as volumeClaimTemplates, serviceName or selector",
     advice:
-      "Restore the live value, or run kubectl delete --cascade=orphan on the StatefulSet and apply again. Do not do that after renaming a volumeClaimTemplate: the pods would start on empty claims",
+      "Restore the live value, or run kubectl delete --cascade=orphan on the StatefulSet and apply again. Do not do that after renaming a volumeClaimTemplate: the pods would start on empty PVCs",
     ruleCodes: ["immutable-field"],
   },
   {
@@ -161,7 +161,7 @@ const validationErrors: readonly KnownApplyError[] = [
       /may not be specified when (?:`value`|strategy)|only allowed for updateStrategy|may not have more than one field specified|may not specify more than 1 \w{1,20} type|cannot be both set|may (?:not|only) be used when `type` is/g,
     reason: "cannot be combined with another field",
     advice:
-      "The other field may be left over in the live object. If a former deployer holds it, retire that with kubectl ownership migrate --retire. Otherwise change both there in one kubectl edit",
+      "The other field may be left over in the live object. If a previous tool holds it, remove that manager with kubectl ownership migrate --retire. Otherwise change both there in one kubectl edit",
     ruleCodes: ["excluded-field", "invalid-field"],
   },
   {

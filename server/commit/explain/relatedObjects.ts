@@ -28,7 +28,7 @@ export const relatedObjectErrors: readonly KnownApplyError[] = [
   {
     pattern: /is already managed by the (?:hpa|ScaledObject) '(?<holder>[\w.-]{1,253})'/g,
     isSentence: true,
-    reason: "The workload already has the autoscaler {holder}",
+    reason: "The workload already has the HPA {holder}",
     ...collision,
   },
   {

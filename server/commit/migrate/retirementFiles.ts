@@ -59,15 +59,16 @@ export async function writeRetirementFiles(
 }
 
 const scriptTexts = {
-  comments: ["Retires former deployers. Each patch first tests that its object is still as it was in the preview."],
+  comments: ["Removes old field managers. Each patch first tests that its object is still as it was in the preview."],
   failureText:
     "was not patched. If the server rejected the request, the object has changed: preview again with migrate --retire",
 };
 
 const undoTexts = {
   comments: [
-    "Undoes the retirement of former deployers. Run it before the next apply.",
+    "Restores the old field managers. Run it before the next apply.",
     "It does not restore the values that an apply has deleted since.",
   ],
-  failureText: "was not restored. If the server rejected the request, the object is not as the retirement left it",
+  failureText:
+    "was not restored. If the server rejected the request, the object has changed since the manager was removed",
 };

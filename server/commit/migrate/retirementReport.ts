@@ -26,8 +26,8 @@ function describeVerdict(objects: readonly RetiredObject[]): string {
   const removedCount = objects.reduce((sum, { removed }) => sum + removed.length, 0);
   const clauses = [
     readyCount === 0
-      ? "Nothing can be retired"
-      : `The retirement changes ${formatCount(readyCount, "object")}, and deletes or resets ${formatCount(removedCount, "field")}`,
+      ? "No old manager can be removed"
+      : `Removing the old manager changes ${formatCount(readyCount, "object")}, and deletes or resets ${formatCount(removedCount, "field")}`,
   ];
   if (problemCount > 0) clauses.push(`no command for ${formatCount(problemCount, "object")}`);
   if (conflictCount > 0) clauses.push(`conflicts remain in ${formatCount(conflictCount, "object")}`);

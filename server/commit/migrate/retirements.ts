@@ -101,7 +101,7 @@ export function planObjectRetirement(
     return isTakenForApplier
       ? withoutCommand(
           namedEntries,
-          `"${applier.manager}" still seems to apply it. Name the new deployer with --field-manager`,
+          `"${applier.manager}" still seems to apply it. Name the new manager with --field-manager`,
         )
       : undefined;
   }
@@ -126,10 +126,10 @@ export function planObjectRetirement(
   };
   if (step === undefined) return { ...planned, ...(obstacle !== undefined && { problem: obstacle }) };
   const harm = findCommandHarm({ kind: "jsonPatch", operations: step.operations }, snapshot);
-  if (harm !== undefined) return withoutCommand(entries, `retiring it would ${harm}`);
+  if (harm !== undefined) return withoutCommand(entries, `removing that manager would ${harm}`);
   const patch = toPatchCommand(step.target, step.operations, step.undoOperations);
   if (patch === undefined) return withoutCommand(entries, "its name is not safe on a command line");
-  const line = buildPatchCommand(step.target, "retire it", step.operations)?.line;
+  const line = buildPatchCommand(step.target, "remove the old manager", step.operations)?.line;
   return { ...planned, ...(line !== undefined && line.length <= maxCommandLength && { command: line }), patch };
 }
 

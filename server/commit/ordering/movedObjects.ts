@@ -82,7 +82,7 @@ export function resolveMovedObjects(plans: readonly PredictedUnit[], order: Unit
 /** Weakens the verdict "syncs", since the old unit may prune a moved object just after this unit has applied it. */
 function doubtSettling(plan: PredictedUnit): PredictedUnit {
   if (plan.decision?.verdict !== "syncs") return plan;
-  const reason = "another unit may delete an object that this one takes over";
+  const reason = "an object that moves here may be pruned by what deployed it before";
   return { ...plan, decision: { ...plan.decision, verdict: "may-stay-out-of-sync", reason } };
 }
 

@@ -14,7 +14,7 @@ import type { Sides } from "../changes/changedInputs.ts";
 import type { BaseGap } from "../changes/unreadableInputs.ts";
 
 export function describeUnrendered({ name }: ApplyUnit, code: BaseGap["code"] = "failed"): BaseGap {
-  return { code, message: `${name} could not be rendered in the base` };
+  return { code, message: `${name} could not be rendered on the base branch` };
 }
 
 /** Lists what a rendering may lack: the objects of its problems, and those whose names are known only at apply time. */
@@ -28,7 +28,7 @@ export function listMissingObjects(rendered: RenderedUnit): readonly BaseGap[] {
       ? (stringAt(value, "kind") ?? [])
       : [],
   );
-  const message = `some names that ${unit.name} had in the base are only known at apply time`;
+  const message = `some names that ${unit.name} had on the base branch are only known at apply time`;
   return kinds.length === 0 ? problemGaps : [...problemGaps, { code: "helm", kinds, message }];
 }
 

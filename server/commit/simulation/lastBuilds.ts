@@ -145,7 +145,7 @@ async function openEarlierCommit(
       unit,
       // Keep the base's deployer object: the parent has applied it, even though the unit itself does not build.
       controller: controller && { ...controller, status: applied.controller?.status },
-      note: `${unit.name} does not build in the base, so it is compared with ${commit}, the last commit in which it did`,
+      note: `${unit.name} does not build on the base branch, so it is compared with ${commit}, the last commit in which it did`,
     });
     // Children that were first declared while the unit failed to build were never deployed, so remove them.
     const listChildren = (parent: ApplyUnit): readonly ApplyUnit[] =>

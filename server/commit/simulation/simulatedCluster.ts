@@ -139,7 +139,7 @@ function listSentNames({ unit, inputs }: UnitSelection, rendered: RenderedUnit |
 }
 
 function findRelease({ own }: ClusterView, name: string): StoredReleaseResult {
-  return own?.release?.name === name ? own.release : { problem: `the base has no release ${name}` };
+  return own?.release?.name === name ? own.release : { problem: `the base branch has no release ${name}` };
 }
 
 const nextStep = "Check it against the cluster";
@@ -172,7 +172,7 @@ function simulate(cluster: Cluster, view: ClusterView, sentNames: ReadonlySet<st
           readAt: Date.now(),
           isMasked: true,
         };
-      if (object !== undefined) return { state: "off", message: "its version in the base is invalid", nextStep };
+      if (object !== undefined) return { state: "off", message: "its version on the base branch is invalid", nextStep };
       const gap = own?.gaps.find(({ kinds }) => kinds?.includes(key.kind) ?? true);
       if (gap !== undefined) return { state: "off", message: gap.message, nextStep: gap.nextStep ?? nextStep };
       return sentNames.has(`${key.kind} ${key.name}`)

@@ -70,7 +70,7 @@ export function settleUnchangedUnknowns(
 const unreadChange = {
   cause: "unknown-input",
   reason: "it depends on values that changed, and that are hidden or not read",
-  nextStep: "Compare with the deployer's own diff",
+  nextStep: "Compare with your deployment tool's own diff",
 } as const;
 
 /**

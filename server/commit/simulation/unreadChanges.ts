@@ -113,7 +113,7 @@ export async function settleRepeatedChanges(
     const other = mayRepeat ? await findDeployerOfChange(planned) : undefined;
     const notChecked = other && {
       ...noKnownDeployer,
-      reason: `its change is shown for ${other.name}, and no deployer builds ${unit.name}`,
+      reason: `its change is shown for ${other.name}, and neither Flux nor Argo CD builds ${unit.name}`,
     };
     objects.push(notChecked === undefined ? planned : { ...rest, action: "outOfScope", notChecked });
   }

@@ -85,9 +85,9 @@ function isClusterDump(text: string): boolean {
 
 /** Says why a file that may hold manifests is no input; undefined for any other file. */
 export function explainSkippedInput(folders: readonly string[], file: string, text = ""): string | undefined {
-  if (isClusterDump(text)) return "it looks like a saved copy of a cluster";
+  if (isClusterDump(text)) return "it looks like a dump of a cluster";
   const isVendored = /\.ya?ml$/.test(file) && getDisplayName(file, folders).split(path.sep).includes("vendor");
-  return isVendored ? "files in vendor are checked only as part of a unit" : undefined;
+  return isVendored ? "files in vendor are checked only if an overlay or a release uses them" : undefined;
 }
 
 export function toInputs(texts: Iterable<readonly [string, string]>): readonly InputFileText[] {

@@ -116,7 +116,7 @@ export function createComparisonPlanner(root: string): ComparisonPlanner {
 
   async function plan(request: ComparisonRequest): Promise<RepositoryComparison | undefined> {
     const { options, openTexts } = request;
-    let empty: RepositoryComparison = { ref: "the base", isSimulated: false, changedFiles: [], plans: [] };
+    let empty: RepositoryComparison = { ref: "the base branch", isSimulated: false, changedFiles: [], plans: [] };
     try {
       const unsavedTexts = await findUnsavedTexts(new Map([...openTexts].filter(([file]) => isWithin(file, root))));
       const unsavedNames = [...unsavedTexts.keys()].join("\n");

@@ -120,7 +120,7 @@ export function createChangeTracker({
         log?.("error", formatStackWithoutMessage(error));
         due.settings = true;
         const problem = 'an internal error occurred. Run "Field Ownership: Show Log" for details';
-        return { ref: "the base", isSimulated: false, changedFiles: [], plans: [], problem };
+        return { ref: "the base branch", isSimulated: false, changedFiles: [], plans: [], problem };
       });
       if (comparison !== undefined) comparisons.push(comparison);
     }

@@ -81,7 +81,7 @@ export function handleUnitViews(context: LspHandlerContext): void {
     const { problem } = getStore(session).getSnapshot().check;
     return problem === undefined
       ? units
-      : [createNote("gap", "Other units not checked", { description: problem, outcome: "notChecked" }), ...units];
+      : [createNote("gap", "Other files not checked", { description: problem, outcome: "notChecked" }), ...units];
   });
   handleRequest(context, fieldManagerTreeRequest, [], async (session, target) => {
     const previewedObject = await planObject(session, target);
@@ -169,7 +169,7 @@ export function handleUnitViews(context: LspHandlerContext): void {
         onProgress,
       });
       if (token.isCancellationRequested)
-        return `cancelled after ${formatCount(plans.length, "unit")}, so the results are incomplete`;
+        return `cancelled after ${formatCount(plans.length, "check")}, so the results are incomplete`;
       return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
     },
   );

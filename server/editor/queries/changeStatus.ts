@@ -154,5 +154,8 @@ function withCoverage(status: StatusBarState, { comparisons }: Changes): StatusB
       tooltip: `${tooltip}\nYour changes were not checked as a whole: ${problem}`,
     };
   if (!comparisons.some(({ coversOnlyUnpushed }) => coversOnlyUnpushed)) return status;
-  return { ...status, tooltip: `${tooltip}\nPushed commits are not covered: choose the base in the Changes view` };
+  return {
+    ...status,
+    tooltip: `${tooltip}\nPushed commits are not covered: choose the base branch in the Changes view`,
+  };
 }

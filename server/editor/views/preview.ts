@@ -165,7 +165,7 @@ function buildObjectDiff(
 function describeLeftSide(planned: PlannedObject): string {
   const { action, live, states } = planned;
   if (states?.areRenderings)
-    return states.before === undefined ? "Not in the base revision" : "As the base revision renders it";
+    return states.before === undefined ? "Not on the base branch" : "As the base branch renders it";
   const place = getPlaceName(planned);
   // A CRD from a chart's crds/ is planned without a live state.
   const isAbsent = action === "create" || live?.state === "absent";

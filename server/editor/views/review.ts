@@ -118,7 +118,7 @@ export function explainEmptyReview(removal: UnownedFieldRemoval, hasFocus: boole
 
 function describeWhyEmpty({ fields, problems: [problem], unitName }: UnownedFieldRemoval, hasFocus: boolean): string {
   if (problem !== undefined) return problem;
-  if (hasFocus) return "This field is no longer contested";
+  if (hasFocus) return "This field no longer conflicts";
   if (fields.length === 0)
     return `Nothing to remove: no field ${unitName === undefined ? "here" : `of ${unitName}`} belongs only to another manager`;
   return `Cannot remove ${formatList(fields.map(({ name, reason }) => `${name} (${reason})`))}`;

@@ -80,7 +80,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
 
 export function countDisputes(disputes: readonly ReviewedDispute[]): string {
   const areConflicts = disputes.every(({ finding }) => finding.dispute.kind === "conflict");
-  return formatCount(disputes.length, areConflicts ? "conflict" : "contested field");
+  return formatCount(disputes.length, areConflicts ? "conflict" : "conflicting field");
 }
 
 function findCommonAncestor([first = [], ...others]: readonly FieldPath[]): FieldPath {

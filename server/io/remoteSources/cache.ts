@@ -73,7 +73,7 @@ export function createSourceCache(folder: string, maxBytes: number): SourceCache
     if (totalBytes > maxBytes)
       throw new FetchError(
         "the cache is full of sources that are in use",
-        `Check fewer units at once, or delete ${folder}`,
+        `Check fewer releases and overlays at once, or delete ${folder}`,
       );
   }
 

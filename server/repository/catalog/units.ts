@@ -41,7 +41,7 @@ export function createUnindexedUnit(
   repositoryRoots: readonly string[],
 ): ApplyUnit {
   const [problem, nextStep] = explainUnindexed(code);
-  const reason = `${problem}, so overlays and deployers may be missing`;
+  const reason = `${problem}, so overlays, releases and Applications may be missing`;
   const cause = code === limitExceededCode || code === "EFBIG" ? "too-large" : "invalid-input";
   return createUnavailableUnit("unindexed", "kubectl", target, repositoryRoots, { cause, reason, nextStep });
 }

@@ -12,7 +12,7 @@ export function leaveUnstarted(name: string, decision: UnitDecision): UnitRun {
     decision,
     getFate: (step) =>
       isRacy && (step.action === "delete" || step.action === "replace")
-        ? { when: "maybe", cause: "race", condition: "Suspending the unit in the same commit may come too late" }
+        ? { when: "maybe", cause: "race", condition: "Suspending it in the same commit may come too late" }
         : { when: "later", cause: cause === "suspended" ? "suspended" : "not-started" },
     findings: [
       { rule: deferredApply, verdict: "note", detail: `Nothing of ${name} is applied: ${reason}`, advice, ...severity },

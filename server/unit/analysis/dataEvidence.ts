@@ -79,7 +79,7 @@ export function judgeRemovals(
       ? "not-permitted"
       : "unknown-input",
     kinds: [claimKind],
-    reason: `claims could not be listed, and some may go with ${formatList(unresolvedNames)}`,
+    reason: `PVCs could not be listed, and some may go with ${formatList(unresolvedNames)}`,
     nextStep: "Get permission to list PersistentVolumeClaims, or look at their ownerReferences",
   };
   return { objects, keysToRead, gap };

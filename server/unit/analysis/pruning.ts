@@ -152,7 +152,7 @@ export function createPruneAnalyzer(
       const { appliedObjectKeys } = inventory.get();
       const objects = renderedKeys.get()?.map(withNamespace);
       if (appliedObjectKeys.length === 0) return { missing: [] };
-      if (objects === undefined) return { missing: [], incompleteReason: "not all of the unit's objects are known" };
+      if (objects === undefined) return { missing: [], incompleteReason: "not all of the rendered objects are known" };
       // Skip the kinds that were rendered incompletely: the plan already reports them as not checked.
       const comparableKeys = appliedObjectKeys.filter(
         ({ kind }) => !unitSummaries.get(id)?.partlyRenderedKinds.includes(kind),
@@ -384,7 +384,7 @@ function describeUnreadObjects([cause, keys]: readonly [GapCause, readonly Objec
 function describeIncompleteDiff(reason: string | undefined): NotCheckedReason | undefined {
   return reason === undefined
     ? undefined
-    : { cause: "unknown-input", reason, nextStep: "Compare with the deployer's own diff" };
+    : { cause: "unknown-input", reason, nextStep: "Compare with your deployment tool's own diff" };
 }
 
 function areSameRemovals(before: Removals, after: Removals): boolean {

@@ -192,7 +192,7 @@ function getResourceVersion({ object }: LiveObject): string | undefined {
 export function addNoSavedObjectNote(answer: LiveLookupResult, settings: Settings): LiveLookupResult {
   if (answer.state !== "off" || answer.connect !== undefined || settings["live.files"].length === 0) return answer;
   const advice = "Save it with kubectl get -o yaml --show-managed-fields, or connect to a cluster";
-  return { ...answer, message: `no saved live object of it was found. ${advice} (${answer.message})` };
+  return { ...answer, message: `it was not found in the dump. ${advice} (${answer.message})` };
 }
 
 const causesByState: Readonly<Partial<Record<LiveLookupResult["state"], GapCause>>> = {

@@ -34,7 +34,7 @@ export function findDataLoss(
   const isClaim = ({ kind }: ObjectName): boolean => kind === "PersistentVolumeClaim";
   const names = listLostObjects(plans, [...losses])
     .toSorted((a, b) => Number(isClaim(b)) - Number(isClaim(a)))
-    .map((object) => formatObjectKey(isClaim(object) ? { ...object, kind: "claim" } : object));
+    .map((object) => formatObjectKey(isClaim(object) ? { ...object, kind: "PVC" } : object));
   const isUnnamedLoss = (finding: PlanFinding): boolean => losses.has(finding) && finding.lostObjects === undefined;
   const unitNames = plans
     .filter((plan) => plan.findings.some(isUnnamedLoss))
@@ -99,7 +99,7 @@ export function findRestatedLosses(plans: readonly Plan[]): ReadonlySet<PlanFind
   return new Set(losses.filter((loss) => loss.code === reinstallsRelease.code && isRestated(loss)));
 }
 
-/** Such as "Data loss: claim wiki/data". */
+/** Such as "Data loss: PVC wiki/data". */
 export function describeDataLoss({ subject, isCertain }: DataLoss): string {
   return `${isCertain ? "Data loss" : "Possible data loss"}: ${subject}`;
 }

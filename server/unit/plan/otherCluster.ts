@@ -5,14 +5,10 @@
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { buildFails } from "../../checks/rules/public.ts";
-import {
-  adviseOnOtherCluster,
-  getToolProfile,
-  type NotCheckedReason,
-  type OtherCluster,
-} from "../../repository/deployers/public.ts";
+import { adviseOnOtherCluster, type NotCheckedReason, type OtherCluster } from "../../repository/deployers/public.ts";
 import type { Plan, PredictedUnit } from "../types/plan.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
+import { formatUnitCounts } from "./unitCounts.ts";
 
 /**
  * Discards the predictions of a unit that deploys to another cluster, since they were made against the wrong cluster.
@@ -62,7 +58,6 @@ export function describeOtherClusters(plans: readonly Plan[]): string | undefine
   if (first === undefined) return undefined;
   const advice = first.isChosenByUser ? "" : `. ${formatNextStep(adviseOnOtherCluster(first))}`;
   if (units.length === 1) return `${first.reason}${advice}`;
-  const areOverlays = units.every(({ unit }) => getToolProfile(unit).isAssumed && unit.source.kind === "kustomization");
   const names = formatList([...new Set([first, ...units].map(({ unit }) => unit.name))]);
-  return `${units.length} ${areOverlays ? "overlays" : "apply units"} are for other clusters (${names}): ${first.reason}${advice}`;
+  return `${formatUnitCounts(units.map(({ unit }) => unit))} are for other clusters (${names}): ${first.reason}${advice}`;
 }

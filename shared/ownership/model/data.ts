@@ -10,7 +10,7 @@ export type DataFate =
   | { readonly kind: "none"; readonly isCertain: boolean }
   /** The project config exempts a kind that would otherwise count. */
   | { readonly kind: "exempt" }
-  /** `suffix` follows the object's name: " with its claims". */
+  /** `suffix` follows the object's name: " with its PVCs". */
   | { readonly kind: "lost"; readonly suffix: string }
   /**
    * The object shows signs of data, but what its operator does is unknown. `reason` is a clause: "it asks for storage".

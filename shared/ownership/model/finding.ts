@@ -86,9 +86,9 @@ export interface ObjectName {
 /** The parts of a finding's message. Code reads these; it never parses the message. */
 export interface FindingStatement {
   readonly verdict: FindingVerdict;
-  /** The message text that follows the verdict's prefix: "the autoscaler sets replicas (live 5, file 3)". */
+  /** The message text that follows the verdict's prefix: "the HPA sets replicas (live 5, file 3)". */
   readonly detail: string;
-  /** `detail` without the values, for an output that shows them as diff lines: "the autoscaler sets replicas". */
+  /** `detail` without the values, for an output that shows them as diff lines: "the HPA sets replicas". */
   readonly briefDetail?: string | undefined;
   /**
    * Replaces `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,

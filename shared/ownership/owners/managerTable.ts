@@ -133,7 +133,7 @@ function listRows(
 }
 
 const autoscaler = { kind: "autoscaler", displayName: "the autoscaler" } as const;
-const podAutoscaler = { ...autoscaler, settingsPlace: "the HorizontalPodAutoscaler" } as const;
+const podAutoscaler = { ...autoscaler, displayName: "the HPA", settingsPlace: "the HorizontalPodAutoscaler" } as const;
 const dashboard = { kind: "hand", displayName: "a dashboard" } as const;
 const library = { kind: "library", displayName: 'some "*" script or UI' } as const;
 const restore = { kind: "nobody", displayName: 'a restore by "*"', restoresBackups: true } as const;

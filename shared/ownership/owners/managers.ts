@@ -122,7 +122,7 @@ export function findConfiguredRole(
 }
 
 /**
- * A manager's display name: "the autoscaler", "Flux", "kubectl edit". User aliases take precedence; unknown names are
+ * A manager's display name: "the HPA", "Flux", "kubectl edit". User aliases take precedence; unknown names are
  * quoted.
  */
 export function getManagerDisplayName(

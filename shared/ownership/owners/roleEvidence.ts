@@ -77,7 +77,7 @@ export function findDeploymentRecord(
 ): RoleEvidence | undefined {
   if (ownsLastAppliedAnnotation(entry)) return { role: "deployer", text: "holds the last-applied annotation" };
   return holdsTrackingLabel(entry.fields)
-    ? { role: "deployer", text: "holds a deployer's tracking metadata" }
+    ? { role: "deployer", text: "holds tracking labels or annotations" }
     : undefined;
 }
 

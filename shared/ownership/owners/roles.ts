@@ -104,7 +104,9 @@ function computeClassification(context: RoleContext, entry: ManagerEntry): Manag
   if (applier !== undefined && isEntryOfApplier({ applier, names }, entry)) return { ...habits, role: "own" };
   const configuredRole = findConfiguredRole(entry.manager, names);
   const judgement: Judgement =
-    configuredRole === undefined ? judgeEntry(context, entry) : { role: configuredRole, text: "by your roles" };
+    configuredRole === undefined
+      ? judgeEntry(context, entry)
+      : { role: configuredRole, text: "by your .field-ownership.yaml" };
   const { role, text: evidence, isGuess } = judgement;
   // Normally the manager keeps the behaviour that the manager table lists for it. The role's default behaviour is used
   // instead if the role contradicts the table, and the user configured the role or the manager is an identified tool.
@@ -403,7 +405,7 @@ export function describeRole(context: RoleContext, entry: ManagerEntry): string 
   const { role, evidence, isGuess } = classifyManager(context, entry);
   const restsOnName = evidence === nameEvidence || (evidence === undefined && isKnownByWordOnly(entry));
   if (restsOnName && entry.subresource === "") return undefined;
-  const deployer = context.applier?.decided ? "another deployer" : "a deployer";
+  const deployer = context.applier?.decided ? "another deployment tool" : "a deployment tool";
   const name = { own: undefined, deployer, hand: "an edit by hand", controller: "a controller", unknown: undefined }[
     role
   ];

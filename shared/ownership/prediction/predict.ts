@@ -130,7 +130,7 @@ function computePrediction(
   prepareLiveObject: (snapshot: Snapshot, live: LiveObject) => LiveObject,
 ): Prediction {
   const { applier, kind, live } = snapshot;
-  if (live.state === "ownersUnknown") return createUndecidedPrediction("the saved object has no managedFields");
+  if (live.state === "ownersUnknown") return createUndecidedPrediction("the object in the dump has no managedFields");
   if (live.state !== "live" && live.state !== "absent")
     return createUndecidedPrediction("there is no live object to compare with");
   const stalenessReason = describeStaleness(live, snapshot.now);

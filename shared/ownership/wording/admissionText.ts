@@ -9,7 +9,7 @@ import { formatShortValue } from "./words.ts";
 export function describeAdmissionChange(change: AdmissionChange): string {
   const cause = change.recurs
     ? "probably by an admission policy"
-    : "by an admission policy or by another write under this deployer's name";
+    : "by an admission policy or by another write under your field manager's name";
   return `${describeSentAndStored(change)}, ${cause}`;
 }
 
@@ -29,7 +29,7 @@ function isQuantityLike(value: Value): boolean {
 }
 
 export const admissionDoubt =
-  "It came from admission, or from a write under this deployer's name. A dry run (--verify) tells which";
+  "It came from admission, or from a write under your field manager's name. A dry run (--verify) tells which";
 
 export const admissionNote =
   "admission seems to have changed values at the last apply, and is expected to do so again. --verbose names them, and --verify asks the cluster";

@@ -44,7 +44,7 @@ export function formatObjectKey(key: {
 }
 
 /**
- * Lists owners for a sentence: "the autoscaler", "Flux and kubectl edit". The file's applier is always "this file".
+ * Lists owners for a sentence: "the HPA", "Flux and kubectl edit". The file's applier is always "this file".
  * `max` as in `formatList`.
  */
 export function formatOwnerNames(
@@ -234,7 +234,7 @@ export function describeWriteMethod({
 /**
  * The note that is added to an error if the base revision has it too, so that the change under review did not cause it.
  */
-export const oldErrorNote = "The base has this error too";
+export const oldErrorNote = "The base branch has this error too";
 
 export function describeUnknownKind({
   apiVersion,

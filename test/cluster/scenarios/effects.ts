@@ -184,7 +184,7 @@ export const effects: readonly EffectScenario[] = [
     manager: "ci",
     force: true,
     code: "takes-over",
-    words: "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again",
+    words: "Each apply will cut replicas from 5 to 3 until the HPA raises it again",
     path: ["spec", "replicas"],
     becomes: 3,
     fix: { id: "leave", leaves: 5 },

@@ -35,10 +35,10 @@ export const run: () => Promise<void> = suite({
       const document = await open("apps/wiki.yaml");
       await replace(document, "namespace: wiki", "namespace: docs");
       await eventually("the status", async () =>
-        assert.equal(await statusBar(), "data loss: claim wiki/wiki-data · origin/main · not saved"),
+        assert.equal(await statusBar(), "data loss: PVC wiki/wiki-data · origin/main · not saved"),
       );
       await eventually("the squiggle", () => assert.match(squiggles(document).join(), /^16: /));
-      await shows(lens, "Data loss: claim wiki/wiki-data · Preview");
+      await shows(lens, "Data loss: PVC wiki/wiki-data · Preview");
       assert.equal((await textsOf(lens)).length, 1);
       await shows(".sidebar .message", "since origin/main · no cluster");
       await shows(treeRow, "Connect to Cluster");
@@ -72,7 +72,7 @@ export const run: () => Promise<void> = suite({
     edit.deleteFile(workspaceFile("files/claim.yaml"));
     assert.ok(await vscode.workspace.applyEdit(edit));
     await eventually("the status", async () =>
-      assert.equal(await statusBar(), "data loss: claim files/uploads · live.json"),
+      assert.equal(await statusBar(), "data loss: PVC files/uploads · live.json"),
     );
     await shows(treeRow, "files/uploadsPersistentVolumeClaim");
     await pictures("changes-delete");

@@ -114,7 +114,7 @@ export const run: () => Promise<void> = suite({
     await vscode.workspace
       .getConfiguration()
       .update("workbench.activityBar.location", "default", vscode.ConfigurationTarget.Global);
-    await shows(treeRow, "Data loss: claim ledger/ledger-backups");
+    await shows(treeRow, "Data loss: PVC ledger/ledger-backups");
     await shows(badge, "1");
     await picture("day-show-changes");
     await click(treeRow, "Data loss");
@@ -130,9 +130,9 @@ export const run: () => Promise<void> = suite({
   "a renamed release loses its old claim, once, and a link in the hover undoes that": async () => {
     const document = await open("flux/apps/queue/release.yaml");
     await replace(document, "releaseName: queue", "releaseName: broker");
-    await showsStatus(/^data loss: claim queue\/queue-spool ·/);
-    await shows(lens, "Data loss: claim queue/queue-spool · Preview");
-    await shows(treeRow, "Data loss: claim queue/queue-spool");
+    await showsStatus(/^data loss: PVC queue\/queue-spool ·/);
+    await shows(lens, "Data loss: PVC queue/queue-spool · Preview");
+    await shows(treeRow, "Data loss: PVC queue/queue-spool");
     await openHover(document, "releaseName", "Undo this change");
     await picture("day-release-hover");
     assert.doesNotMatch(await hoverNow(document, "releaseName"), /Not checked/);
@@ -154,8 +154,8 @@ export const run: () => Promise<void> = suite({
     git("branch", "--quiet", "--set-upstream-to=origin/work");
     const document = await open(file);
     await shows(".sidebar .message", "since origin/develop");
-    await shows(treeRow, "Data loss: claim forum/uploads");
-    await shows(lens, "Data loss: claim forum/uploads");
+    await shows(treeRow, "Data loss: PVC forum/uploads");
+    await shows(lens, "Data loss: PVC forum/uploads");
     await shows(lens, "Fix: Undo this change (line 16)");
     await settle(document);
     await picture("day-pushed-branch");
@@ -230,7 +230,7 @@ export const run: () => Promise<void> = suite({
     const file = "app/templates/claim.yaml";
     const original = readFromDisk(file);
     await vscode.workspace.fs.delete(workspaceFile(file));
-    await click(treeRow, "Data loss: claim default/app-data");
+    await click(treeRow, "Data loss: PVC default/app-data");
     await shows(lens, "claim.yaml");
     await picture("day-deleted-template");
     await clickLens("Fix: Undo this change");
@@ -242,7 +242,7 @@ export const run: () => Promise<void> = suite({
   "a value that renames a claim is underlined once": async () => {
     const document = await open("app/values.yaml");
     await replace(document, "claim: data", "claim: store");
-    await shows(treeRow, "Data loss: claim default/app-data");
+    await shows(treeRow, "Data loss: PVC default/app-data");
     await settle(document);
     await eventually("one squiggle", () => assert.match(squiggles(document).join("\n"), /^2: .*$/));
   },
@@ -293,8 +293,8 @@ export const run: () => Promise<void> = suite({
     try {
       const document = await open("flux/apps/ledger/base/kustomization.yaml");
       await replace(document, "  - claim.yaml\n", "");
-      await showsStatus(/^data loss: claim ledger\/ledger-data .*no cluster/);
-      await shows(treeRow, "Data loss: claim ledger/ledger-data");
+      await showsStatus(/^data loss: PVC ledger\/ledger-data .*no cluster/);
+      await shows(treeRow, "Data loss: PVC ledger/ledger-data");
       await shows(".sidebar .message", "no cluster");
       await eventually("the squiggle", () => findings(document).length > 0);
       await settle(document);

@@ -58,12 +58,12 @@ const tests = suite({
 
   "a lens that is wider than its editor is noticed": async () => {
     await vscode.commands.executeCommand("fieldOwnership.openSample");
-    await shows(lens, "Conflict with the autoscaler");
+    await shows(lens, "Conflict with the HPA");
     await vscode.commands.executeCommand("vscode.setEditorLayout", {
       orientation: 0,
-      groups: [{ size: 0.3 }, { size: 0.7 }],
+      groups: [{ size: 0.25 }, { size: 0.75 }],
     });
-    await eventually("the cut", async () => assert.match((await cutOffLenses()).join(), /autoscaler/));
+    await eventually("the cut", async () => assert.match((await cutOffLenses()).join(), /HPA/));
   },
 
   "Open Sample is in the Command Palette while a manifest is open": async () => {
@@ -77,7 +77,7 @@ const tests = suite({
     await vscode.commands.executeCommand("fieldOwnership.openSample");
     await click(".gettingStartedContainer .step-title", "See who owns each line");
     await click(".gettingStartedContainer .monaco-button", "Toggle Field Owners");
-    await showsDecoration(/▎the autoscaler/);
+    await showsDecoration(/▎the HPA/);
     await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
     await click(".gettingStartedContainer .step-title", "Preview the apply");
     await click(".gettingStartedContainer .monaco-button", "Preview Apply");

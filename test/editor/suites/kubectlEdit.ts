@@ -117,10 +117,10 @@ export const run: () => Promise<void> = suite({
     await expectLive("healed", image, "example.org/app:1.0");
   },
 
-  "the autoscaler writes replicas again": async () => {
+  "the HPA writes replicas again": async () => {
     const { document, finish } = await startEdit("deployment scaled");
     await replace(document, "  replicas: 3", "  replicas: 1");
-    await shows(lens, "Saving changes 1 field: the autoscaler will write it again");
+    await shows(lens, "Saving changes 1 field: the HPA will write it again");
     assert.match(await finish(), /edited/);
     await expectLive("scaled", ".spec.replicas", "3");
   },

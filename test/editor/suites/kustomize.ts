@@ -68,7 +68,7 @@ export const run: () => Promise<void> = suite({
     edit.delete(document.uri, document.lineAt(3).rangeIncludingLineBreak);
     await vscode.workspace.applyEdit(edit);
     await eventually("the warning", () => assert.deepEqual(squiggles(document), ["2: resources"]));
-    await eventually("the status", async () => assert.match(await statusBar(), /^data loss: claim shop\/orders/));
+    await eventually("the status", async () => assert.match(await statusBar(), /^data loss: PVC shop\/orders/));
     await openHover(document, "resources:", "PersistentVolumeClaim shop/orders");
     await picture("kustomize-prune");
     await vscode.commands.executeCommand("workbench.action.files.revert");

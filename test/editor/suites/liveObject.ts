@@ -20,10 +20,10 @@ export const run: () => Promise<void> = suite({
     const document = await openLiveObject("shop/storefront.yaml", "replicas:");
     assert.equal(document.languageId, "kubernetes-live-object");
     const line = vscode.window.activeTextEditor?.selection.active.line ?? 0;
-    assert.match(document.lineAt(line).text, /^ {2}replicas: 5 +# the autoscaler$/);
+    assert.match(document.lineAt(line).text, /^ {2}replicas: 5 +# the HPA$/);
     // Our grammar sets the name apart from the rest of the comment.
-    await shows(".view-line span span:not(:has(span))", "the autoscaler");
-    assert.ok((await textsOf(".view-line span span")).includes("the\u00a0autoscaler"));
+    await shows(".view-line span span:not(:has(span))", "the HPA");
+    assert.ok((await textsOf(".view-line span span")).includes("the\u00a0HPA"));
     await hides(".view-line", "availableReplicas");
     await vscode.commands.executeCommand("workbench.action.closeSidebar");
     await pictures("live-object");

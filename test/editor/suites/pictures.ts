@@ -69,7 +69,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await vscode.commands.executeCommand("fieldOwnership.toggleOwners");
   putCaret(document, "selector:");
   await vscode.commands.executeCommand("revealLine", { lineNumber: 6, at: "top" });
-  await showsDecoration(/▎the autoscaler/);
+  await showsDecoration(/▎the HPA/);
   await picture(`owners-${name}`);
   await showLiveValues(undefined);
   await vscode.commands.executeCommand("fieldOwnership.toggleOwners");

@@ -64,7 +64,7 @@ export const run: () => Promise<void> = suite({
     const [replicas] = findings(document);
     assert.equal(codeOf(replicas?.code), "apply-conflict");
     assert.equal(replicas?.severity, vscode.DiagnosticSeverity.Error);
-    assert.match(replicas?.message ?? "", /^Apply will fail: the autoscaler sets replicas \(live 5, file 2\)/);
+    assert.match(replicas?.message ?? "", /^Apply will fail: the HPA sets replicas \(live 5, file 2\)/);
   },
 
   "a hover names the exact manager, and does not repeat the diagnostic": async () => {
@@ -121,7 +121,7 @@ export const run: () => Promise<void> = suite({
     await eventually("the conflicts", () => findings(document).length === conflicts.length);
     const before = document.getText();
     await applyFix(document, "replicas:", "Remove replicas");
-    assert.equal(document.getText(), before.replace("  replicas: 2 # before the autoscaler came\n", ""));
+    assert.equal(document.getText(), before.replace("  replicas: 2 # before the HPA came\n", ""));
     await eventually("three conflicts", () =>
       assert.deepEqual(squiggles(document), ["22: tolerations", "29: image", "32: value"]),
     );
@@ -135,7 +135,7 @@ export const run: () => Promise<void> = suite({
     await writeFile("shop/database.yaml", `# field-manager: team-cd\n${database}`);
     const document = await open("shop/database.yaml");
     const ending =
-      "Don't force it: that would cut replicas and delete claims. Choose: take theirs, leave it to them or keep mine";
+      "Don't force it: that would cut replicas and delete PVCs. Choose: take theirs, leave it to them or keep mine";
     await eventually("the warning", () => {
       const message = findings(document)[0]?.message ?? "";
       assert.ok(message.endsWith(ending), message);
@@ -155,15 +155,12 @@ export const run: () => Promise<void> = suite({
     await writeFile("delivery/base/storefront.yaml", base);
     const document = await open("delivery/base/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
-    assert.match(
-      findings(document)[0]?.message ?? "",
-      /^Apply of delivery\/prod will fail: the autoscaler sets replicas/,
-    );
+    assert.match(findings(document)[0]?.message ?? "", /^Apply of delivery\/prod will fail: the HPA sets replicas/);
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("overlay");
     await applyFix(document, "replicas:", "Remove replicas");
     await eventually("the edit", () =>
-      assert.equal(document.getText(), base.replace("  replicas: 2 # before the autoscaler came\n", "")),
+      assert.equal(document.getText(), base.replace("  replicas: 2 # before the HPA came\n", "")),
     );
     await vscode.commands.executeCommand("workbench.action.files.revert");
   },

@@ -25,8 +25,8 @@ async function shoot(name: string): Promise<void> {
 }
 
 export const run: () => Promise<void> = suite({
-  "01 the autoscaler has changed replicas": async () => {
-    await showLine("deploy/orders.yaml", "replicas:", "autoscaler");
+  "01 the HPA has changed replicas": async () => {
+    await showLine("deploy/orders.yaml", "replicas:", "HPA");
     await showsDecoration(/live: 4/);
     await shoot("01");
   },

@@ -17,7 +17,7 @@ const treeRow = ".sidebar .monaco-list-row";
 const dialog = ".monaco-dialog-box";
 
 const showsLoss = (): Promise<void> =>
-  eventually("the loss", async () => assert.match(await statusBar(), /data loss: claim ledger\/ledger-backups/));
+  eventually("the loss", async () => assert.match(await statusBar(), /data loss: PVC ledger\/ledger-backups/));
 
 const withoutChanges: Tests = {
   "the palette has six commands and the sample, and the menu has the others": async () => {

@@ -112,10 +112,10 @@ export const run: () => Promise<void> = suite({
     await showsDecoration(/"live also has /);
     const settings = vscode.workspace.getConfiguration("fieldOwnership");
     await settings.update("owners.liveValues", false, vscode.ConfigurationTarget.Global);
-    await showsDecoration(/^(?![\s\S]*live also has)[\s\S]*the autoscaler sets this · live 5/);
+    await showsDecoration(/^(?![\s\S]*live also has)[\s\S]*the HPA sets this · live 5/);
     await settings.update("owners.liveValues", undefined, vscode.ConfigurationTarget.Global);
     await click(titleButton("Toggle Field Owners"), "");
-    await showsDecoration(/this file[\s\S]*▎the autoscaler/);
+    await showsDecoration(/this file[\s\S]*▎the HPA/);
     await pictures("owners");
     await executeCommand("fieldOwnership.toggleOwners");
     await showsDecoration(/^[^▎]*$/);
@@ -125,7 +125,7 @@ export const run: () => Promise<void> = suite({
     await open("shop/storefront.yaml");
     await executeCommand("fieldOwnership.units.focus");
     await expandFailingObject("Deployment storefront");
-    await click(node, "the autoscaler");
+    await click(node, "the HPA");
     await shows(node, "replicas");
     await press("ArrowDown", "Enter");
     await showsLine(/replicas: 2/);

@@ -278,7 +278,7 @@ function stubHelm(template: string, manifest: Manifest): string {
 }
 
 test.each([
-  [{}, /^warning removes-object: .*won't delete PersistentVolumeClaim shop\/data.*The new claim starts empty/, 0],
+  [{}, /^warning removes-object: .*won't delete PersistentVolumeClaim shop\/data.*The new PVC starts empty/, 0],
   [
     { namespace: "flux-system" },
     /^warning removes-object: Data loss: .*will delete PersistentVolumeClaim shop\/data/,

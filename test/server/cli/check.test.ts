@@ -68,7 +68,7 @@ describe("the examples", () => {
   test("verbose output: code frames on stdout, the inferred manager and its evidence on stderr", async () => {
     const { stdout, stderr } = await cli(`${examples} --verbose`);
     expect(stdout).toMatch(
-      /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*autoscaler.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the autoscaler came\n {5}\| {3}\^{8}\n/m,
+      /^examples[\\/]shop[\\/]storefront\.yaml:11:3: error: .*HPA.* \[apply-conflict\]\n {2}Deployment shop\/storefront \.spec\.replicas\n {2}10 \| spec:\n> 11 \| {3}replicas: 2 # before the HPA came\n {5}\| {3}\^{8}\n/m,
     );
     expect(stdout).toMatch(/\nApply will fail for 3 of 5 objects: 6 errors; 1 to update, 1 unchanged\nTo choose: /);
     expect(stderr).toMatch(/^applies server-side as team-cd: .*storefront and 4 more/);
@@ -87,7 +87,7 @@ describe("the examples", () => {
     const { code, stdout, stderr } = await cli(`${examples} --field-manager team-cd --force-conflicts --verbose`);
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
     expect(stdout).not.toContain("kubectl will answer");
-    expect(stdout).toMatch(/warning: Each apply will cut replicas .*autoscaler/);
+    expect(stdout).toMatch(/warning: Each apply will cut replicas .*HPA/);
     expect(stdout).toMatch(/\n5 objects in 4 files: 4 to update, 1 unchanged; \d+ warnings\n$/);
   });
 
@@ -135,7 +135,7 @@ describe("exit codes", () => {
       "an object that is not among the saved ones",
       manifest,
       0,
-      /^not checked: ConfigMap shop\/settings; it is not among the live objects saved in examples\/live\n$/,
+      /^not checked: ConfigMap shop\/settings; it is not in the dump examples\/live\n$/,
     ],
   ])("%s", async (_, stdin, code, says) => {
     const result = await cli("check -f - --live examples/live", { stdin });

@@ -213,7 +213,7 @@ test("only a plan without changes, problems and gaps is marked as empty", async 
   const { root, write } = repositoryWith({ "deploy/a.yaml": print([configMap("a")]) });
   write("notes.txt", "hello");
   expect((await cli("check -f deploy --changed-since main -o markdown", { cwd: root, cluster: {} })).stdout).toBe(
-    "### Apply plan: no apply unit is affected\n\n<!-- kubectl-ownership: empty plan -->\n",
+    "### Apply plan: nothing deployed is affected\n\n<!-- kubectl-ownership: empty plan -->\n",
   );
 });
 

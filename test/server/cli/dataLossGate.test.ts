@@ -37,7 +37,7 @@ describe("against the base", () => {
   });
 
   test.each([
-    ["a known database", database, undefined, {}, 1, "will delete Cluster shop/orders with its claims"],
+    ["a known database", database, undefined, {}, 1, "will delete Cluster shop/orders with its PVCs"],
     [
       "an unknown kind that asks for storage",
       { ...ledger, spec: { storage: { size: "1Gi" } } },
@@ -47,17 +47,17 @@ describe("against the base", () => {
       "may delete the data of Ledger shop/orders (it asks for storage)",
     ],
     ["an unknown kind without storage", ledger, undefined, {}, 0, "will delete Ledger shop/orders:"],
-    ["retained claims", mariaDb("orders"), undefined, {}, 0, "MariaDB shop/orders (its claims are retained)"],
+    ["retained claims", mariaDb("orders"), undefined, {}, 0, "MariaDB shop/orders (its PVCs are retained)"],
     [
       "a rename that leaves retained claims behind",
       mariaDb("orders"),
       mariaDb("sales"),
       {},
       1,
-      "the new one will start on empty claims",
+      "the new one will start on empty PVCs",
     ],
     ["an added kind", ledger, undefined, configure("{Ledger.example.com: true}"), 1, "says that it holds data"],
-    ["a kind that only the change exempts", database, undefined, configure("{Cluster: false}"), 1, "with its claims"],
+    ["a kind that only the change exempts", database, undefined, configure("{Cluster: false}"), 1, "with its PVCs"],
   ])("%s", async (_, before, after, files, code, text) => {
     expect(await gate(createChange(before, after, files))).toMatchObject({
       code,
@@ -79,7 +79,7 @@ describe("against the base", () => {
       0,
       "exempts its data",
     ],
-    ["the change drops its exemption", database, "{Cluster: false}", "{}", 1, "with its claims"],
+    ["the change drops its exemption", database, "{Cluster: false}", "{}", 1, "with its PVCs"],
     ["the change drops an added kind", ledger, "{Ledger: true}", "{}", 1, "says that it holds data"],
     [
       "the change exempts its group",
@@ -146,7 +146,7 @@ describe("against a cluster", () => {
   }
 
   test("a claim that names the object as its owner is lost with it, also in the editor", async () => {
-    const text = "delete Ledger shop/orders with its claim orders-1";
+    const text = "delete Ledger shop/orders with its PVC orders-1";
     expect(await gate(createCommit("Delete"))).toMatchObject({ code: 1, stdout: expect.stringContaining(text) });
     expect(await showInEditor(createCommit("Delete"), "app/all.yaml")).toEqual([expect.stringContaining(text)]);
   });
@@ -174,7 +174,7 @@ describe("against a cluster", () => {
       listObjects: async (_, { kind }) =>
         kind === "PersistentVolumeClaim" ? { problem: "forbidden", isDenied: true } : { objects: [] },
     });
-    expect(stdout + stderr).toContain("claims could not be listed, and some may go with Ledger shop/orders");
+    expect(stdout + stderr).toContain("PVCs could not be listed, and some may go with Ledger shop/orders");
     expect(stdout).not.toContain("Data loss");
   });
 });

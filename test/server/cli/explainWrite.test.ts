@@ -9,7 +9,7 @@ test.each<[string, number, string]>([
   [
     `${storefront} --type merge -p {"spec":{"replicas":2}} --field-manager my-controller`,
     0,
-    'set by "my-controller" (before: the autoscaler)\n',
+    'set by "my-controller" (before: the HPA)\n',
   ],
   [`${storefront} --type merge -p {"spec":{"replicas":2}} --user-agent operator/v1.2`, 0, 'set by "operator" (before'],
   [`${storefront} -p {"spec":{"replicas":2}}`, 0, "set by kubectl patch (before"],

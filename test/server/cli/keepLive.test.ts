@@ -66,7 +66,7 @@ test("keeps changed and added fields, and only mentions a controller's value", a
   expect(read()).toContain("replicas: 2 # baseline");
   expect(read()).not.toContain("minReadySeconds");
   expect(stderr).toMatch(
-    /note: left out replicas of Deployment .*: it was set by the autoscaler, .* --keep-live '\.spec\.replicas'/,
+    /note: left out replicas of Deployment .*: it was set by the HPA, .* --keep-live '\.spec\.replicas'/,
   );
   expect((await fix()).stdout).toBe("");
 });

@@ -46,7 +46,7 @@ test.each([
 ])("%s is a gap if it is too large to parse", async (name, text) => {
   const { names, gaps } = await check(folderWith({ ...apps, [name]: text }).root);
   expect(names).toContain(path.normalize(name));
-  expect(gaps).toEqual(["this file is too large to index, so overlays and deployers may be missing"]);
+  expect(gaps).toEqual(["this file is too large to index, so overlays, releases and Applications may be missing"]);
 });
 
 test("a file that is too large to read is a gap, unless it holds the saved live objects", async () => {
@@ -68,5 +68,7 @@ test("an unreadable file is a gap", async ({ onTestFinished }) => {
     });
     onTestFinished(() => spy.mockRestore());
   }
-  expect((await check(root)).gaps).toEqual(["it cannot be read (EACCES), so overlays and deployers may be missing"]);
+  expect((await check(root)).gaps).toEqual([
+    "it cannot be read (EACCES), so overlays, releases and Applications may be missing",
+  ]);
 });

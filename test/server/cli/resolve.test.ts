@@ -46,7 +46,7 @@ describe("without a terminal", () => {
   });
 
   test.each([
-    ["--choose ports=leave", "no contested field is named ports"],
+    ["--choose ports=leave", "no conflicting field is named ports"],
     ["--choose image=merge", "merge is not possible for containers[app].image"],
     ["--choose image=mine", 'invalid value "mine"'],
     ["--choose image", "write PATH=INTENT"],

@@ -14,7 +14,7 @@ test.each([
   [
     "claim-templates-removed",
     1,
-    /\[immutable-field\].*help: Data loss: the pods will start without the claims files-till-N(?!.*kubectl delete)/s,
+    /\[immutable-field\].*help: Data loss: the pods will start without the PVCs files-till-N(?!.*kubectl delete)/s,
   ],
   ["roleref-empty-apigroup", 0, /1 unchanged; no findings/],
   ["stored-version", 1, /error: .*storedVersions.*help: .*--subresource=status/s],

@@ -21,7 +21,7 @@ const cases: readonly {
   {
     name: "a scalar between siblings, with its trailing comment",
     paths: [fieldPath("spec", "replicas")],
-    before: "spec:\n  # how many\n  replicas: 3 # held by the autoscaler\n  # which\n  selector: {}\n",
+    before: "spec:\n  # how many\n  replicas: 3 # held by the HPA\n  # which\n  selector: {}\n",
     after: "spec:\n  # how many\n  # which\n  selector: {}\n",
   },
   {

@@ -62,7 +62,7 @@ export function getDataEvidence({ dataKinds, kind }: Pick<Snapshot, "dataKinds" 
 
 /** The claims that a StatefulSet's pods stop mounting. */
 export interface AbandonedClaims {
-  /** "the pods will start on new, empty claims journal-queue-N" */
+  /** "the pods will start on new, empty PVCs journal-queue-N" */
   readonly consequence: string;
   readonly advice: string;
 }
@@ -79,12 +79,12 @@ export function findAbandonedClaims(former: Value | undefined, manifest: Value):
   if (abandoned.length === 0) return undefined;
   return created.length === 0
     ? {
-        consequence: `the pods will start without the claims ${formatList(abandoned)}`,
+        consequence: `the pods will start without the PVCs ${formatList(abandoned)}`,
         advice: "Keep the template, or copy the data first",
       }
     : {
-        consequence: `the pods will start on new, empty claims ${formatList(created)}`,
-        advice: `Keep the old name, or first move the volumes of ${formatList(abandoned)} to the new claims`,
+        consequence: `the pods will start on new, empty PVCs ${formatList(created)}`,
+        advice: `Keep the old name, or first move the volumes of ${formatList(abandoned)} to the new PVCs`,
       };
 }
 

@@ -48,7 +48,7 @@ export function describeForceDamage(snapshot: Snapshot, conflict: FieldConflict)
   const cutsReplicas =
     equalPaths(path, replicasPath) && typeof live === "number" && typeof sent === "number" && sent < live;
   return cutsReplicas && deletesClaims(snapshot.object.value, "whenScaled")
-    ? "cut replicas and delete claims"
+    ? "cut replicas and delete PVCs"
     : undefined;
 }
 

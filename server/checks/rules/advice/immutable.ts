@@ -105,7 +105,7 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
   const newReplicas = readReplicas(manifest) ?? liveReplicas;
   if (newReplicas < liveReplicas && deletesClaims(manifest, "whenScaled"))
     return warn(
-      `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes claims`,
+      `Keep the live value, or set replicas: ${liveReplicas} before you recreate it: with fewer, whenScaled deletes PVCs`,
     );
   // A deployer recreates an object without `--cascade=orphan`, so with `whenDeleted: Delete` its option would delete
   // the claims.
@@ -114,7 +114,7 @@ function adviseOnWorkloadRecreation(snapshot: Snapshot, change: ImmutableFieldCh
     `To recreate it and keep the pods running, delete it with --cascade=orphan and ${describeNextApply(snapshot)}`,
   ];
   if (newReplicas < liveReplicas) sentences.push(warn(`That cuts replicas from ${liveReplicas} to ${newReplicas}`));
-  if (change.immutablePath === ".spec.volumeClaimTemplates") sentences.push("Existing claims don't change");
+  if (change.immutablePath === ".spec.volumeClaimTemplates") sentences.push("Existing PVCs don't change");
   if (label !== undefined) {
     const dependents = snapshot.object.kind === "Deployment" ? "ReplicaSets" : "pods";
     sentences.push(`Then delete any old ${dependents} that the new selector misses`);

@@ -210,7 +210,7 @@ function findDeletedClaims(liveObject: Value, objectAfter: Value): readonly Cons
   if (lostCount === 0) return [];
   const path = fieldPath("spec", before.start === after.start ? "replicas" : "ordinals");
   return [
-    { category: "data", path, text: `deletes the claims of ${formatCount(lostCount, "pod")}`, isDestructive: true },
+    { category: "data", path, text: `deletes the PVCs of ${formatCount(lostCount, "pod")}`, isDestructive: true },
   ];
 }
 

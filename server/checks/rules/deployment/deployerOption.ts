@@ -5,7 +5,7 @@ import { describeDataLostByRecreation } from "../advice/dataLoss.ts";
 import type { Rule } from "../rule.ts";
 
 /**
- * An option of the deployer has a consequence for the whole object that is easy to miss.
+ * An option of your deployment tool has a consequence for the whole object that is easy to miss.
  *
  * With Argo CD, `Force=true,Replace=true` deletes the object and creates it again at each sync; for a Job, where that
  * is the purpose, this is information. `Force=true` cannot be combined with server-side apply. `Replace=true` on the

@@ -14,10 +14,11 @@ import type { Rule } from "../rule.ts";
  * or when a variable gets `valueFrom` after somebody had set its `value` with `kubectl edit`. Writing null does not
  * help, since that removes only what earlier applies of this file set.
  *
- * What to do: if a former deployer holds the other field, [retire it](../former-deployers.md) with the finding's
- * command. Otherwise run the finding's patch once, before the apply. It replaces the other field with yours, or lets a
- * server-side apply do so. If somebody chose the other field, `kubectl ownership resolve` can also write it into your
- * file in place of yours. If there is no command, change both fields in the cluster first, in one `kubectl edit`.
+ * What to do: if a previous tool holds the other field, [remove that
+ * manager](../field-still-there.md#2-remove-the-old-manager) with the finding's command. Otherwise run the finding's
+ * patch once, before the apply. It replaces the other field with yours, or lets a server-side apply do so. If somebody
+ * chose the other field, `kubectl ownership resolve` can also write it into your file in place of yours. If there is no
+ * command, change both fields in the cluster first, in one `kubectl edit`.
  *
  * Every cluster that already has the object needs that patch. A chart that others install can avoid it by keeping
  * `RollingUpdate` with `maxSurge: 0`, though an old pod may then still be stopping when the new one starts.

@@ -61,7 +61,7 @@ export const skippedCrds: UnitRule = { code: "skipped-crds", severity: "warning"
  *
  * Argo CD deletes and recreates a hook at every sync, also one that a chart means only for its install.
  *
- * What to do: delete the leftover Job. An object that holds data should be a hook of the first install at most.
+ * What to do: delete the old Job. An object that holds data should be a hook of the first install at most.
  */
 export const existingHook: UnitRule = { code: "existing-hook", severity: "warning" };
 

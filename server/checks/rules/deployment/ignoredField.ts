@@ -29,14 +29,14 @@ import type { RowFinding, Rule } from "../rule.ts";
  * An ignore rule stops your edit of this field, or makes the apply fail.
  *
  * With `ignore` in a Flux Kustomization, or `ignoreDifferences` and `RespectIgnoreDifferences=true` in Argo CD, the
- * deployer sends the live value, so your edit never arrives. A rule for a field manager covers the whole of each atomic
+ * tool sends the live value, so your edit never arrives. A rule for a field manager covers the whole of each atomic
  * list that the manager has changed. For a field inside a list without a merge key, as any list of a custom resource
  * is, Argo CD sends the whole live list. This is a warning, or information if nothing shows that the difference is your
  * edit. A single value that another manager owns is reported only if it is.
  *
- * Flux fails if the file lacks an ignored field: `replicas` before the autoscaler has written it, or a part of an
- * atomic map, such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies
- * nothing: then this is a warning.
+ * Flux fails if the file lacks an ignored field: `replicas` before the HPA has written it, or a part of an atomic map,
+ * such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then
+ * this is a warning.
  *
  * A path of Flux holds a position, such as the first container. If you put another item there, that item gets the live
  * value of the old one, and the old one gets your file's. Add new items after it instead.

@@ -6,9 +6,9 @@ import type { UnitRule } from "../rule.ts";
  * The change adds a reference that has no target, or removes a target that is still needed. The apply succeeds, and the
  * object does not work.
  *
- * A workload needs its ServiceAccount, ConfigMaps, Secrets, their keys and its claims. An Ingress or route needs its
- * Service and port, an autoscaler its target, and a Flux `Kustomization` or `HelmRelease` its source, its values and
- * what it depends on.
+ * A workload needs its ServiceAccount, ConfigMaps, Secrets, their keys and its PVCs. An Ingress or route needs its
+ * Service and port, an HPA its target, and a Flux `Kustomization` or `HelmRelease` its source, its values and what it
+ * depends on.
  *
  * A hook or an Argo CD wave cannot use what comes later. For a hook that is an error, since the tool waits for it in
  * vain. Nor can a workload use a Helm hook that `hook-succeeded` deletes.
@@ -31,9 +31,9 @@ export const brokenReference: UnitRule = { code: "broken-reference", severity: "
  * before they delete the old one, and kubectl deletes nothing. Argo CD prunes first within a wave, unless `PruneLast`
  * is set.
  *
- * The API server refuses a second Service on one node port, which is an error, also if the first one stays.
- * A warning says that a webhook will refuse the object if it is
- * installed: that of ingress-nginx for the same host and path, and that of KEDA for a workload that has an autoscaler.
+ * The API server refuses a second Service on one node port, which is an error, also if the first one stays. A warning
+ * says that a webhook will refuse the object if it is installed: that of ingress-nginx for the same host and path, and
+ * that of KEDA for a workload that has an HPA.
  *
  * What to do: delete the old object first, which interrupts what it does, or keep the old name. Under Flux or Argo CD,
  * remove it in a commit of its own, since they restore an object that is deleted by hand.

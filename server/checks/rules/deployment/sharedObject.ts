@@ -13,22 +13,22 @@ import { listConsequences } from "../consequences/consequences.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * Another Application, Kustomization or release applies this object too. Units of one tool share a field manager, so no
- * conflict stops them: each apply undoes the other's, and removing the object from one of them may delete it.
+ * Another Application, Kustomization or release applies this object too. If both use the same tool, they share a field
+ * manager, so no conflict stops them: each apply undoes the other's, and removing the object from one of them may
+ * delete it.
  *
- * The other unit is known from the live object's tracking labels and annotations, or because it is checked in the same
+ * The other one is known from the live object's tracking labels and annotations, or because it is checked in the same
  * run. A Helm release that has lost an object to another one still lists it. The release that adopted it sees that only
  * if the Secrets of both releases are among the saved live objects, so check both.
  *
- * One release can have two deployers too. A check with `--helm` names a Flux HelmRelease that upgrades the same
- * release, unless that is suspended. A check of the HelmRelease names an object that the helm command has written
- * since.
+ * Two tools can also deploy one release. A check with `--helm` names a Flux HelmRelease that upgrades the same release,
+ * unless that is suspended. A check of the HelmRelease names an object that the helm command has written since.
  *
  * If Argo CD or Flux has adopted a release that Helm installed, stop upgrading it with Helm, and don't uninstall it.
- * Make your change in the files that the new deployer reads.
+ * Make your change in the files that the new tool reads.
  *
  * What to do: protect the object from pruning in both, apply both, and only then take it out of one. With Helm, the
- * annotation must be in the chart: an uninstall ignores one on the live object. If the other unit serves another
+ * annotation must be in the chart: an uninstall ignores one on the live object. If the other one serves another
  * environment, you are comparing with the wrong cluster.
  */
 export const sharedObject: Rule = {

@@ -1,7 +1,8 @@
 import type { UnitRule } from "../rule.ts";
 
 /**
- * A patch of the release's [post-renderer](../helm-post-renderer.md) no longer does what it was written for:
+ * A patch of the release's [post-renderer](../helm.md#deploy-with-the-post-renderer) no longer does what it was written
+ * for:
  *
  * - It hides a change. The chart or your values now give its field another value, which will not arrive.
  * - It matches no object, so the change that it kept is lost.
@@ -9,8 +10,8 @@ import type { UnitRule } from "../rule.ts";
  * - It makes the chart's output pass through kustomize, which changes an unquoted date, `yes` or `no` in any object.
  * - The upgrade lacks the flags that apply it, or its script has CRLF line ends, which `sh` cannot run.
  *
- * A patch notices a change by the digest in its comment. One without a digest, such as that of version 0.5.0, is reported
- * if it overrides your own values. Otherwise it gets a hint, since a change of the chart would go unnoticed.
+ * A patch notices a change by the digest in its comment. One without a digest is reported if it overrides your own
+ * values. Otherwise it gets a hint, since a change of the chart would go unnoticed.
  *
  * While the post-renderer's file is closed, the editor shows the finding at the top of the release's values files and
  * templates.

@@ -24,8 +24,8 @@ import { isSecretData } from "../advice/secrets.ts";
 import type { RowFinding, Rule } from "../rule.ts";
 
 /**
- * The apply succeeds, but the deployer still sees a difference afterwards. An Argo CD Application stays OutOfSync, and
- * with `selfHeal` it syncs again and again. Flux keeps finding drift.
+ * The apply succeeds, but Argo CD or Flux still sees a difference afterwards. An Argo CD Application stays OutOfSync,
+ * and with `selfHeal` it syncs again and again. Flux keeps finding drift.
  *
  * The usual causes are a default that the server adds inside a list, such as `apiVersion` and `kind` in
  * `volumeClaimTemplates` under `ServerSideApply=true`; a value that the server does not store, such as

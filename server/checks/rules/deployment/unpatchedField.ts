@@ -20,8 +20,8 @@ import type { Rule } from "../rule.ts";
  *
  * Until the last release is read, only Git can show that the chart's value is new.
  *
- * What to do: nothing, if the live value is wanted, as an autoscaler's is. Otherwise correct the live object with
- * `kubectl edit`, or move the release to server-side apply.
+ * What to do: nothing, if the live value is wanted, as an HPA's is. Otherwise correct the live object with `kubectl
+ * edit`, or move the release to server-side apply.
  */
 export const unpatchedField: Rule = {
   code: "unpatched-field",

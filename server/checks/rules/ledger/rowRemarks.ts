@@ -41,7 +41,7 @@ function describeSecondDeployers(snapshot: Snapshot, rows: readonly LedgerRow[])
     const time = isSecondDeployer(snapshot, entry) ? readEntryTime(entry) : undefined;
     if (time === undefined) return [];
     const minute = new Date(time).toISOString().slice(0, 16).replace("T", " ");
-    return `A second deployer, ${nameFormerDeployer(snapshot, entry)}, applied this object on ${minute} UTC, and may again until it is stopped`;
+    return `A second tool, ${nameFormerDeployer(snapshot, entry)}, applied this object on ${minute} UTC, and may again until it is stopped`;
   });
 }
 

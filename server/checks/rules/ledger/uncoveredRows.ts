@@ -294,6 +294,6 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
   const origin =
     row.holders.length === 0
       ? "No manager is recorded for it"
-      : "It came from admission, or from a write under this deployer's name";
+      : "It came from admission, or from a write under your field manager's name";
   return describe(`${verb} ${name}, whose live value is not from your files`, `. ${origin}`);
 }

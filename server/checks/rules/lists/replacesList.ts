@@ -20,8 +20,8 @@ import type { Rule } from "../rule.ts";
  * Items that differ only by server defaults do not count as lost, nor do items that you removed from the file. Flux's
  * `kustomize.toolkit.fluxcd.io/ssa: Merge` does not help: it keeps fields, not parts of one.
  *
- * What to do: leave the list to a controller that fills it, with the deployer's ignore rule or by removing it from the
- * file. Otherwise write the lost items into the file. With `ssa: IfNotPresent`, Flux only creates the object.
+ * What to do: leave the list to a controller that fills it, with an ignore rule of Flux or Argo CD or by removing it
+ * from the file. Otherwise write the lost items into the file. With `ssa: IfNotPresent`, Flux only creates the object.
  */
 export const replacesList: Rule = {
   code: "replaces-list",

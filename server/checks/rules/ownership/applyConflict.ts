@@ -41,11 +41,12 @@ import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
  * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail
  * on this. An atomic list or map counts as one field: a change of one item replaces all of it.
  *
- * If it is [not known who applies the file](../who-applies.md), and each likely tool would either fail on the field or
- * overwrite it, this is a warning.
+ * If it is [not known who applies the file](../configure.md#say-who-applies-a-file), and each likely tool would either
+ * fail on the field or overwrite it, this is a warning.
  *
- * If the other manager is a former deployer of this object, [retire it](../former-deployers.md) with the finding's
- * command. That ends all conflicts with it, while force takes only the fields that change now.
+ * If the other manager is a tool that used to deploy this object, [remove that
+ * manager](../field-still-there.md#2-remove-the-old-manager) with the finding's command. That ends all conflicts with
+ * it, while force takes only the fields that change now.
  *
  * A first install by Helm 4 also applies the chart's `crds/`, and conflicts with whoever installed another version of
  * them. Apply them yourself, and install with `--skip-crds`. To have Flux upgrade a chart's CRDs, set
@@ -53,13 +54,13 @@ import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
  *
- * A field that a controller keeps writing is best left to it. Whether you, they or both changed the field is
- * [worked out from its base](../recommendations.md#who-changed-it). Where that does not decide, the finding states
- * the choices and recommends none.
+ * A field that a controller keeps writing is best left to it. Whether you, they or both changed the field is [worked
+ * out from what was last applied](../concepts.md#glossary). Where that does not decide, the finding states the choices
+ * and recommends none.
  *
  * Nothing is left to choose if the file already has all of the other manager's changes to a list or text: force once.
  *
- * "The autoscaler" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and
+ * "The HPA" is read from managedFields, and its entry outlives it. If you have deleted it, keep the field and
  * force once.
  *
  * What to do: run `kubectl ownership resolve`, or take a quick fix. You can keep your value by force, take the live
@@ -136,7 +137,7 @@ function formatConflictingValues(snapshot: Snapshot, conflict: FieldConflict): s
   return differingLines ?? formatLiveAndFileValues(live, getShownSentValue(snapshot, conflict.path, sent));
 }
 
-/** Describes a conflict, such as "the autoscaler sets replicas (live 5, file 3)". */
+/** Describes a conflict, such as "the HPA sets replicas (live 5, file 3)". */
 export function describeConflict(
   snapshot: Snapshot,
   conflict: FieldConflict,

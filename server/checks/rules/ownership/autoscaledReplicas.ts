@@ -4,7 +4,7 @@ import { isApplyEntryOf, listOwnersAtOrBelow } from "../../../../shared/ownershi
 import type { Rule } from "../rule.ts";
 
 /**
- * A chart renders both `replicas` and an autoscaler for the same workload, and the autoscaler has not scaled it yet.
+ * A chart renders both `replicas` and an HPA or another autoscaler for the same workload, which has not scaled it yet.
  * This upgrade succeeds. After the autoscaler changes the count it owns the field, and the next upgrade conflicts.
  *
  * Reported for an installed release that the helm command applies server-side and without force, as Helm 4 does. Once

@@ -41,8 +41,8 @@ import { locateConflict } from "./applyConflict.ts";
  * its editor, by removing it from the file, is a hint. Flux leaves what kubectl adds with
  * `--field-manager=flux-client-side-apply`.
  *
- * A `caBundle` that the file lacks is not reported, nor is a certificate that `kubectl patch`, `kubectl replace` or curl
- * added to a Secret or ConfigMap: install Jobs inject them that way. No command removes an injected certificate.
+ * A `caBundle` that the file lacks is not reported, nor is a certificate that `kubectl patch`, `kubectl replace` or
+ * curl added to a Secret or ConfigMap: install Jobs inject them that way. No command removes an injected certificate.
  *
  * What to do: to keep the edit, write the live value into the file, or run `kubectl ownership fix --keep-live`. To undo
  * a changed value, apply. To undo a field that the file lacks, write its default into the file, or remove it with the

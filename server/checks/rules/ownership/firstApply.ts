@@ -11,10 +11,10 @@ import type { Rule } from "../rule.ts";
  * Either the object predates field tracking, or its entries were removed. The first apply assigns all existing fields
  * to `before-first-apply`.
  *
- * A saved object without `managedFields` may have lost them only when it was saved, which `--show-managed-fields`
+ * An object in a dump without `managedFields` may have lost them only when it was saved, which `--show-managed-fields`
  * prevents. For such an object the severity is information, and only where the file changes a value.
  *
- * What to do: force the first apply. At the next conflict, a fix merges the leftover `before-first-apply` entry.
+ * What to do: force the first apply. At the next conflict, a fix merges the old `before-first-apply` entry.
  */
 export const firstApply: Rule = {
   code: "first-apply",
@@ -30,9 +30,9 @@ export const firstApply: Rule = {
         path,
         severity: "information",
         verdict: "notChecked",
-        detail: `the saved object has no managedFields. If the live object has none either, the apply will fail on ${formatFieldPaths(assumedConflicts)} (before-first-apply)`,
+        detail: `the object in the dump has no managedFields. If the live object has none either, the apply will fail on ${formatFieldPaths(assumedConflicts)} (before-first-apply)`,
         ...adviseForce("Force it once"),
-        certainty: { kind: "serverDecides", reason: "the saved object has no managedFields" },
+        certainty: { kind: "serverDecides", reason: "the object in the dump has no managedFields" },
       });
       return;
     }

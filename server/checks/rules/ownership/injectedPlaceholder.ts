@@ -5,9 +5,9 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { Rule } from "../rule.ts";
 
 /**
- * Something in the cluster fills this field in, and the manifest claims it with a placeholder. Examples are a
- * `caBundle` that an injector writes, the `rules` of an aggregated ClusterRole, and an empty `clusterIP` or `nodePort`.
- * A server-side apply then fails or, with force, puts the placeholder back.
+ * Something in the cluster fills this field in, and the manifest sets it to a placeholder. Examples are a `caBundle`
+ * that an injector writes, the `rules` of an aggregated ClusterRole, and an empty `clusterIP` or `nodePort`. A
+ * server-side apply then fails or, with force, puts the placeholder back.
  *
  * What to do: leave the field out of the manifest.
  */

@@ -38,9 +38,9 @@ import { conjugateSetForManagers } from "./applyConflict.ts";
 
 /**
  * Your edit of this field does not arrive. Mostly you removed it, and it stays because another field manager owns it.
- * After the next apply, only that manager owns it. That manager is a controller or unknown: a former deployer's fields
- * are `left-behind`, and those of an edit `edited-by-hand`. If you know what the manager is, [give it a
- * role](../former-deployers.md#roles).
+ * After the next apply, only that manager owns it. That manager is a controller or unknown: a previous tool's fields
+ * are `left-behind`, and those of an edit `edited-by-hand`. If you know what the manager is, [say
+ * so](../configure.md#say-what-a-manager-is).
  *
  * The rule also notes what a person may have added, and the apply leaves: a field that a script or dashboard set under
  * its client library's name, and a key that was added by hand to an atomic map such as `nodeSelector`.
@@ -50,7 +50,8 @@ import { conjugateSetForManagers } from "./applyConflict.ts";
  * `serviceAccount`. That is a warning, since the account and its rights stay. Writing `default` resets both.
  *
  * The server also keeps some values by itself. A Service keeps its `clusterIP`, even `None`, until you delete the
- * Service and create it again. The [severity](../differences.md#severities) depends on what stays.
+ * Service and create it again. That is information. An edit that does not arrive is otherwise a warning, and a field
+ * that you have handed over to another manager is a hint, unless keeping it does harm.
  *
  * What to do: nothing, if the other manager should set the field. To get rid of it, remove it from that manager's files
  * too. An item without a recorded manager has to be removed in the cluster. An addition by a person is either written

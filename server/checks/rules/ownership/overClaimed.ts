@@ -13,7 +13,7 @@ import type { Rule } from "../rule.ts";
  * This field has the server's default value and came from a cluster export, so you probably did not mean to own it. If
  * another manager changes it, your next apply fails.
  *
- * Reported where the manifest has two or more other leftovers of an export.
+ * Reported where the manifest has two or more other traces of an export.
  *
  * What to do: remove the field, unless you want to keep this value when the Kubernetes default changes.
  */

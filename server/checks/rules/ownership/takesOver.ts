@@ -22,17 +22,16 @@ import { locateConflict } from "./applyConflict.ts";
  * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a
  * client-side apply always does.
  *
- * Deployers that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may
- * be what you want. An autoscaler or another controller writes its value again, and both change the field back and
- * forth.
+ * Tools that force (Flux, or Argo CD with server-side apply) undo changes made in the cluster this way, which may be
+ * what you want. An HPA or another controller writes its value again, and both change the field back and forth.
  *
  * Two changes in the cluster leave no owner, so any apply undoes them without a conflict: a scale to zero, and the
  * removal of a field. A removal is certain if your last applied version is known, and had the field. If that version is
  * not known, a missing field that your files had before the last write is reported as information.
  *
  * A value that no other manager owns is reported too, if it is not what your files last applied. Then managedFields
- * were cleared, [admission](../admission.md) changed it, or somebody wrote it under your deployer's name. The finding
- * blames nobody.
+ * were cleared, [admission](../limits.md#admission-webhooks) changed it, or somebody wrote it under your field
+ * manager's name. The finding blames nobody.
  *
  * Your own edit of a value that you last applied is not reported, unless its other manager is known to restore it.
  *
@@ -42,11 +41,12 @@ import { locateConflict } from "./applyConflict.ts";
  * `Orphan`, External Secrets deletes every key but its own; the template's `mergePolicy` does not change that.
  * `creationPolicy: Merge` keeps them.
  *
- * In [the file of `kubectl edit`](../kubectl-edit.md), each changed line has this code, and says what follows from saving.
+ * In [the file of `kubectl edit`](../editor.md#get-warnings-in-kubectl-edit), each changed line has this code, and says
+ * what follows from saving.
  *
- * What to do: leave a controller's field to it, by removing the field or with the deployer's ignore rule. Otherwise
- * write the live value. Move a secret to a Secret that is not deployed from Git. Stop a second deployer, as in
- * [Move between tools](../move-between-tools.md).
+ * What to do: leave a controller's field to it, by removing the field or with an ignore rule of Flux or Argo CD.
+ * Otherwise write the live value. Move a secret to a Secret that is not deployed from Git. Stop a second tool, as in
+ * [Move to another tool](../move-between-tools.md).
  */
 export const takesOver: Rule = {
   code: "takes-over",

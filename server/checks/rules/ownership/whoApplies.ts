@@ -8,9 +8,9 @@ import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
  * It is not known which tool applies this file, so only the conflicts that every likely tool would meet are reported.
- * Neither the live object nor the repository's other files [show the tool](../who-applies.md).
+ * Neither the live object nor the repository's other files [show the tool](../configure.md#say-who-applies-a-file).
  *
- * If the tool is [only a guess](../who-applies.md#a-guess-is-tested), an apply that passes is also tried as
+ * If the tool is [only a guess](../configure.md#say-who-applies-a-file), an apply that passes is also tried as
  * `kubectl apply --server-side`. If that would fail, or overwrite a value by force, this is a warning. If the conflict
  * is only about the notation of a value, such as `0.5` for `500m`, the object is only reported as not checked.
  *

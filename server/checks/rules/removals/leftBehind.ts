@@ -34,10 +34,10 @@ import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
 
 /**
- * The live object has fields that the file lacks, and that an earlier deployer set: Helm before a move to Argo CD, a
+ * The live object has fields that the file lacks, and that a previous tool set: Helm before a move to Argo CD, a
  * pipeline under its old name, or the same tool before it applied server-side. An apply removes only what the same
- * field manager applied before, so they stay for ever. There is one finding for each object and former deployer, before
- * the apply and after it.
+ * field manager applied before, so they stay for ever. There is one finding for each object and old manager, before the
+ * apply and after it.
  *
  * Helm 3 also leaves what only a failed upgrade had, because it compares with the last deployed revision.
  *
@@ -45,13 +45,14 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * file stays too, until the finding's command removes it. The same holds for a list in a custom resource that its
  * controller took over by only normalizing it, as Argo Rollouts does with `initContainers`. Git shows what you removed.
  *
- * Other fields of controllers and unknown managers are not reported, nor are defaults. Where the deployer takes over the
+ * Other fields of controllers and unknown managers are not reported, nor are defaults. Where your tool takes over the
  * old entry by itself, as kubectl, Flux and Argo CD do with a client-side apply, the finding says that the next apply
  * deletes the fields.
  *
- * What to do: write a field into the file if it is wanted. Then [retire the former deployer](../former-deployers.md)
- * with the finding's command, or with `kubectl ownership migrate --retire`. The command leaves out replicas, finalizers
- * and whatever else would do harm. If nothing needs such a field, remove it with `kubectl edit`.
+ * What to do: write a field into the file if it is wanted. Then [remove the old
+ * manager](../field-still-there.md#2-remove-the-old-manager) with the finding's command, or with `kubectl ownership
+ * migrate --retire`. The command leaves out replicas, finalizers and whatever else would do harm. If nothing needs such
+ * a field, remove it with `kubectl edit`.
  */
 export const leftBehind: Rule = {
   code: "left-behind",

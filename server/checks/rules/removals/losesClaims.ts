@@ -8,11 +8,11 @@ import type { Rule, RuleFinding } from "../rule.ts";
 /**
  * The apply succeeds, and a StatefulSet loses volumes by it.
  *
- * With `persistentVolumeClaimRetentionPolicy.whenScaled: Delete`, fewer replicas delete the claims of the pods that go.
- * That includes an apply that resets a count which an autoscaler or a person raised.
+ * With `persistentVolumeClaimRetentionPolicy.whenScaled: Delete`, fewer replicas delete the PVCs of the pods that go.
+ * That includes an apply that resets a count which an HPA or a person raised.
  *
- * A claim is named after its template and its StatefulSet. If the StatefulSet is created again with another template
- * name than in Helm's last release, its pods start on new, empty claims.
+ * A PVC is named after its template and its StatefulSet. If the StatefulSet is created again with another template name
+ * than in Helm's last release, its pods start on new, empty PVCs.
  *
  * What to do: keep the count or the name. To scale down and keep the data, set `whenScaled: Retain`.
  */
@@ -46,7 +46,7 @@ export function findScaleDownDeletingClaims(snapshot: Snapshot): RuleFinding | u
   return {
     path: fieldPath("spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"),
     verdict: "losesData",
-    detail: `delete the claims of the pods that go: it cuts replicas from ${before} to ${after}`,
+    detail: `delete the PVCs of the pods that go: it cuts replicas from ${before} to ${after}`,
     advice: `To keep them, set whenScaled: Retain, or keep ${before} replicas`,
     causeTexts: [String(before), String(after)],
   };

@@ -15,15 +15,15 @@ import { explainInvalidField } from "../validity/invalidField.ts";
 
 /**
  * Flux deletes this object and creates it again. A Kustomization with `force: true` does so whenever the API server
- * calls the change invalid, not only for an immutable field: a smaller claim is enough. If the manifest is invalid by
+ * calls the change invalid, not only for an immutable field: a smaller PVC is enough. If the manifest is invalid by
  * itself, the object is deleted and not created again. A HelmRelease does so with each object when it [reinstalls its
  * release](reinstalls-release.md).
  *
  * If kubectl has written to the object, the Kustomization fails between the deletion and the creation. That is an
  * error, because the object is missing until the next retry.
  *
- * The message starts with "Data loss" for [an object that holds data](../data-loss.md). In a reinstall, other objects
- * are information.
+ * The message starts with "Data loss" for [an object that holds data](../limits.md#what-counts-as-data-loss). In a
+ * reinstall, other objects are information.
  *
  * What to do: correct the value, or remove `force` so that the apply fails and the object stays.
  */

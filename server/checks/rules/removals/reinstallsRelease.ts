@@ -8,9 +8,9 @@ import type { Rule } from "../rule.ts";
 
 /**
  * This change to a HelmRelease makes Flux uninstall the release and install it again, instead of upgrading it. Every
- * object of the release is deleted, claims included, unless the chart marks it with `helm.sh/resource-policy: keep`. If
- * the target namespace changes, objects whose template names no namespace stay behind in the old one, and the new
- * claims start empty.
+ * object of the release is deleted, PVCs included, unless the chart marks it with `helm.sh/resource-policy: keep`. If
+ * the target namespace changes, objects whose template names no namespace stay behind in the old one, and the new PVCs
+ * start empty.
  *
  * Flux does so when the release name, the target namespace, the storage namespace or the chart's name differs from the
  * last release in the live object's status. Without `releaseName`, the name is made from `targetNamespace`, so adding

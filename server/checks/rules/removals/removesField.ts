@@ -35,18 +35,18 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * resets it to the server's default. No other manager owns it.
  *
  * Your own removal is a hint. It is a warning where a default takes over for replicas, traffic, permissions or storage,
- * where fields of other managers disappear with it, and for finalizers and owner references. Fields that Flux or Argo CD
- * take over and then drop count too.
+ * where fields of other managers disappear with it, and for finalizers and owner references. Fields that Flux or Argo
+ * CD take over and then drop count too.
  *
  * A file that kubectl applies is the complete object. Another field manager may send more than the file, for example
  * from a generator. Then there is one conditional note, and its quick fixes record whether the file is partial.
  *
  * Plain `kubectl apply`, Argo CD and Helm 3 remove what they sent before, even if another tool sets it now: leave
- * `replicas` out of the file for an autoscaler, and the next apply scales to 1. kubectl and Argo CD read what they sent
- * in an annotation. Take the field out of it with `kubectl apply edit-last-applied` first, and the live value stays.
- * With Helm 3 each upgrade repeats the reset until one succeeds. A template that renders the live count with `lookup`
- * avoids it. Helm 4 also resets `replicas` if the chart's new autoscaler has not scaled yet. There the finding's command
- * takes the field out of Helm's managedFields entry, and the count stays.
+ * `replicas` out of the file for an HPA, and the next apply scales to 1. kubectl and Argo CD read what they sent in an
+ * annotation. Take the field out of it with `kubectl apply edit-last-applied` first, and the live value stays. With
+ * Helm 3 each upgrade repeats the reset until one succeeds. A template that renders the live count with `lookup` avoids
+ * it. Helm 4 also resets `replicas` if the chart's new HPA has not scaled yet. There the finding's command takes the
+ * field out of Helm's managedFields entry, and the count stays.
  *
  * Helm 3 compares an upgrade with the last deployed revision, so a field that only a failed upgrade set stays. Until
  * the last release is read, the message therefore says "may", unless the release's history has no failure. It is a

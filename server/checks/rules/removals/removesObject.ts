@@ -21,8 +21,8 @@ import type { Rule } from "../rule.ts";
  * Helm, Flux or Argo CD applied an object that the files no longer have. Helm deletes it, and so do the other two with
  * `prune`. Changing the name or namespace has the same effect: the old one is deleted, and the new one starts empty.
  * Where the old one stays, this is information. The message starts with "Data loss" for [an object that holds
- * data](../data-loss.md), such as a claim, a Namespace or an operator's database, and for a renamed object that leaves
- * its claims behind. It says so if the data is retained.
+ * data](../limits.md#what-counts-as-data-loss), such as a PVC, a Namespace or an operator's database, and for a renamed
+ * object that leaves its PVCs behind. It says so if the data is retained.
  *
  * A Flux `Kustomization` or `HelmRelease`, or an Argo CD `Application` or `ApplicationSet`, may take along all that it
  * deployed. The plan lists those objects too, and each that holds data gets a finding of its own.
@@ -47,12 +47,12 @@ import type { Rule } from "../rule.ts";
  * If Argo CD tracks by label, it also prunes an object that was never in Git, because an operator copied that label to
  * it.
  *
- * What to do: usually that is intended. If not, the editor's [quick fixes](../fixes.md#a-loss-of-data) undo the change
- * and protect the data. To keep an object of a chart, annotate the live object with `helm.sh/resource-policy: keep`.
- * That protects it from an upgrade only: an uninstall reads the annotation from the release, so suspend a `HelmRelease`
- * before you remove it. With a `Kustomization` or `Application`, put the object back with
- * `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove it once
- * that has been applied. The Application then stays OutOfSync unless the object also has
+ * What to do: usually that is intended. If not, the editor's [quick fixes](../editor.md#see-what-your-branch-will-do)
+ * undo the change and protect the data. To keep an object of a chart, annotate the live object with
+ * `helm.sh/resource-policy: keep`. That protects it from an upgrade only: an uninstall reads the annotation from the
+ * release, so suspend a `HelmRelease` before you remove it. With a `Kustomization` or `Application`, put the object
+ * back with `kustomize.toolkit.fluxcd.io/prune: disabled` or `argocd.argoproj.io/sync-options: Prune=false`, and remove
+ * it once that has been applied. The Application then stays OutOfSync unless the object also has
  * `argocd.argoproj.io/compare-options: IgnoreExtraneous`.
  */
 export const removesObject: Rule = {
@@ -76,8 +76,8 @@ function findAbandonedVolumes(replaced: PrunedObject): AbandonedClaims | undefin
   const fate = getDataFate(replaced);
   if (fate.kind !== "retained" || !fate.isInVolumes) return undefined;
   return {
-    consequence: "the new one will start on empty claims",
-    advice: "Keep the old name, or first move the data to the new claims",
+    consequence: "the new one will start on empty PVCs",
+    advice: "Keep the old name, or first move the data to the new PVCs",
   };
 }
 

@@ -24,7 +24,7 @@ export function planLiveRemoval(snapshot: Snapshot, leftovers: readonly Leftover
     planValueRemoval(snapshot, target, removable, withheld),
   );
   if (step === undefined) return undefined;
-  const command = buildPatchCommand(step.target, "remove the leftovers", step.operations, step.undoOperations);
+  const command = buildPatchCommand(step.target, "remove the orphaned fields", step.operations, step.undoOperations);
   return command === undefined || command.line.length > maxCommandLength ? undefined : command;
 }
 

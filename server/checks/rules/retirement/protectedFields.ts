@@ -40,5 +40,5 @@ function describeReplicaReset(snapshot: Snapshot, path: FieldPath): string | und
     return liveCount > 1 ? `let its operator cut replicas from ${liveCount}` : undefined;
   if (defaultCount >= liveCount) return undefined;
   const losesClaims = [liveObject, snapshot.object.value].some((object) => deletesClaims(object, "whenScaled"));
-  return `cut replicas from ${liveCount} to ${defaultCount}${losesClaims ? " and delete claims" : ""}`;
+  return `cut replicas from ${liveCount} to ${defaultCount}${losesClaims ? " and delete PVCs" : ""}`;
 }

@@ -127,7 +127,7 @@ export function composeRetireCommand(entries: readonly Pick<ManagedFieldsEntry, 
 
 function describePurpose(snapshot: Snapshot, retirement: Retirement, { method }: RetirementStep): string {
   const deployerNames = nameRetiredDeployers(snapshot, retirement);
-  if (method === "remove") return "remove the leftovers";
+  if (method === "remove") return "remove the orphaned fields";
   return deployerNames === undefined ? "merge the old entry" : `take over from ${truncate(deployerNames, 28)}`;
 }
 

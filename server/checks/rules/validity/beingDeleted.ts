@@ -9,7 +9,7 @@ import type { Rule } from "../rule.ts";
  * The live object is being deleted. Anything you apply is lost when its last finalizer is removed, and new finalizers
  * are rejected.
  *
- * What to do: wait until the object is gone, then apply. A claim that comes back is empty, so retain its volume first.
+ * What to do: wait until the object is gone, then apply. A PVC that comes back is empty, so retain its volume first.
  */
 export const beingDeleted: Rule = {
   code: "being-deleted",

@@ -9,13 +9,13 @@ import {
 import type { Rule } from "../rule.ts";
 
 /**
- * A PersistentVolumeClaim grows, but its StorageClass lacks `allowVolumeExpansion: true`, does not exist, or the claim
- * has none. The API server forbids the change, and force does not help.
+ * A PersistentVolumeClaim (PVC) grows, but its StorageClass lacks `allowVolumeExpansion: true`, does not exist, or the
+ * PVC has none. The API server forbids the change, and force does not help.
  *
  * It is only a note if the class was not read, or if the repository has a version of it that allows expansion.
  *
  * What to do: if the class's driver can expand volumes, allow it in the class first. Otherwise keep the size, or copy
- * the data to a new claim. Deleting the claim loses its data.
+ * the data to a new PVC. Deleting the PVC loses its data.
  */
 export const claimCannotGrow: Rule = {
   code: "claim-cannot-grow",
@@ -32,7 +32,7 @@ export const claimCannotGrow: Rule = {
         path: claimSizePath,
         severity: "information",
         verdict: "note",
-        detail: `The claim can grow only if ${reason}`,
+        detail: `The PVC can grow only if ${reason}`,
       });
       return;
     }
@@ -43,7 +43,7 @@ export const claimCannotGrow: Rule = {
       advice:
         obstacle === "fixed"
           ? `Keep ${from}, or first set allowVolumeExpansion: true in ${className} if its driver supports that`
-          : `Keep ${from}, or copy the data to a new claim`,
+          : `Keep ${from}, or copy the data to a new PVC`,
     });
   },
 };
@@ -51,14 +51,14 @@ export const claimCannotGrow: Rule = {
 function describeObstacle({ className, obstacle }: ClaimGrowth): string {
   switch (obstacle) {
     case "none":
-      return "a claim without a StorageClass cannot grow";
+      return "a PVC without a StorageClass cannot grow";
     case "missing":
-      return `the claim cannot grow, since StorageClass ${className} does not exist`;
+      return `the PVC cannot grow, since StorageClass ${className} does not exist`;
     case "pending":
       return `StorageClass ${className} gets allowVolumeExpansion first`;
     case "unread":
       return `StorageClass ${className}, which was not read, allows expansion`;
     default:
-      return `StorageClass ${className} does not let a claim grow`;
+      return `StorageClass ${className} does not let a PVC grow`;
   }
 }

@@ -32,23 +32,23 @@ import type { PlainFinding, Rule } from "../rule.ts";
  * kinds it comes from validation rules of their CRD, such as `self == oldSelf`. Defaults and equivalent quantities
  * don't count as a change.
  *
- * The severity is only information where an annotation tells the deployer to delete the object and create it again:
+ * The severity is only information where an annotation tells the tool to delete the object and create it again:
  * `kustomize.toolkit.fluxcd.io/force: enabled` for Flux, `argocd.argoproj.io/sync-options: Force=true,Replace=true` for
  * Argo CD, which also recreates a binding whose `roleRef` changes. It is a warning where that loses data, or depends on
  * the version of the controller. With `--base` it is also a warning for a Job that kubectl applies or that has a TTL,
  * since that may be gone.
  *
- * A value that [admission](../admission.md) changed at the last apply is no change. If that is in doubt, the finding is
- * a warning without a command.
+ * A value that [admission](../limits.md#admission-webhooks) changed at the last apply is no change. If that is in
+ * doubt, the finding is a warning without a command.
  *
  * What to do: write the live value, or recreate the object as the message says. `kubectl delete --cascade=orphan` keeps
- * the pods of a workload running. Never delete a claim, a volume or a CRD for this. After a claim template is renamed
- * or removed, a recreated StatefulSet no longer mounts the old claims: the finding then says "Data loss" and gives no
- * command.
+ * the pods of a workload running. Never delete a PVC, a volume or a CRD for this. After a volume claim template is
+ * renamed or removed, a recreated StatefulSet no longer mounts the old PVCs: the finding then says "Data loss" and
+ * gives no command.
  *
- * A deployer can own a field that was never in your files, such as a claim's `volumeName`, after it took over older
- * managedFields entries. Its apply then unsets the field. For claims, volumes, Secrets, CRDs and custom kinds, the
- * finding's command takes the field out of the deployer's entry, so the live value stays and the file needs no edit.
+ * Your tool can own a field that was never in your files, such as a PVC's `volumeName`, after it took over older
+ * managedFields entries. Its apply then unsets the field. For PVCs, volumes, Secrets, CRDs and custom kinds, the
+ * finding's command takes the field out of that tool's entry, so the live value stays and the file needs no edit.
  */
 export const immutableField: Rule = {
   code: "immutable-field",
@@ -79,7 +79,7 @@ function describeImmutableChangeOutcome(snapshot: Snapshot, change: ImmutableFie
     return {
       verdict: "possiblyFails",
       severity: "warning",
-      detail: `${reason}. Admission may put the live value back, or it was written under this deployer's name`,
+      detail: `${reason}. Admission may put the live value back, or it was written under your field manager's name`,
       advice: "A dry run (--verify) tells which",
     };
   if (recreation === undefined) {

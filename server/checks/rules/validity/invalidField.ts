@@ -40,11 +40,11 @@ import { describeChangedKey, findChangedKey, findChangedKeys } from "./changedKe
  * is checked, and only a dry run finds everything: CEL rules, admission webhooks, quotas and the rest of the
  * validation.
  *
- * A value that clashes only with one that [admission](../admission.md) has set is a warning.
+ * A value that clashes only with one that [admission](../limits.md#admission-webhooks) has set is a warning.
  *
  * What to do: add the field or correct its value. If the clashing item is in the live object, remove it there. If you
  * removed a whole item and another manager keeps a half of it, or if a port's number was changed in the cluster, run
- * the finding's command first. The first is only a warning if the deployer may apply more than this file.
+ * the finding's command first. The first is only a warning if your tool may apply more than this file.
  */
 export const invalidField: Rule = {
   code: "invalid-field",
@@ -237,7 +237,7 @@ const adviceBySchemaKeyword: Readonly<Record<string, string>> = {
   maxLength: "Shorten it",
   label: 'Use letters, digits, "-", "_" and ".", or make it an annotation',
   immutable: "Keep the live value, or give the Job a new name",
-  unbound: "Keep the live value until the claim is bound",
+  unbound: "Keep the live value until the PVC is bound",
   once: "Change or remove one of them",
   operator: "Remove the values, or use In or NotIn",
   serviceType: "Remove it, or change the type",
@@ -258,7 +258,7 @@ const constraintTextByKeyword: Readonly<Record<string, (bound: string) => string
   maxItems: (max) => `, and takes no more than ${max} items`,
   label: () => ", which is not a valid label value",
   immutable: (liveValue) => `, and never changes from ${liveValue}`,
-  unbound: (liveValue) => `, and stays ${liveValue} until the claim has a volume`,
+  unbound: (liveValue) => `, and stays ${liveValue} until the PVC has a volume`,
   schedule: () => ", which is not a cron schedule (minute hour day month weekday)",
   once: () => ", which may be there only once",
   operator: (operator) => `, but the operator ${operator} takes no values`,

@@ -57,7 +57,7 @@ export const namespaceRequired: Rule = {
  * A warning if plain kubectl reaches the Namespace only after the object, later in the file or in a later file of the
  * command. The first apply then fails, and a second one succeeds.
  *
- * What to do: create the namespace first, or correct the name. Not reported either where the deployer creates it: pass
+ * What to do: create the namespace first, or correct the name. Not reported either where your tool creates it: pass
  * `--create-namespace` to the check if your Helm upgrade has it.
  */
 export const namespaceMissing: Rule = {

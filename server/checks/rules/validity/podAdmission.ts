@@ -34,12 +34,12 @@ export const podSecurity: Rule = {
  * limit that the quota requires, lies outside the range, or its replicas alone need more than the whole quota. What
  * other pods use is not counted.
  *
- * It is a warning, because a mutating webhook may still change the resources. It is silent if the role may not list
- * quotas and LimitRanges.
+ * It is a warning, because a mutating webhook may still change the resources. It is silent if you may not list quotas
+ * and LimitRanges.
  *
- * The same holds for a StatefulSet's claim templates. A claim that alone exceeds a quota or lies outside a LimitRange
- * is an error, since the server refuses it, and so is a Service that alone exceeds the quota of load balancers or node
- * ports. If that quota or range is not in force yet, it is a warning.
+ * The same holds for a StatefulSet's volume claim templates. A PVC that alone exceeds a quota or lies outside a
+ * LimitRange is an error, since the server refuses it, and so is a Service that alone exceeds the quota of load
+ * balancers or node ports. If that quota or range is not in force yet, it is a warning.
  *
  * What to do: set the resources as the message says, or change the quota or LimitRange in the same commit.
  */

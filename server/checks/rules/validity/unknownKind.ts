@@ -13,8 +13,8 @@ import type { Rule } from "../rule.ts";
  * With `--base`, a changed `apiVersion` is an error if the repository's CRD lacks it, and a warning if current
  * Kubernetes does. Also reported if a Flux or Argo CD commit deletes the CRD and keeps objects of its kind.
  *
- * What to do: apply the CRD first, or correct `apiVersion` and `kind`. For a built-in kind, the finding names its current
- * version.
+ * What to do: apply the CRD first, or correct `apiVersion` and `kind`. For a built-in kind, the finding names its
+ * current version.
  */
 export const unknownKind: Rule = {
   code: "unknown-kind",

@@ -185,7 +185,7 @@ function buildOldProblemsNode(nodes: readonly OwnershipTreeNode[]): readonly Own
 }
 
 function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undefined): OwnershipTreeNode {
-  const caveat = "Compared with what the base revision deploys, so other managers' fields were not seen";
+  const caveat = "Compared with what the base branch deploys, so other managers' fields were not seen";
   if (clusterProblem !== undefined) {
     const tooltip = `${toSanitizedLine(clusterProblem)}\n${caveat}`;
     return createNote("connect", "Cluster not read: Retry", {
@@ -204,7 +204,7 @@ function buildClusterNode(plan: Plan | undefined, clusterProblem: string | undef
   });
 }
 
-const chooseBaseNode = createNote("base", "Choose Base…", {
+const chooseBaseNode = createNote("base", "Choose Base Branch…", {
   description: "pushed commits are not covered",
   icon: "run",
   runs: "chooseBase",

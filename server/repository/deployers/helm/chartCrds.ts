@@ -42,7 +42,7 @@ export function findSkippedCrds(request: PreflightRequest): readonly UnitRuleFin
   if (crds.length === 0) return [];
   const describe = (group: readonly SkippedCrd[], singular: string, plural: string): string =>
     `${formatList(group.map(({ key }) => key.name))} ${pluralize(group.length, singular, plural)}`;
-  const absence = missingCrds.some(({ live }) => live.state === "off") ? "not among the saved objects" : "missing";
+  const absence = missingCrds.some(({ live }) => live.state === "off") ? "not in the dump" : "missing";
   const facts: string[] = [];
   if (changedCrds.length > 0) facts.push(describe(changedCrds, "differs from the cluster", "differ from the cluster"));
   if (missingCrds.length > 0) facts.push(describe(missingCrds, `is ${absence}`, `are ${absence}`));

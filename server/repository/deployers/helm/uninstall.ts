@@ -35,7 +35,7 @@ export function predictMoveOfRelease(
     notPrunedReason: `its template names no namespace, so the uninstall looks for it in ${newNamespace}`,
     leftover: {
       severity: "warning",
-      consequence: isClaim ? "The new claim starts empty" : "It stays beside the new one",
+      consequence: isClaim ? "The new PVC starts empty" : "It stays beside the new one",
       advice: `${advice}. Otherwise ${isClaim ? "copy its data, and " : ""}delete it by hand`,
     },
   };

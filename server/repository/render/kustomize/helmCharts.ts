@@ -75,7 +75,7 @@ export function createChartInflater(
       if (overrides !== undefined && !overrides.inflatesCharts)
         throwRenderErrorAt(
           entry,
-          "its deployer does not support helmCharts",
+          "the tool that deploys it does not support helmCharts",
           "Deploy the chart as a release of its own",
           "helm",
         );

@@ -63,7 +63,7 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
     return createProblemResult(unparsedMessage);
   if (objects.length === 0) return createProblemResult(findUnitProblem(builds.listUnits(file)) ?? noObjectHereMessage);
   if (file.role.kind === "savedLive")
-    return createProblemResult("This file is a saved live object. Copy it to another folder first");
+    return createProblemResult("This file is a dump of a live object. Copy it to another folder first");
   const objectRemovals = objects.map((object): LineRemoval => {
     const snapshot = analysis.getSnapshot(object);
     if (snapshot === undefined)

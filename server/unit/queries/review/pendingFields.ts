@@ -49,7 +49,7 @@ export async function leavePendingFields(
     const editedTexts = listEditedTexts(files);
     const reason =
       index < maxFieldSearches
-        ? "its deployer's files cannot be rendered"
+        ? "the files that deploy it cannot be rendered"
         : `only ${maxFieldSearches} such fields are tried at a time`;
     const result = unit
       ? await leaveFieldToOwner(

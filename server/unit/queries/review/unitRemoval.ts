@@ -69,7 +69,7 @@ export async function planUnitRemoval(
   if (allDisputes.length > maxDisputes)
     removal.problems = [
       ...problems,
-      `More than ${maxDisputes} fields are contested: choose for them with kubectl ownership resolve`,
+      `More than ${maxDisputes} fields conflict: choose for them with kubectl ownership resolve`,
     ];
 
   const removed = toSteps(removal);

@@ -45,7 +45,7 @@ export function findSettlingRisk(snapshot: Snapshot): SettlingRisk | undefined {
     return undefined;
   return {
     path: fieldPath("kind"),
-    reason: "the deployer's cache may miss a field that its CRD gains in the same sync",
+    reason: "Argo CD's cache may miss a field that its CRD gains in the same sync",
   };
 }
 

@@ -84,7 +84,7 @@ function judgeByEvidence(writtenObject: Value, { type, claims = [] }: DataEviden
     return (
       judgeRetainedVolumes(claims) ?? {
         kind: "lost",
-        suffix: ` with its ${pluralize(claims.length, "claim", "claims")} ${names}`,
+        suffix: ` with its ${pluralize(claims.length, "PVC", "PVCs")} ${names}`,
       }
     );
   }
@@ -126,8 +126,7 @@ const builtInModels: ReadonlyMap<string, (object: Value) => DataFate> = new Map<
   ],
   [
     "StatefulSet",
-    (statefulSet) =>
-      deletesClaims(statefulSet, "whenDeleted") ? { kind: "lost", suffix: " with its claims" } : noData,
+    (statefulSet) => (deletesClaims(statefulSet, "whenDeleted") ? { kind: "lost", suffix: " with its PVCs" } : noData),
   ],
   ["Namespace", () => ({ kind: "lost", suffix: " with all that is in it" })],
   ["CustomResourceDefinition", () => ({ kind: "lost", suffix: " with all objects of its kind" })],

@@ -12,8 +12,8 @@ import { listStorageRequests } from "./storageRequests.ts";
 type OperatorModel = (object: Value) => DataFate;
 
 const noData: DataFate = { kind: "none", isCertain: true };
-const lostClaims: DataFate = { kind: "lost", suffix: " with its claims" };
-const retainedClaims: DataFate = { kind: "retained", reason: "its claims are retained", isInVolumes: true };
+const lostClaims: DataFate = { kind: "lost", suffix: " with its PVCs" };
+const retainedClaims: DataFate = { kind: "retained", reason: "its PVCs are retained", isInVolumes: true };
 
 const holdsNothing: OperatorModel = () => noData;
 
@@ -24,7 +24,7 @@ function deletesUnlessRetained(what: string): OperatorModel {
     return {
       kind: "retained",
       reason: `its data is retained by ${retention.setting}`,
-      isInVolumes: what === "its claims",
+      isInVolumes: what === "its PVCs",
     };
   };
 }
@@ -95,7 +95,7 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
         : { kind: "retained", reason: "its database is retained", isInVolumes: false },
   ],
   ["PostgresCluster.postgres-operator.crunchydata.com", () => lostClaims],
-  ["postgresql.acid.zalan.do", () => ({ kind: "atRisk", reason: "by default its operator deletes the claims" })],
+  ["postgresql.acid.zalan.do", () => ({ kind: "atRisk", reason: "by default its operator deletes the PVCs" })],
 
   ["MariaDB.k8s.mariadb.com", deletesClaimsByMariaDbPolicy],
   ["Database.k8s.mariadb.com", deletesUnlessRetained("its database")],
@@ -108,7 +108,7 @@ const modelsByKind: ReadonlyMap<string, OperatorModel> = new Map<string, Operato
   ["Dragonfly.dragonflydb.io", retainsClaimsByDefault],
 
   // Elasticsearch and RabbitMQ clusters get claims even if their spec does not mention storage.
-  ["Elasticsearch.elasticsearch.k8s.elastic.co", deletesUnlessRetained("its claims")],
+  ["Elasticsearch.elasticsearch.k8s.elastic.co", deletesUnlessRetained("its PVCs")],
   ["RabbitmqCluster.rabbitmq.com", deletesRabbitMqClaims],
 
   ["Kafka.kafka.strimzi.io", retainsClaimsByDefault],

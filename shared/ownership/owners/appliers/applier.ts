@@ -65,7 +65,7 @@ const defaultServerSideApplier: DecidedApplier = {
   with: "server-side",
   force: false,
   standings: { deployer: { guess: "no-trace" }, method: "declared" },
-  evidence: "because that is the default of a server-side apply, and the object shows no other deployer",
+  evidence: "because that is the default of a server-side apply, and the object shows no other tool",
 };
 
 export function isKubectlApplyManager(manager: string): boolean {

@@ -167,7 +167,7 @@ function checkLimitRange(policy: Value, charges: readonly Charge[]): readonly Po
       if (!(amount < min || amount > max)) return [];
       const bound =
         amount < min ? `at least ${formatAmount(min, "storage")}` : `at most ${formatAmount(max, "storage")}`;
-      const reason = `${getPolicyName(policy)} requires a claim of ${bound}, and this one has ${formatAmount(amount, "storage")}`;
+      const reason = `${getPolicyName(policy)} requires a PVC of ${bound}, and this one has ${formatAmount(amount, "storage")}`;
       return { path: field.path, policy, reason, advice: `Request ${bound}, or change the LimitRange` };
     }),
   );

@@ -52,7 +52,7 @@ function findDoubtAboutRefusal(snapshot: Snapshot, { code, origin, message }: Dr
   const { policy, live, applier, storageClass, precedesNamespace } = snapshot;
   if (origin === "unanswered") return "the cluster could not finish its checks";
   if (origin === "sideEffects") return "a webhook takes no dry runs";
-  if (origin === "permission") return "the deployer may have a permission that you lack";
+  if (origin === "permission") return `${policy?.tool ?? "your pipeline"} may have a permission that you lack`;
   if (origin === "missingObject" && !precedesNamespace) return "it needs an object that the apply may create first";
   // Counterpart in Go: `IsImmutableError` of Flux's pkg/ssa.
   if ("live" in live && policy?.recreation !== undefined && (code === 422 || message.includes("immutable")))

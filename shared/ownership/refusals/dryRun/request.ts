@@ -26,7 +26,8 @@ export function buildDryRunRequest(snapshot: Snapshot): DryRunRequest | { readon
     const sentObject = getSentObject(snapshot);
     return { ...request, object: applier.with === "client-side" ? withLastApplied(sentObject) : sentObject };
   }
-  if (applier.with === "replace") return { problem: "Its deployer replaces it, and only patches are tried" };
+  if (applier.with === "replace")
+    return { problem: `${snapshot.policy?.tool ?? "The apply"} replaces it, and only patches are tried` };
   const patch = computeClientPatch(snapshot, live.live);
   if ("problem" in patch) return { problem: "Its patch cannot be computed" };
   return {

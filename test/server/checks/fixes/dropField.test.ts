@@ -11,7 +11,7 @@ metadata:
   labels:
     app: web
 spec:
-  replicas: 3 # before the autoscaler came
+  replicas: 3 # before the HPA came
 //- live
 spec:
   replicas: 5        # @hpa=Update/scale

@@ -178,7 +178,7 @@ spec:
 `,
         "manager=kubectl-client-side-apply with=client-side",
       ),
-    ).toEqual(["ticked replicas: set by the autoscaler"]));
+    ).toEqual(["ticked replicas: set by the HPA"]));
 
   test("keeps a value without a manager that is no default", () =>
     expect(listInExport("kind: ConfigMap\ndata:\n  a: x  # @ci\n  b: x\n", "manager=ci")).toEqual([
@@ -265,7 +265,7 @@ spec:                  # .@app-operator=Update
 
   test("keeps the fields of its creator and of its autoscaler, although one tool has applied a field", () => {
     expect(listInExport(generated, "manager=auto")).toEqual([
-      "unticked replicas: set by the autoscaler; it is not known who applies this file",
+      "unticked replicas: set by the HPA; it is not known who applies this file",
     ]);
     expect(listManagers(generated)).toEqual([]);
     expect(listManagers(generated.replaceAll("app-operator", "installer")).toSorted()).toEqual([
@@ -277,7 +277,7 @@ spec:                  # .@app-operator=Update
   test("loses them once it is named", () => {
     expect(listInExport(generated, "manager=janitor")).toEqual([
       'ticked paused: set by "app-operator"',
-      "ticked replicas: set by the autoscaler",
+      "ticked replicas: set by the HPA",
     ]);
     expect(listManagers(generated, "manager=janitor")).toEqual([]);
   });

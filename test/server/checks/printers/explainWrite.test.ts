@@ -79,8 +79,8 @@ test.each<[string, string, string, readonly string[]]>([
     "spec: {replicas: 2}",
     [
       "Patch will change 1 field in Deployment shop/web",
-      'replicas: 5 becomes 2, set by "operator" (before: the autoscaler)',
-      "The autoscaler will write it again: replicas",
+      'replicas: 5 becomes 2, set by "operator" (before: the HPA)',
+      "The HPA will write it again: replicas",
     ],
   ],
   ["the same value", "merge", "spec: {replicas: 5}", ["Patch will change nothing in Deployment shop/web"]],
@@ -122,8 +122,8 @@ test.each<[string, string, string, readonly string[]]>([
     "spec: {replicas: 2}",
     [
       "Patch of the scale will change 1 field in Deployment shop/web",
-      'replicas: 5 becomes 2, set by "operator" (before: the autoscaler)',
-      "The autoscaler will write it again: replicas",
+      'replicas: 5 becomes 2, set by "operator" (before: the HPA)',
+      "The HPA will write it again: replicas",
     ],
   ],
   [
@@ -152,7 +152,7 @@ test.each<[string, string, string, readonly string[]]>([
       "Patch will change no value, only who sets it, in Deployment shop/web",
       "labels.team: same value, no longer owned (before: Flux)",
       'minReadySeconds, selector and labels.app: same value, no longer owned (before: "ci")',
-      "replicas: same value, no longer owned (before: the autoscaler)",
+      "replicas: same value, no longer owned (before: the HPA)",
       'containers[web].image and containers[web].name: same value, no longer owned (before: "ci" and "platform")',
       "All managedFields entries are removed",
     ],

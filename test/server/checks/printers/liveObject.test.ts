@@ -112,7 +112,7 @@ test("the requested field is located, and status is folded", () => {
   const [object] = documentsOf(text).flatMap(({ objects }) => objects);
   const shown = documentOf(object as ManifestObject, fieldPath("spec", "replicas"));
   const lines = shown.text.split("\n");
-  expect(lines[shown.line]).toMatch(/^ {2}replicas: 5 +# the autoscaler$/);
+  expect(lines[shown.line]).toMatch(/^ {2}replicas: 5 +# the HPA$/);
   expect(shown.folded.map((line) => lines[line]?.replace(/ .*/, ""))).toEqual(["status:"]);
 });
 

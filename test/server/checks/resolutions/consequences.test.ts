@@ -51,8 +51,8 @@ test("another spelling of a quantity is no difference", () => {
 });
 
 test.each([
-  ["fewer replicas", "replicas: 3", "replicas: 1", "deletes the claims of 2 pods"],
-  ["another first ordinal", "replicas: 2, ordinals: {start: 1}", "replicas: 2", "deletes the claims of 1 pod"],
+  ["fewer replicas", "replicas: 3", "replicas: 1", "deletes the PVCs of 2 pods"],
+  ["another first ordinal", "replicas: 2, ordinals: {start: 1}", "replicas: 2", "deletes the PVCs of 1 pod"],
 ])("%s delete a StatefulSet's claims", (_, before, after, text) => {
   const toSpec = (fields: string) =>
     `spec: {${fields}, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, volumeClaimTemplates: [{metadata: {name: data}}]}`;

@@ -106,7 +106,9 @@ describe("without a second sign", () => {
   ])("%s has a finding with both possibilities, and no certain restart", (_, live) => {
     const snapshot = read("Deployment", live);
     expect(judge(snapshot)).toEqual(["changes", "warning takes-over"]);
-    expect(checkSnapshot(snapshot)[0]?.message).toMatch(/admission, or from a write under this deployer's .*--verify/);
+    expect(checkSnapshot(snapshot)[0]?.message).toMatch(
+      /admission, or from a write under your field manager's .*--verify/,
+    );
     expect(measureChangeExtent(snapshot)?.rollsOut).toBe(false);
   });
 

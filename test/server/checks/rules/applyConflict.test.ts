@@ -5,13 +5,13 @@ import { readFixture } from "../../../support/fixture.ts";
 import { readMenuIds } from "../../../support/resolutions.ts";
 
 describe("another manager owns a different value", () => {
-  test("the autoscaler is named, with the live value and the file's", () =>
+  test("the HPA is named, with the live value and the file's", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: Deployment
 spec:
   replicas: 3
-  ^^^^^^^^ error apply-conflict 💡 the autoscaler sets replicas (live 5, file 3)
+  ^^^^^^^^ error apply-conflict 💡 the HPA sets replicas (live 5, file 3)
 //- live age=3h
 spec:
   replicas: 5        # @kube-controller-manager=Update/scale

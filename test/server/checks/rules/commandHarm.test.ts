@@ -75,7 +75,7 @@ function judgeHandOver(source: string, manager: string): string | undefined {
 }
 
 test.each([
-  ["a loss of claims", statefulSet("whenScaled: Delete"), "helm", /^lose data \(delete the claims/],
+  ["a loss of claims", statefulSet("whenScaled: Delete"), "helm", /^lose data \(delete the PVCs/],
   ["a cut of replicas", statefulSet("whenScaled: Retain"), "helm", /^cut replicas from 3 to 1$/],
   ["a dropped finalizer", statefulSet("whenScaled: Retain"), "guard", /^drop the finalizer example\.org\/hold$/],
   ["a patch that the server refuses", statefulSet("whenScaled: Retain"), "nobody", /^be refused by the API server$/],

@@ -13,7 +13,7 @@ describe("a change that the apply undoes", () => {
 
   test.each([
     ["", "No manager is recorded"],
-    ["# @ci=Update", "from admission, or from a write under this deployer's name"],
+    ["# @ci=Update", "from admission, or from a write under your field manager's name"],
   ])("is reported without blame if its owner is '%s'", (owner, words) => {
     expect(check(changed(owner))).toEqual(["warning takes-over .data.a"]);
     expect(checkSnapshot(changed(owner))[0]?.message).toContain(words);
@@ -93,9 +93,9 @@ data:\n  a: x # @kustomize-controller`;
     }));
     const later = { ...snapshot, live: { ...snapshot.live, live: { ...snapshot.live.live, managedFields } } };
     expect(checkSnapshot(later)[0]?.message).toContain(
-      "second deployer, kubectl apply, applied this object on 2026-01-02 03:04 UTC",
+      "second tool, kubectl apply, applied this object on 2026-01-02 03:04 UTC",
     );
-    expect(checkSnapshot(snapshot)[0]?.message).not.toContain("second deployer");
+    expect(checkSnapshot(snapshot)[0]?.message).not.toContain("second tool");
   });
 });
 

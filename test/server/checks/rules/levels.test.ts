@@ -36,7 +36,7 @@ test.each<{ name: string; line?: string; change?: Partial<Pick<Snapshot, "levels
   },
   {
     name: "a comment above",
-    line: "  # field-ownership-ignore: apply-conflict trying the autoscaler\n  replicas: 2",
+    line: "  # field-ownership-ignore: apply-conflict trying the HPA\n  replicas: 2",
     finds: [],
   },
   {
@@ -46,7 +46,7 @@ test.each<{ name: string; line?: string; change?: Partial<Pick<Snapshot, "levels
   },
   {
     name: "a trailing comment",
-    line: "  replicas: 2 # field-ownership-ignore: apply-conflict trying the autoscaler",
+    line: "  replicas: 2 # field-ownership-ignore: apply-conflict trying the HPA",
     finds: [],
   },
   {

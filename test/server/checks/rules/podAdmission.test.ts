@@ -265,7 +265,7 @@ describe("claims and Services", () => {
       [],
       [claim("6Gi")],
       toOld(range),
-      /will fail: LimitRange disks requires a claim of at most 5Gi/,
+      /will fail: LimitRange disks requires a PVC of at most 5Gi/,
     ],
     [
       "a load balancer",
@@ -298,7 +298,7 @@ describe("claims and Services", () => {
     expect(listMessages(result)).toEqual(expected);
     expect(result.stdout.includes('"action": "fail"')).toBe(message?.source.startsWith("will fail") === true);
     expect(
-      (await argo.showInEditor(commit, "app/all.yaml")).filter((line) => /in all|requires a claim/.test(line)),
+      (await argo.showInEditor(commit, "app/all.yaml")).filter((line) => /in all|requires a PVC/.test(line)),
     ).toEqual(expected);
   });
 });

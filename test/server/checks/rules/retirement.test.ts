@@ -152,7 +152,7 @@ spec:
   volumeClaimTemplates: [{metadata: {name: data}}]  # @helm
 `),
     ).toContain(
-      'ordinals stays with "helm": taking it would destroy data, since the apply then deletes the claims of 1 pod',
+      'ordinals stays with "helm": taking it would destroy data, since the apply then deletes the PVCs of 1 pod',
     ));
 
   test("be refused as immutable, under a client-side deployer too", () =>

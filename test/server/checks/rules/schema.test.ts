@@ -376,7 +376,7 @@ data:
       "a resized claim that is still pending",
       "kind: PersistentVolumeClaim\nspec: { resources: { requests: { storage: 3Gi } } }",
       "spec: { resources: { requests: { storage: 2Gi } } }\nstatus: { phase: Pending }",
-      'resources.requests.storage is "3Gi", and stays "2Gi" until the claim has a volume',
+      'resources.requests.storage is "3Gi", and stays "2Gi" until the PVC has a volume',
     ],
   ])("%s", (_, manifest, live, message) => {
     const { snapshots } = readFixture(`//- manifest manager=ci force=on\n${manifest}\n//- live\n${live}\n`);

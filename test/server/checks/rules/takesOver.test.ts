@@ -5,13 +5,13 @@ import { readFixture } from "../../../support/fixture.ts";
 import { readMenuIds } from "../../../support/resolutions.ts";
 
 describe("taken by force", () => {
-  test("from the autoscaler, which will write it again", () =>
+  test("from the HPA, which will write it again", () =>
     checkDiagnostics(`
 //- manifest manager=kustomize-controller force=on
 kind: Deployment
 spec:
   replicas: 3
-  ^^^^^^^^ warning takes-over 💡 Each apply will cut replicas from 5 to 3 until the autoscaler raises it again. Remove the line to leave it to the autoscaler
+  ^^^^^^^^ warning takes-over 💡 Each apply will cut replicas from 5 to 3 until the HPA raises it again. Remove the line to leave it to the HPA
 //- live age=3h
 spec:
   replicas: 5        # @kube-controller-manager=Update/scale
@@ -135,7 +135,7 @@ spec:
   paused: true       # @ci=Update
   replicas: 5        # @kube-controller-manager=Update/scale
 `;
-  const cut = "Each apply will cut replicas from 5 to 3 until the autoscaler raises it again";
+  const cut = "Each apply will cut replicas from 5 to 3 until the HPA raises it again";
 
   test("replicas in last-applied: the advice is to edit that first", () =>
     checkDiagnostics(
@@ -147,15 +147,11 @@ spec:
     ));
   test("replicas not in last-applied: the line is the user's edit, and can be removed", () =>
     checkDiagnostics(
-      fixture("with=client-side", `💡 ${cut}. To leave it to the autoscaler, remove the line (drops your edit)`, ""),
+      fixture("with=client-side", `💡 ${cut}. To leave it to the HPA, remove the line (drops your edit)`, ""),
     ));
   test("Helm 3: the advice warns of one reset to the default", () =>
     checkDiagnostics(
-      fixture(
-        "with=helm3",
-        `💡 ${cut}. To leave it to the autoscaler, remove the line, after one reset to the default`,
-        "",
-      ),
+      fixture("with=helm3", `💡 ${cut}. To leave it to the HPA, remove the line, after one reset to the default`, ""),
     ));
 });
 

@@ -62,7 +62,7 @@ test.each<[string, RolledBackObject, string | undefined]>([
     "cut the replicas of Deployment web from 5 to 2",
   ],
   ["cuts what the upgrade cuts anyway", { live: workload(5), target: workload(2), next: workload(2) }, undefined],
-  ["leaves replicas to the autoscaler", { live: workload(5), target: workload(), next: workload() }, undefined],
+  ["leaves replicas to the HPA", { live: workload(5), target: workload(), next: workload() }, undefined],
   ["deletes an object without data", { live: workload(5), target: "absent", next: workload() }, undefined],
 ])("a rollback is judged by its harm: it %s", (_, object, harm) => {
   expect(findCommandHarm({ kind: "rollBackRelease", objects: [object] }, undefined)).toBe(harm);

@@ -141,7 +141,7 @@ test.each([
       }),
     ],
   ],
-])("%s: %i with two deployers", async (_name, count, entries) => {
+])("%s: %i deployed by two tools", async (_name, count, entries) => {
   expect((await readJson(await serveConfigMaps(createItem("a", entries)))).twoDeployers).toHaveLength(count);
 });
 

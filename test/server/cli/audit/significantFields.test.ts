@@ -110,7 +110,7 @@ test.each([
   ["configsync.gke.io", 1],
   ["kapp", 1],
   ["configsync.gke.io/reconciler-manager", 0],
-])("a pipeline and %s: %i with two deployers", async (manager, count) => {
+])("a pipeline and %s: %i deployed by two tools", async (manager, count) => {
   const entries = [createEntry("kubectl", 2, apply), createEntry(manager, 1)];
   expect((await audit(listPaths.configMaps, entries)).twoDeployers).toHaveLength(count);
 });

@@ -40,7 +40,7 @@ describe("on a terminal", () => {
         "code": 1,
         "stderr": "",
         "stdout": "Deployment web · pods restart
-        ✗ replicas  5 → 2  conflicts with the autoscaler  web.yaml:5
+        ✗ replicas  5 → 2  conflicts with the HPA  web.yaml:5
         ✗ image     2 → 1  conflicts with kubectl set     web.yaml:12
 
       The apply to shop (as saved) will fail: 2 conflicts.
@@ -53,8 +53,8 @@ describe("on a terminal", () => {
   test("a forced apply says whose values it takes", async () => {
     expect((await onTerminal("check --force-conflicts")).stdout).toMatchInlineSnapshot(`
       "Deployment web · pods restart
-        ! replicas  5 → 2  overwrites the autoscaler  web.yaml:5
-            Each apply will cut replicas from 5 to 2 until the autoscaler raises it
+        ! replicas  5 → 2  overwrites the HPA  web.yaml:5
+            Each apply will cut replicas from 5 to 2 until the HPA raises it
             again
         ! image     2 → 1  overwrites kubectl set     web.yaml:12
 
@@ -175,7 +175,7 @@ describe("a change", () => {
 
       Compared with HEAD, not with a cluster: other managers' fields were not seen
       The apply to shop: 1 to create, 2 to update, 1 to replace, 2 to delete, 2
-      warnings. Data loss: claim shop/data.
+      warnings. Data loss: PVC shop/data.
       "
     `);
   });

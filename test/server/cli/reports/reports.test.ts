@@ -305,7 +305,7 @@ describe("notes", () => {
     [
       "an object missing from the saved objects",
       { objects: [report(decided, { state: "off", message: "setting so and so" })] },
-      ["not checked: Deployment shop/web; it is not among the live objects saved in live"],
+      ["not checked: Deployment shop/web; it is not in the dump live"],
     ],
     [
       "unknown owners",

@@ -73,8 +73,10 @@ describe("what the base left unchecked too", () => {
 
   test("takes one line while the change does not touch it", async () => {
     const stdout = await comment(before, { "a/config.yaml": printObjects(configMap("a", { level: "debug" })) });
-    expect(stdout).toMatch(/^### Apply plan: 1 to update; 2 not checked in the base either\n/);
-    expect(stdout).toMatch(/\nUntouched, and not checked in the base either: 2 \(not-fetched\) in ` a `, ` b `\n$/);
+    expect(stdout).toMatch(/^### Apply plan: 1 to update; 2 not checked on the base branch either\n/);
+    expect(stdout).toMatch(
+      /\nUntouched, and not checked on the base branch either: 2 \(not-fetched\) in ` a `, ` b `\n$/,
+    );
     expect(stdout).not.toMatch(/--fetch|already had/);
   });
 

@@ -27,7 +27,7 @@ test("where almost nothing exists, the report says so once, is short, and still 
     "warning: this may be the wrong cluster: context test has none of these 12 objects. They are checked as a first install; choose another cluster with --context
     error: Apply will fail for 6 objects: the cluster lacks the kind Widget (6) [unknown-kind]
     error: Apply will fail for 6 objects: the cluster lacks the namespaces a (1), b (1), c (1), d (1), e (1) and f (1) [namespace-missing]
-    -o json lists all, and a check of one unit shows them with their advice
+    -o json lists all, and a check of one folder or release shows them with their advice
 
     Apply will fail for 12 of 12 objects: 12 errors
     "

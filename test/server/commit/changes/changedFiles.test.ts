@@ -171,7 +171,7 @@ describe("a changed file", () => {
         0,
         expect.stringContaining("apps/db/claim.yaml (deleted; loses PersistentVolumeClaim shop/orders)"),
       ]);
-      expect(stdout).not.toMatch(/No changes|no apply unit|empty plan|no findings/);
+      expect(stdout).not.toMatch(/No changes|nothing deployed|empty plan|no findings/);
     }
     expect([(await run("--strict")).code, (await run("--strict --out-of-scope unknown-applier")).code]).toEqual([1, 0]);
   });
@@ -291,7 +291,7 @@ describe("a changed file", () => {
 
     test("leaves one line for the gaps that it does not touch", async () => {
       const comment = await prepare(before, edit).getComment();
-      expect(comment).toContain("Untouched, and not checked in the base either: 2 (not-fetched, unknown-input)");
+      expect(comment).toContain("Untouched, and not checked on the base branch either: 2 (not-fetched, unknown-input)");
       expect(comment).not.toContain("--fetch");
     });
 
@@ -619,7 +619,7 @@ describe("against a cluster, an object whose rendering differs", () => {
 
   test("is named if the cluster has the edit already", async () =>
     expect(await check(former, current, appliedByFlux(current, "apps"))).toContain(
-      "ConfigMap shop/settings differs from the base, but not from the cluster",
+      "ConfigMap shop/settings differs from the base branch, but not from the cluster",
     ));
 
   test("is counted if neither version would change it", async () => {
@@ -701,16 +701,16 @@ describe("an overlay that others include", () => {
   const staging = { "staging/kustomization.yaml": "namespace: staging\nresources: [../prod]\n" };
 
   test.each<[string, Files, string]>([
-    ["another renames it", staging, "2 objects in the affected apply units: 2 to update"],
+    ["another renames it", staging, "2 objects checked for this change: 2 to update"],
     [
       "another passes it on",
       { ...staging, "all/kustomization.yaml": "resources: [../prod]\n" },
-      "2 objects in the affected apply units: 2 to update",
+      "2 objects checked for this change: 2 to update",
     ],
     [
       "its includer is broken",
       { "all/kustomization.yaml": "resources: [../prod, missing.yaml]\n" },
-      "1 object in the affected apply units: 1 to update",
+      "1 object checked for this change: 1 to update",
     ],
   ])("counts each object once if %s", async (_, files, summary) =>
     expect((await prepare({ ...layers, ...files }, { "base/a.yaml": settings("b") }).run("-o text")).stdout).toContain(

@@ -77,7 +77,7 @@ describe("a chart that fails", () => {
     };
     const { stdout } = await check(createHistory(tree, { "chart/prod.yaml": undefined }), "markdown");
     expect(stdout).toContain("**Sync is blocked:** ` web (dev.yaml) `, ` web (prod.yaml) `");
-    expect(stdout).toContain("The base has this error too `<br>` web (dev.yaml) `");
+    expect(stdout).toContain("The base branch has this error too `<br>` web (dev.yaml) `");
     expect(stdout).toContain("no such dns: Other `<br>` web (prod.yaml) `");
   });
 });
@@ -90,7 +90,7 @@ test("an error that has only moved to another line is old", async () => {
     "app/a.yaml": broken,
   };
   const { stdout } = await check(createHistory(tree, { "app/a.yaml": `# Settings\n${broken}` }), "text");
-  expect(stdout).toContain("The base has this error too");
+  expect(stdout).toContain("The base branch has this error too");
 });
 
 test("an edit of a manifest that a partial build leaves out is shown by its image, once", async () => {

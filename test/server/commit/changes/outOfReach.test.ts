@@ -89,7 +89,7 @@ test.for<[string, Tree, Tree]>([
   expect(await review(tree, change)).toMatchObject({
     isCompared: false,
     code: 0,
-    stderr: expect.stringContaining("affect 0 apply units"),
+    stderr: expect.stringContaining("affect nothing"),
   });
 });
 

@@ -167,7 +167,7 @@ test("the summary counts an object once that one unit deletes and another create
     "b/b.yaml": printObjects(configMap("b")),
   };
   const { stdout } = await check(createHistory(before, { "a/moved.yaml": undefined, "b/moved.yaml": moved }), "text");
-  expect(stdout).toContain("3 objects in the affected apply units: 1 to replace, 2 unchanged");
+  expect(stdout).toContain("3 objects checked for this change: 1 to replace, 2 unchanged");
 });
 
 describe("an invalid manifest that no deployer reads", () => {
@@ -218,7 +218,7 @@ test.each([
     { "apps/shop/claim.yaml": undefined },
   );
   expect(await plan(repository)).toEqual(["delete Application shop", "delete PersistentVolumeClaim data"]);
-  expect(await (await openEditor(repository)).viewWith("Data loss")).toContain("Data loss: claim shop/data");
+  expect(await (await openEditor(repository)).viewWith("Data loss")).toContain("Data loss: PVC shop/data");
 });
 
 test("only a new ExternalSecret may delete the keys of its Secret", async () => {

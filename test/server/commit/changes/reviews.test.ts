@@ -154,7 +154,7 @@ test("only the warnings that the base had are folded", async () => {
   const { edit, review } = open("old-warnings-fill-comment");
   edit("all/deployment.yaml", "1.0.0", "1.1.0");
   const { code, stdout } = await review("-o markdown --fail-on warning");
-  expect([code, stdout]).toEqual([0, expect.stringContaining("<summary>4 problems that the base already had")]);
+  expect([code, stdout]).toEqual([0, expect.stringContaining("<summary>4 problems that the base branch already had")]);
   edit("all/roles.yaml", "dns_role", "new_role");
   const { findings, preexisting } = JSON.parse((await review("-o json")).stdout);
   expect(findings).toMatchObject([{ message: expect.stringContaining("new_role") }]);
@@ -322,7 +322,7 @@ describe("a generator plugin", () => {
     [
       "an unknown one",
       { "web/secrets.yaml": "apiVersion: example.com/v1\nkind: Vault\n" },
-      "not checked in the base either: 2 (unknown-input, unsupported)",
+      "not checked on the base branch either: 2 (unknown-input, unsupported)",
     ],
   ])("leaves the rest to be built: %s", async (_, files, gap) => {
     const { edit, review } = open("ksops-blocks-whole-app", files);
@@ -413,7 +413,7 @@ test("line ends that Git converts are no change", async () => {
   utimesSync(write("a/a.conf", "one\r\ntwo\r\n"), 1, 1);
   expect(await check()).toContain("affect 1 apply unit");
   git("config", "core.autocrlf", "true");
-  expect(await check()).toContain("affect 0 apply units");
+  expect(await check()).toContain("affect nothing");
 });
 
 test("a repository of another user gets Git's advice", async () => {

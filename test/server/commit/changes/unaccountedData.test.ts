@@ -177,7 +177,7 @@ describe("a removed Flux Kustomization", () => {
     const tree = { ...database, "cluster/db.yaml": unit };
     expect(await listLosses(tree, { "cluster/db.yaml": undefined })).toEqual(["shop/data"]);
     const editor = await openEditor(createHistory(tree, { "cluster/db.yaml": undefined }));
-    expect(await editor.viewWith("data loss")).toContain("Possible data loss: claim shop/data");
+    expect(await editor.viewWith("data loss")).toContain("Possible data loss: PVC shop/data");
   });
 
   test.each<[string, Files, Tree]>([
@@ -225,7 +225,7 @@ describe("an Application that is generated for each folder", () => {
   test("loses its claim if the folder's move changes the namespace, in the editor too", async () => {
     expect(await listLosses(tree, move)).toEqual(["apps/data"]);
     expect(await (await openEditor(createHistory(tree, move))).viewWith("data loss")).toContain(
-      "Possible data loss: claim apps/data",
+      "Possible data loss: PVC apps/data",
     );
   });
 

@@ -132,7 +132,7 @@ describe("an error that the base has too", () => {
     ],
   ])("counts, and is called old, if %s", async (_, before, change) => {
     const { code, text } = await review(before, change);
-    expect([code, text]).toEqual([1, expect.stringContaining("The base has this error too")]);
+    expect([code, text]).toEqual([1, expect.stringContaining("The base branch has this error too")]);
   });
 
   test("is not claimed for a new error", async () => {

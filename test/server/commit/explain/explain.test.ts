@@ -36,7 +36,7 @@ test("an error that names no object is matched by manager and path", async () =>
   });
   const { stdout } = await cli("explain -f prod -f apps --live live", { cwd, stdin: conflict });
   expect(stdout.split("\n")).toEqual([
-    '.spec.replicas is owned by the autoscaler (field manager "kube-controller-manager")',
+    '.spec.replicas is owned by the HPA (field manager "kube-controller-manager")',
     `  at ${path.join("base", "web.yaml")}:7 (Deployment shop/web)`,
     "  help: Remove the line to keep 5",
     "",

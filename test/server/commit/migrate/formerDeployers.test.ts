@@ -197,7 +197,7 @@ describe("migrate --retire", () => {
   test("another name has nothing to retire", async () =>
     expect(await open(entries).run("migrate --retire helm")).toMatchObject({
       code: 0,
-      stdout: expect.stringMatching(/^Nothing to retire/),
+      stdout: expect.stringMatching(/^Nothing to remove/),
     }));
 
   test("malformed managedFields get a message and no command", async () => {
@@ -225,7 +225,7 @@ describe("migrate --retire", () => {
       ".field-ownership.yaml": 'paths:\n- {path: "**", roles: {jenkins: controller}}\n',
     });
     expect((await run("check")).stdout).toContain("no findings");
-    expect((await run("migrate --retire jenkins")).stdout).toMatch(/^Nothing to retire/);
+    expect((await run("migrate --retire jenkins")).stdout).toMatch(/^Nothing to remove/);
     expect((await cli("blame -f flags.yaml --live live.json", { cwd: root })).stdout).toContain(
       '"jenkins" (Apply), a controller',
     );

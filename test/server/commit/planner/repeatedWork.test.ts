@@ -163,7 +163,7 @@ test("base and head share the runs of Helm that discover the units of an unchang
     client: createFakeCluster().cluster,
     variables,
   });
-  expect(stderr).toContain("affect 0 apply units");
+  expect(stderr).toContain("affect nothing");
   expect(countRuns()).toBe(1);
 });
 

@@ -216,7 +216,10 @@ describe("Flux", () => {
       { "shop/kustomization.yaml": "resources: [claim.yaml]\n" },
       "check -R -f cluster",
     );
-    expect([code, stdout]).toEqual([0, expect.stringContaining("not checked (shop could not be rendered in the base")]);
+    expect([code, stdout]).toEqual([
+      0,
+      expect.stringContaining("not checked (shop could not be rendered on the base branch"),
+    ]);
   });
 
   test("a problem that the base had fails the run only if the change affects its unit", async () => {
@@ -228,7 +231,7 @@ describe("Flux", () => {
     );
     expect([elsewhere.code, elsewhere.stdout]).toEqual([
       0,
-      expect.stringMatching(/1 to update.*1 problem that the base already had.*missing/s),
+      expect.stringMatching(/1 to update.*1 problem that the base branch already had.*missing/s),
     ]);
     const { code } = await runAfter(
       broken,

@@ -82,7 +82,7 @@ describe.each([
     const { code, stdout } = await run(repository, "-R -f . --strict --fail-on data-loss -o markdown");
     expect([code, stdout]).toEqual([
       1,
-      expect.stringContaining("deletions were not checked: db could not be rendered in the base"),
+      expect.stringContaining("deletions were not checked: db could not be rendered on the base branch"),
     ]);
     expect(stdout).toContain("2 not checked");
     expect(stdout).not.toMatch(/empty plan|No changes|No sync/);
@@ -101,7 +101,7 @@ describe.each([
   test("a unit whose own file did not parse is not taken for new", async () => {
     const repository = createHistory({ ...built, "cluster/db.yaml": "}: [" }, { ...deployer, ...mendedWithoutClaim });
     expect(await plan(repository, "-R -f db")).toContain(
-      "db: deletions were not checked: db could not be rendered in the base",
+      "db: deletions were not checked: db could not be rendered on the base branch",
     );
   });
 
@@ -115,7 +115,7 @@ describe.each([
       { "db/claim.yaml": undefined },
     );
     expect(await plan(repository)).toContain(
-      `db: deletions were not checked: db/claim.yaml is ${description} in the base`,
+      `db: deletions were not checked: db/claim.yaml is ${description} on the base branch`,
     );
   });
 });
@@ -162,7 +162,7 @@ describe("the search for the last commit that built", () => {
       lostClaim,
     ]);
     expect(await plan(createHistory({ ...chart, ...values("Typo") }, mend), flags)).toEqual([
-      "db: deletions were not checked: db could not be rendered in the base",
+      "db: deletions were not checked: db could not be rendered on the base branch",
       "db: notChecked ServiceAccount db",
     ]);
   });
@@ -274,7 +274,7 @@ describe("a parent", () => {
   test("that never built leaves unknown whether a child is new", async () => {
     const { "cluster/db.yaml": _, ...withoutDb } = { ...tree, ...root("typo.yaml") };
     const lines = await plan(createHistory(withoutDb, { ...root("db.yaml"), "cluster/db.yaml": flux }));
-    expect(lines).toContain("db: deletions were not checked: root could not be rendered in the base");
+    expect(lines).toContain("db: deletions were not checked: root could not be rendered on the base branch");
   });
 });
 

@@ -42,19 +42,19 @@ describe.each([
   ])("an unsaved edit of %s shows its data loss there", async (_, file, from, to, line) => {
     const { type, viewWith, getSquiggles, getLenses, getStatus, getProblems, getTree } = await start(options);
     await type(file, from, to);
-    expect(await viewWith("Data loss")).toContain(`Data loss: claim wiki/wiki-data (${path.basename(file)}:${line})`);
+    expect(await viewWith("Data loss")).toContain(`Data loss: PVC wiki/wiki-data (${path.basename(file)}:${line})`);
     expect((await getSquiggles(file)).filter((text) => text.includes("Data loss"))).toEqual([
       expect.stringMatching(new RegExp(`^${line}: Data loss: `)),
     ]);
     expect(await getLenses(file)).toEqual([
-      expect.stringContaining("⚠\ufe0f Data loss: claim wiki/wiki-data · Preview"),
+      expect.stringContaining("⚠\ufe0f Data loss: PVC wiki/wiki-data · Preview"),
       expect.stringMatching(
         new RegExp(`Fix: Undo this change \\((?:claim.yaml was removed next to )?line ${line}\\)$`),
       ),
     ]);
     expect(await getStatus(file)).toMatchObject({
       icon: "dataLoss",
-      text: expect.stringContaining("data loss: claim wiki/wiki-data"),
+      text: expect.stringContaining("data loss: PVC wiki/wiki-data"),
     });
     expect((await getProblems()).join()).not.toContain("Data loss");
     expect((await getTree())?.harmCount).toBeGreaterThan(0);
@@ -83,10 +83,10 @@ describe.each([
   test("a deleted file is reported at what applies it, while no file is open", async () => {
     const { remove, viewWith, getProblems, editor } = await start(options);
     await remove("files/claim.yaml");
-    await viewWith("Data loss: claim files/uploads");
+    await viewWith("Data loss: PVC files/uploads");
     expect(await getProblems()).toEqual([expect.stringMatching(/^apps\/files.yaml: Data loss: /)]);
     const status = await editor.until(async () => editor.statuses.get(changesStatusUri), Boolean);
-    expect(status?.text).toBe(`data loss: claim files/uploads · ${place}`);
+    expect(status?.text).toBe(`data loss: PVC files/uploads · ${place}`);
   });
 
   test("a renamed file fails at the entry that lists it", async () => {
@@ -158,7 +158,7 @@ describe("in a Flux repository", () => {
     const { type, viewWith, getSquiggles, getProblems } = await startFlux();
     await type("cluster/settings.yaml", "tier:", "level:");
     await type("apps/claim.yaml", "tier:", "level:");
-    await viewWith("Possible data loss: claim shop/data-gold (settings.yaml:7)");
+    await viewWith("Possible data loss: PVC shop/data-gold (settings.yaml:7)");
     expect(await getSquiggles("cluster/settings.yaml")).toEqual([
       expect.stringMatching(/^7: Data loss: Apply of apps may delete PersistentVolumeClaim shop\/data-gold/),
     ]);
@@ -237,7 +237,7 @@ test("an object that kubectl leaves behind is a change", async () => {
 test("a folder that loses its Application is not taken for a new one", async () => {
   const { remove, viewWith } = await start();
   await remove("apps/wiki.yaml");
-  expect(await viewWith("Data loss: claim wiki/wiki-data")).toMatch(
+  expect(await viewWith("Data loss: PVC wiki/wiki-data")).toMatch(
     /^.*\nData loss: .*\nroot .*(?:\n {2}delete .*){3}\n/,
   );
 });
@@ -365,12 +365,8 @@ const exported = { ...configMap("exported"), metadata: { name: "exported", manag
 test.each([
   ["vendor/operator.yaml", applications["wiki/claim.yaml"] ?? "", "files in vendor"],
   ["vendor/operator.json", JSON.stringify(configMap("operator")), "operator.json"],
-  [
-    "plain/list.yaml",
-    `apiVersion: v1\nkind: List\nitems:\n- ${JSON.stringify(exported)}\n`,
-    "a saved copy of a cluster",
-  ],
-  ["dump.json", applications["live.json"] ?? "", "a saved copy of a cluster"],
+  ["plain/list.yaml", `apiVersion: v1\nkind: List\nitems:\n- ${JSON.stringify(exported)}\n`, "a dump of a cluster"],
+  ["dump.json", applications["live.json"] ?? "", "a dump of a cluster"],
 ])("a changed %s that no unit reads is not checked", async (file, text, reason) => {
   const { write, notify, viewWith, getTree } = await start();
   write(file, text);
@@ -394,6 +390,6 @@ test.each([
   git("branch", "--quiet", `--set-upstream-to=${remote}/${pushedName}`);
   const { open, viewWith, getStatus } = await editRepository(repository, { settings: { cluster: { connect: "off" } } });
   await open("apps/wiki.yaml");
-  expect(await viewWith("Data loss: claim wiki/wiki-data")).toContain(`since ${remote}/main`);
+  expect(await viewWith("Data loss: PVC wiki/wiki-data")).toContain(`since ${remote}/main`);
   expect(await getStatus("apps/wiki.yaml")).toMatchObject({ icon: "dataLoss" });
 });

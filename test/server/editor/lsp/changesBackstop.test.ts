@@ -59,7 +59,7 @@ describe("a chart's hook", () => {
     await type("chart/templates/job.yaml", "check", "drop-tables");
     expect(await viewWith("  update ")).toContain("update shop/migrate (Job)");
     expect(await clickObject("shop/migrate")).toMatchObject({
-      before: expect.stringMatching(/# As the base revision renders it\n.*- check/s),
+      before: expect.stringMatching(/# As the base branch renders it\n.*- check/s),
       after: expect.stringContaining("- drop-tables"),
     });
   });
@@ -111,7 +111,7 @@ describe("beside a remote base that was not fetched", () => {
   test("an object that leaves the files may be deleted", async () => {
     const { type, viewWith } = await start(files);
     await type("apps/kustomization.yaml", " claim.yaml,", "");
-    expect(await viewWith("Possible data loss: claim shop/orders")).toContain(
+    expect(await viewWith("Possible data loss: PVC shop/orders")).toContain(
       "delete shop/orders (PersistentVolumeClaim · maybe)",
     );
   });
@@ -168,6 +168,6 @@ test("an edit that the cluster has already is named", async () => {
   const { type, viewWith } = await start(files, ["live.yaml"]);
   await type("apps/a.yaml", "slow", "fast");
   expect(await viewWith("No object changes")).toContain(
-    "ConfigMap shop/settings differs from the base, but not from the cluster",
+    "ConfigMap shop/settings differs from the base branch, but not from the cluster",
   );
 });

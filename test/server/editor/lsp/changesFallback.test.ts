@@ -24,7 +24,7 @@ const liveObjects: readonly LiveObject[] = JSON.parse(
   readFileSync(path.join(dataFolder, "causes/live.json"), "utf8"),
 ).items;
 const removeClaim = ["wiki/kustomization.yaml", "  - claim.yaml\n", ""] as const;
-const loss = "Data loss: claim wiki/wiki-data";
+const loss = "Data loss: PVC wiki/wiki-data";
 
 function readManifests(name: string): Record<string, string> {
   const names = globSync("**/*.yaml", { cwd: path.join(dataFolder, name) });
@@ -70,7 +70,7 @@ test("a stopped cluster hides no loss of a Flux overlay", async () => {
   const file = "flux/apps/ledger/base/kustomization.yaml";
   await server.close();
   await type(file, "  - claim.yaml\n", "");
-  await viewWith("Data loss: claim ledger/ledger-data");
+  await viewWith("Data loss: PVC ledger/ledger-data");
   expect(await getSquiggles(file)).toContainEqual(expect.stringContaining("Data loss"));
   expect(await getStatus(file)).toMatchObject({ icon: "dataLoss" });
 });
@@ -116,7 +116,7 @@ test("the cluster's answer replaces the base's once there is one, while no file 
   const { serve, remove, viewWith, getTree } = await start();
   serve({ hangUp: true });
   await remove("files/claim.yaml");
-  await viewWith("Data loss: claim files/uploads");
+  await viewWith("Data loss: PVC files/uploads");
   serve();
   serve(failure(404, "not found", "uploads"), "PersistentVolumeClaim");
   expect(await viewWith(/^since HEAD · test\n/)).not.toContain("Data loss");
@@ -126,12 +126,12 @@ test("the cluster's answer replaces the base's once there is one, while no file 
 test("a change on disk is not judged by live objects that were read long ago", async () => {
   const { serve, remove, viewWith } = await start();
   await remove("files/claim.yaml");
-  await viewWith("Data loss: claim files/uploads");
+  await viewWith("Data loss: PVC files/uploads");
   serve(failure(404, "not found", "uploads"), "PersistentVolumeClaim");
   vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 60_000, shouldAdvanceTime: true });
   onTestFinished(() => void vi.useRealTimers());
   await remove("wiki/claim.yaml");
-  expect(await viewWith("wiki")).not.toContain("Data loss: claim files/uploads");
+  expect(await viewWith("wiki")).not.toContain("Data loss: PVC files/uploads");
 });
 
 test("a refusal of another kind makes up no loss of a claim that the cluster lacks", async () => {

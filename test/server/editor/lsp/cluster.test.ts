@@ -51,7 +51,7 @@ test("findings appear when the live object arrives, and the fix leaves only a hi
     range: { start: { line: 6, character: 2 }, end: { line: 6, character: 10 } },
     source: "field-ownership",
   });
-  expect(finding?.message).toContain("the autoscaler sets replicas");
+  expect(finding?.message).toContain("the HPA sets replicas");
   await editor.until(
     async () => statusOf(editor),
     (text) => text === "1 apply conflict · test",

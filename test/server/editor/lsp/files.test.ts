@@ -83,7 +83,7 @@ test("without a saved object or a cluster there are no diagnostics, and the stat
     async () => editor.statuses.get(uri),
     (found) => found?.text === "not checked",
   );
-  expect(status?.tooltip).toMatch(/no saved live object of it was found\. Save it with kubectl get/);
+  expect(status?.tooltip).toMatch(/it was not found in the dump\. Save it with kubectl get/);
 });
 
 test("an object saved without managed fields has unknown owners, not none", async () => {

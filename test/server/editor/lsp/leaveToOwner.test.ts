@@ -66,7 +66,7 @@ async function openUntilSquiggle(files: Readonly<Record<string, string>>, name: 
   const uri = pathToFileURL(path.join(root, name)).href;
   await editor.open(uri, files[name] ?? "");
   const findReplicas = async () =>
-    (await editor.diagnostics(uri)).filter(({ message }) => String(message).includes("autoscaler"));
+    (await editor.diagnostics(uri)).filter(({ message }) => String(message).includes("HPA"));
   const diagnostics = await editor.until(findReplicas, ({ length }) => length > 0, 60_000);
   return { root, editor, uri, diagnostics, findReplicas };
 }
@@ -104,7 +104,7 @@ const plainFiles = { "web.yaml": manifest, "live/web.yaml": printLive("kubectl-c
 test("plain kubectl apply: the line is removed together with the command that prevents the reset", async () => {
   const { root, editor, uri, fixes, click, review } = await open(plainFiles, "web.yaml");
   expect(fixes[0]).toMatchObject({
-    title: "Remove replicas: leave it to the autoscaler… (recommended)",
+    title: "Remove replicas: leave it to the HPA… (recommended)",
     isPreferred: false,
   });
   expect(await click(fixes[0])).toEqual({});

@@ -42,7 +42,7 @@ test("the live object opens at the cursor's field, and follows changes", async (
   const first = await ask({ uri, position: { line: 6, character: 3 } });
   if ("problem" in first) throw new Error(first.problem);
   expect(first.title).toBe("Deployment web");
-  expect(first.text.split("\n")[first.line]).toMatch(/^ {2}replicas: 5 +# the autoscaler$/);
+  expect(first.text.split("\n")[first.line]).toMatch(/^ {2}replicas: 5 +# the HPA$/);
 
   folder.write("live/web.json", JSON.stringify(liveObject("web", 7)));
   const changes = [{ uri: pathToFileURL(path.join(folder.root, "live/web.json")).href, type: FileChangeType.Changed }];
@@ -72,7 +72,7 @@ test("explains the result of a write, or why it fails", async () => {
   const scaled = await ask({ how: "merge", subresource: "scale", text: "spec: {replicas: 2}" });
   if ("problem" in scaled) throw new Error(scaled.problem);
   expect(scaled.before).toMatch(/^ {2}replicas: 5$/m);
-  expect(scaled.after).toMatch(/set by "operator" \(before: the autoscaler\)\n {2}replicas: 2$/m);
+  expect(scaled.after).toMatch(/set by "operator" \(before: the HPA\)\n {2}replicas: 2$/m);
   expect(await ask({ how: "merge", subresource: "", text: "metadata: {resourceVersion: '1'}" })).toMatchObject({
     problem: /^Patch will fail for Deployment shop\/web: Operation cannot be fulfilled/,
   });
@@ -89,7 +89,7 @@ test("a missing live object gives a reason", async () => {
   const { editor, uri, ask } = await start();
   await editor.change(uri, manifest.replace("name: web\n  namespace", "name: api\n  namespace"));
   const found = await ask({ uri, position: { line: 0, character: 0 } });
-  expect("problem" in found && found.problem).toMatch(/no saved live object of it was found/);
+  expect("problem" in found && found.problem).toMatch(/it was not found in the dump/);
   expect(await ask({ uri: "file:///elsewhere.yaml", position: { line: 0, character: 0 } })).toMatchObject({
     problem: /^Open a manifest first/,
   });

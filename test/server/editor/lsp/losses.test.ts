@@ -87,12 +87,12 @@ describe("a renamed release", () => {
       createChange(flux, newReleaseName),
       release,
     );
-    expect(view.match(/Data loss.*/g)).toEqual(["Data loss: claim queue/queue-spool (release.yaml:8)"]);
+    expect(view.match(/Data loss.*/g)).toEqual(["Data loss: PVC queue/queue-spool (release.yaml:8)"]);
     expect(await getLenses(release)).toEqual([
-      expect.stringMatching(/⚠\ufe0f Data loss: claim queue\/queue-spool · Preview$/),
+      expect.stringMatching(/⚠\ufe0f Data loss: PVC queue\/queue-spool · Preview$/),
       expect.stringMatching(/Fix: Undo this change \(line 8\)$/),
     ]);
-    expect((await getStatus(release))?.text).toMatch(/^data loss: claim queue\/queue-spool ·/);
+    expect((await getStatus(release))?.text).toMatch(/^data loss: PVC queue\/queue-spool ·/);
     expect(losses).toMatchObject([
       {
         message: expect.stringMatching(/delete PersistentVolumeClaim queue\/queue-spool .* set releaseName: queue$/),
@@ -121,7 +121,7 @@ describe("a renamed release", () => {
     const template = "charts/queue/templates/claim.yaml";
     const files = { ...flux, [template]: `${flux[template]}`.replace("{{ .Release.Name }}-", "") };
     const { view, losses, fixes } = await openLoss(createChange(files, newReleaseName), release);
-    expect(view.match(/Data loss.*/g)).toEqual(["Data loss: claim queue/spool (release.yaml:8)"]);
+    expect(view.match(/Data loss.*/g)).toEqual(["Data loss: PVC queue/spool (release.yaml:8)"]);
     expect(losses).toHaveLength(1);
     expect(fixes[0]?.title).toBe("Undo this change");
   });
@@ -132,7 +132,7 @@ test("two claims with one cause are both named", async () => {
     createChange(flux, { [overlay]: ["namespace: ledger", "namespace: gallery"] }),
     overlay,
   );
-  expect(view).toMatch(/Data loss: claim ledger\/ledger-\w+ and 1 more/);
+  expect(view).toMatch(/Data loss: PVC ledger\/ledger-\w+ and 1 more/);
   expect(losses).toMatchObject([
     { message: expect.stringMatching(/The data of PersistentVolumeClaim ledger\/ledger-\w+ is lost too$/) },
   ]);
@@ -248,7 +248,7 @@ test("a StatefulSet keeps its new count and its claims", async () => {
   const { fixes } = await openLoss(repository, file);
   expect(fixes.slice(0, 2).map(({ title }) => title)).toEqual([
     "Undo this change",
-    "Keep the claims: set whenScaled to Retain",
+    "Keep the PVCs: set whenScaled to Retain",
   ]);
   applyFix(repository, fixes[1]);
   expect(readFiles(repository.root)[file]).toContain("replicas: 2");

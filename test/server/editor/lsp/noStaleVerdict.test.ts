@@ -185,7 +185,7 @@ async function expectModel(workspace: EditedRepository, model: Model): Promise<v
 
   const chartFiles = [values, template].filter((file) => openFiles.has(file));
   const hasConflict = chartFiles.length > 0 && hasHelm && isUp && context === "test";
-  expect(problems.filter((problem) => problem.includes("will fail: the autoscaler"))).toHaveLength(hasConflict ? 1 : 0);
+  expect(problems.filter((problem) => problem.includes("will fail: the HPA"))).toHaveLength(hasConflict ? 1 : 0);
   for (const file of chartFiles) {
     const lenses = await getLenses(file);
     expect(lenses.filter((lens) => lens.includes("$(error)"))).toHaveLength(hasConflict ? 1 : 0);
@@ -339,7 +339,7 @@ test("a deleted template is named in the lens and the view, which states the del
   await remove(claimTemplate);
   await open("app/Chart.yaml");
   expect((await viewWith("Data loss")).split("\n").slice(1)).toEqual([
-    "Data loss: claim shop/app-data (claim.yaml was deleted)",
+    "Data loss: PVC shop/app-data (claim.yaml was deleted)",
     "app (Helm)",
     "  delete shop/app-data (PersistentVolumeClaim)",
   ]);

@@ -157,7 +157,7 @@ test("an object of the changes has its managers below it", async () => {
   const [object] = (await getTree())?.nodes[0]?.children?.[0]?.children ?? [];
   expect(object?.isLive).toBe(true);
   const managers = await editor.connection.sendRequest<OwnershipTreeNode[]>(fieldManagerTreeRequest, object?.target);
-  expect(managers.map(({ label }) => label)).toEqual(['"team-cd"', "the autoscaler"]);
+  expect(managers.map(({ label }) => label)).toEqual(['"team-cd"', "the HPA"]);
 });
 
 test("an edit that was discarded on disk does not change the advice", async () => {

@@ -4,7 +4,7 @@ import { lineOwnersRequest } from "../../../../shared/protocol/owners.ts";
 import { manifest } from "../../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace } from "../../../support/workspace.ts";
 
-const note = "the autoscaler sets this · live 5";
+const note = "the HPA sets this · live 5";
 
 test.each([
   ["web.yaml", plainFiles],
@@ -17,7 +17,7 @@ test.each([
     (found) => found.length > 0,
   );
   expect(owners.filter(({ isOwn }) => !isOwn)).toEqual([
-    { line: 6, others: ["the autoscaler"], isOwn: false, isRepeated: false, note },
+    { line: 6, others: ["the HPA"], isOwn: false, isRepeated: false, note },
   ]);
   expect(owners.filter((line) => line.isOwn && line.note === undefined).map(({ line }) => line)).toEqual([
     7, 8, 9, 10, 11, 12, 13, 14, 15,

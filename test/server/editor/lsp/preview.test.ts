@@ -58,7 +58,7 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
     "-# Live (live/web.json)",
     "-  replicas: 5",
     "+# The apply fails and changes nothing. Below is what forcing it would do",
-    "+# ✖ Conflict with the autoscaler",
+    "+# ✖ Conflict with the HPA",
     "+  replicas: 3",
   ]);
   expect(shown.diffs[0]?.problems?.[0]?.contested?.offers.map(({ intent }) => intent)).toEqual([
@@ -72,7 +72,7 @@ test("the verdict lens opens a diff of only what the apply changes, and the diff
   const typed = await preview(workspace, shown.target);
   expect(typed.diffs[0]?.after).toMatch(/^# Apply would change 1 field\n# After the apply\n/);
   expect(changedLines(typed).filter((line) => !line.includes("#"))).toEqual(["+  minReadySeconds: 7"]);
-  expect(await choose(workspace, shown, "take-theirs")).toEqual({ problem: "This field is no longer contested" });
+  expect(await choose(workspace, shown, "take-theirs")).toEqual({ problem: "This field no longer conflicts" });
 });
 
 test("a choice opens the review of the source, which may be another file than the previewed one", async () => {

@@ -40,11 +40,11 @@ async function openContested(files: Readonly<Record<string, string>>) {
 test("the squiggle, the lens, the hover and the quick fixes have the same resolutions", async () => {
   const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
   expect(diagnostics.map(({ message }) => message)).toEqual([
-    "Apply will fail: the autoscaler sets replicas (live 5, file 3). Recommended: leave it to them",
+    "Apply will fail: the HPA sets replicas (live 5, file 3). Recommended: leave it to them",
   ]);
   const labels = [`${keepMine}…`, takeTheirs, `★ ${leaveToThem}`];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
-  expect(outcome?.title).toBe("Conflict with the autoscaler");
+  expect(outcome?.title).toBe("Conflict with the HPA");
   expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
     "replicas: [leave] take-theirs keep-mine",
   ]);
@@ -72,7 +72,7 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
     () => listLensCommands(workspace, uri),
     (commands) => !commands.some(({ title }) => title.includes("Leave")),
   );
-  expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the autoscaler", `${keepMine}…`, "Compare"]);
+  expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the HPA", `${keepMine}…`, "Compare"]);
   expect((await editor.diagnostics(uri))[0]?.message).toMatch(/\. Possible: keep mine$/);
 });
 
@@ -181,9 +181,9 @@ test("a take-over ends in a short command, whose patch and undo are written only
 test("a row that starts chosen, and the lens's tooltips, say what each choice does with the values", async () => {
   const { workspace, editor, uri } = await openContested(plainFiles);
   const effects = [
-    "Your files stop setting it, and leave it to the autoscaler",
-    "Copies the live 5 into your files, until the next write by the autoscaler",
-    "Overwrites the live 5 with your 3, until the next write by the autoscaler",
+    "Your files stop setting it, and leave it to the HPA",
+    "Copies the live 5 into your files, until the next write by the HPA",
+    "Overwrites the live 5 with your 3, until the next write by the HPA",
   ];
   const { rows } = await requestReview(editor, { uri });
   expect(rows[0]?.choices.map(({ effect }) => effect)).toEqual(effects);

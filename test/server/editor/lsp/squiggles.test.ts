@@ -67,7 +67,7 @@ spec:
 
 test("offers replace the advice, but not its warning against force", () => {
   const finding = checkScaledDatabase();
-  const warning = "Don't force it: that would cut replicas and delete claims";
+  const warning = "Don't force it: that would cut replicas and delete PVCs";
   expect(finding).toMatchObject({ advice: `${warning}. To keep it, use the live value`, warnings: [warning] });
   expect(composeSquiggle(finding, finding.contested?.offers ?? [])).toEqual({
     message: `${composeFindingHeadline(finding)}. ${warning}. Choose: take theirs, leave it to them or keep mine`,

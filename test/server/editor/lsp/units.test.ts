@@ -46,7 +46,7 @@ test("the tree leads from a unit to its fields: to the source line, or to the li
   });
   expect(outline(autoscaler?.children)).toEqual(["replicas: not in the file · 5"]);
   const live = await request(treeNodeLiveObjectRequest, { ...target, path: autoscaler?.children?.[0]?.livePath ?? [] });
-  expect("text" in live && live.text.split("\n")[live.line]).toMatch(/replicas: 5 +# the autoscaler/);
+  expect("text" in live && live.text.split("\n")[live.line]).toMatch(/replicas: 5 +# the HPA/);
 });
 
 const resolveLens = "$(lightbulb) Fix: Resolve the conflict…";
@@ -68,7 +68,7 @@ test.each(["namespace: shop", "# changes nothing"])(
     ]);
     const menu = await editor.connection.sendRequest<StatusMenu>(statusMenuRequest, { uri, position });
     expect(menu.errors).toMatchObject([
-      { uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the autoscaler sets replicas/) },
+      { uri: uriOf("base/web.yaml"), message: expect.stringMatching(/^the HPA sets replicas/) },
     ]);
     const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
     expect(lenses?.map(({ command }) => command?.title)).toEqual([
@@ -112,7 +112,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
     "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
     resolveLens,
-    "Conflict with the autoscaler",
+    "Conflict with the HPA",
     `${keepMine}…`,
     takeTheirs,
     `★ ${leaveToThem}`,
@@ -171,7 +171,7 @@ test("a cancelled check says that it is incomplete", async () => {
     { uris: Object.keys(files).map(uriOf) },
     cancellation.token,
   );
-  expect(summary).toMatch(/^cancelled after \d+ units?, so the results are incomplete$/);
+  expect(summary).toMatch(/^cancelled after \d+ checks?, so the results are incomplete$/);
   expect((await request(applyUnitTreeRequest, withTabs()))[0]).toMatchObject({
     outcome: "notChecked",
     description: "the check was cancelled",

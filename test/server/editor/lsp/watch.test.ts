@@ -117,7 +117,7 @@ test("a contested field is reported until the document is closed", async () => {
   watch.write(event("MODIFIED", written(1002, 6, false)));
   await shown(/^apply-conflict .*live 6/);
   watch.write(event("MODIFIED", written(1003, 3, true)));
-  await shown(/^contested-field .*the autoscaler and this file .*replicas \(3 times/);
+  await shown(/^contested-field .*the HPA and this file .*replicas \(3 times/);
 
   server.answer(objectPath(), { body: written(1003, 3, true) });
   await editor.close(uri);

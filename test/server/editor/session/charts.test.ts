@@ -115,14 +115,14 @@ test("findings, hovers and fixes are located at the value or the template line",
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await listMessages(it, environment, prod)).toEqual([
-    '"replicas": Upgrade of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5',
+    '"replicas": Upgrade of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5',
   ]);
   expect((await it.session.getDiagnostics(environment))[0]?.related).toEqual([
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await listMessages(it, web, template)).toEqual([
     "minReadySeconds: Upgrade of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Upgrade of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "replicas: Upgrade of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, "shop/values.yaml", values)).toEqual([]);
 
@@ -189,12 +189,12 @@ test("an Argo CD Application defines the release, and live objects select betwee
   it.open(web, template);
   expect(await listMessages(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
+    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const text = files["apps/store.yaml"];
   it.open("apps/store.yaml", text);
   expect(await listMessages(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 4). Remove the field from the template to keep 5",
+    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 4). Remove the field from the template to keep 5",
   ]);
   const two = startSession({ ...files, "apps/other.yaml": application("other", "values.yaml") }, { settings });
   two.open(web, template);
@@ -227,11 +227,11 @@ test("a Flux HelmRelease defines the release, with inline values or a ConfigMap"
   it.open("apps/store.yaml", text);
   it.open(web, template);
   expect(await listMessages(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, web, template)).toEqual([
     "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Apply of store will fail: the autoscaler sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5",
   ]);
   it.open("apps/common.yaml", common);
   expect(await it.session.hoverAt(web, template.indexOf("dnsPolicy"))).toBeDefined();

@@ -72,7 +72,7 @@ test("a finding is located at the value's source, in the base or the overlay", a
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
   expect(await listMessages(it, base, deployment)).toEqual([
-    "replicas: Apply of overlays/prod will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5",
+    "replicas: Apply of overlays/prod will fail: the HPA sets replicas (live 5, file 3). Remove the line to keep 5",
   ]);
   expect(await listMessages(it, prod, overlay("1.5.0", "shop"))).toEqual([
     'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). To undo that edit, apply once with --force-conflicts. To keep it, use the live value',
@@ -312,7 +312,7 @@ test("where several overlays use a file, each has its verdict until one is chose
   );
   chosen.open(base, deployment);
   expect(await listMessages(chosen, base, deployment)).toEqual([
-    "replicas: Apply of overlays/staging will fail: the autoscaler sets replicas (live 5, file 3). Remove the line to keep 5. This file also serves overlays/prod",
+    "replicas: Apply of overlays/staging will fail: the HPA sets replicas (live 5, file 3). Remove the line to keep 5. This file also serves overlays/prod",
   ]);
 });
 
@@ -404,7 +404,7 @@ spec:
   it.open("apps/web.yaml", text);
   it.open("flux/settings.yaml", settingsFile);
   const message =
-    "replicas: Apply of apps will fail: the autoscaler sets replicas (live 5, file 3). Remove the field where it is used to keep 5. Set in settings.yaml, line 6";
+    "replicas: Apply of apps will fail: the HPA sets replicas (live 5, file 3). Remove the field where it is used to keep 5. Set in settings.yaml, line 6";
   await it.session.waitForLiveReads("apps/web.yaml");
   expect(await listMessages(it, "apps/web.yaml", text)).toContain(message);
   expect(await listMessages(it, "flux/settings.yaml", settingsFile)).toEqual([]);
@@ -443,7 +443,7 @@ test.each([
   expect(await listMenu(it.session, base, { start: 0, end: deployment.length })).toEqual([]);
   expect(await it.session.getFixAll(base, true)).toBeUndefined();
   it.session.save(name);
-  const failure = "Apply of overlays/prod will fail: invalid YAML: a key needs a colon behind it";
+  const failure = "Apply of overlays/prod will fail: invalid YAML: missing colon after the key";
   expect(await listMessages(it, base, deployment)).toEqual(name === base ? [expect.stringContaining(failure)] : []);
   expect(await it.session.getStatus(base)).toMatchObject({ icon: "fails", tooltip: expect.stringContaining(failure) });
   it.session.dispose();

@@ -176,7 +176,7 @@ test("the editor migrates a chart as the command line does", async () => {
 });
 
 test.each([
-  [true, ["\r\u001b[KChecked 1 of 3 apply units", "\r\u001b[K"]],
+  [true, ["\r\u001b[KChecked 1 of 3", "\r\u001b[K"]],
   [false, []],
 ])("progress is shown and erased only on a terminal: %s", (stderrTerminal, expected) => {
   const printed: string[] = [];

@@ -47,7 +47,7 @@ describe("known manager names", () => {
 });
 
 test.each([
-  [identity("kube-controller-manager", "Update", "scale"), "the autoscaler"],
+  [identity("kube-controller-manager", "Update", "scale"), "the HPA"],
   [identity("vpa-recommender"), "the autoscaler"],
   [identity("kustomize-controller", "Apply"), "Flux"],
   [identity("helm-controller", "Apply"), "Flux"],

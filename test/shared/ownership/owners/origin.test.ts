@@ -173,7 +173,7 @@ test("Velero has restored only an object with its label", () => {
   labels:\n    ${label}: nightly   # @velero=Update\nspec:\n  selector: {matchLabels: {app: web}}   # @velero=Update\n`;
   expect(findOrigin(printDeployment("component"), "velero")).toMatchObject({
     kind: "manifest",
-    role: "probably a deployer (created the object)",
+    role: "probably a deployment tool (created the object)",
   });
   expect(findOrigin(printDeployment("velero.io/restore-name"), "velero")).toMatchObject({
     kind: "restore",

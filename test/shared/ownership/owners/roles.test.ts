@@ -56,24 +56,24 @@ test.each([
     "tuner",
     admission,
     [`${hook} clientConfig caBundle`, `${hook} sideEffects`],
-    "probably a deployer (created the object)",
+    "probably a deployment tool (created the object)",
   ],
-  ["tuner", custom, [finalizer, "spec .", "spec size"], "probably a deployer (created the object)"],
+  ["tuner", custom, [finalizer, "spec .", "spec size"], "probably a deployment tool (created the object)"],
   ["tuner", "coordination.k8s.io/v1", ["spec renewTime"], "a controller (holds a lock)"],
   [
     "tuner",
     "v1",
     ["metadata annotations meta.helm.sh/release-name"],
-    "a deployer (holds a deployer's tracking metadata)",
+    "a deployment tool (holds tracking labels or annotations)",
   ],
   ["tuner", "v1", ["metadata annotations kustomize.toolkit.fluxcd.io/prune", "data a"], undefined],
-  ["tuner", "apps/v1", ["spec selector", "spec replicas"], "probably a deployer (created the object)"],
+  ["tuner", "apps/v1", ["spec selector", "spec replicas"], "probably a deployment tool (created the object)"],
   ["db-operator", "apps/v1", ["spec selector", "spec replicas"], undefined],
   ["node-autoscaler-operator", "v1", ["data health"], undefined],
   ["tuner", "v1", ["spec selector"], undefined],
   ["tuner", "v1", ["metadata annotations example.test/seen"], "probably a controller (only annotates)"],
   ["tuner", "v1", ["data tls.crt"], "probably a controller (writes a certificate)"],
-  ["kubectl", custom, ["spec .", "spec size"], "a deployer"],
+  ["kubectl", custom, ["spec .", "spec size"], "a deployment tool"],
   ["kubectl", custom, ["spec size"], "an edit by hand"],
 ])("%s at %s with %j is %s", (manager, apiVersion, paths, role) =>
   expect(describeFirst(createEntry(manager, apiVersion, paths))).toBe(role),
@@ -90,7 +90,7 @@ test("an entry from the creation made the object only if it holds most of it", (
   const small = createEntry("tuner", "v1", ["data a"], { time: createdAt });
   const large = createEntry("shipit", "v1", ["data b", "data c"], { time: createdAt });
   expect(describeFirst(small, large)).toBeUndefined();
-  expect(describeFirst(large, small)).toBe("probably a deployer (created the object)");
+  expect(describeFirst(large, small)).toBe("probably a deployment tool (created the object)");
 });
 
 test("an applied manifest with a finalizer is no controller's", () => {
@@ -113,7 +113,7 @@ describe("evidence from another object", () => {
 test("the user's role wins over evidence, and ends the offer to give one", () => {
   const { context, entry } = readFirst(createEntry("tuner", "apps/v1", ["spec selector"]));
   const configured = { ...context, names: { ...names, roles: { tuner: "hand" as const } } };
-  expect(describeRole(configured, entry)).toBe("an edit by hand (by your roles)");
+  expect(describeRole(configured, entry)).toBe("an edit by hand (by your .field-ownership.yaml)");
   expect(listUnknownManagers(context, [entry])).toEqual(["tuner"]);
   expect(listUnknownManagers(configured, [entry])).toEqual([]);
 });

@@ -112,7 +112,7 @@ describe.each(Object.entries(casesByFate))("%s", (fate, cases) => {
 test("an owned claim outweighs a retention setting, but not the knowledge that it is a cache", () => {
   const claims = [{ name: "data", retainedVolume: undefined }];
   const ledger = createObject("Ledger.example.com", { deletionPolicy: "Retain" });
-  expect(judgeDeletion(ledger, { claims })).toEqual({ kind: "lost", suffix: " with its claim data" });
+  expect(judgeDeletion(ledger, { claims })).toEqual({ kind: "lost", suffix: " with its PVC data" });
   expect(judgeDeletion(createObject("ReplicationSource.volsync.backube"), { claims }).kind).toBe("none");
 });
 
