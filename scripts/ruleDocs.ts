@@ -36,7 +36,7 @@ export function strayPages(): readonly string[] {
 
 function page(rule: UnitRule): string {
   const parts = [`# ${rule.code}`, severityText(rule), ...paragraphs(rule.code), ...exampleParts(rule.code)];
-  return `${[...parts, `To hide it or change its severity, see [all rules](README.md#severities-and-exceptions).`].join("\n\n")}\n`;
+  return `${[...parts, `To hide it or change its severity, see [Silence a finding](../configure.md#silence-a-finding). See also [all rules](README.md).`].join("\n\n")}\n`;
 }
 
 function printRuleTexts(): string {
@@ -50,18 +50,13 @@ function index(): string {
   const sections = Object.entries({ ...ruleCodesByTopic, Other: otherCodes }).filter(([, codes]) => codes.length > 0);
   return `# Rules
 
-Each finding has a code, and each code has a page here. A field gets one finding at most, and an error wins. [Who owns a field](../who-owns-a-field.md) explains the terms, and leads to a guide for each common problem.
+Each finding has a code, and each code has a page here. A field gets one finding at most, and an error wins. You can [silence a finding or change its severity](../configure.md#silence-a-finding). [The glossary](../concepts.md#glossary) explains the terms.
 
 ${sections.map(([topic, codes]) => `## ${topic}\n\n| Code | Severity | Reported when |\n|---|---|---|\n${codes.map(formatIndexRow).join("\n")}`).join("\n\n")}
 
 ## Severities and exceptions
 
-The setting \`fieldOwnership.rules.severities\` changes the severity of a rule or turns it \`off\`. [.field-ownership.yaml](../field-ownership-yaml.md) does so for some paths, and can hide single findings.
-In a manifest, a comment at the end of a line, or above it, hides a rule there. It needs a reason:
-
-\`\`\`yaml
-  replicas: 3 # field-ownership-ignore: apply-conflict the autoscaler is being tried out
-\`\`\`
+See [Silence a finding](../configure.md#silence-a-finding).
 `;
 }
 

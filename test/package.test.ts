@@ -45,9 +45,7 @@ test("the .vsix holds these files and no others", () => {
     "dist/ThirdPartyNotices.txt",
     "dist/client.cjs",
     "dist/server.cjs",
-    ...filesIn("docs").filter(
-      (file) => !["docs/extension.md", "docs/measurements.md", "docs/pictures/story.png"].includes(file),
-    ),
+    ...filesIn("docs").filter((file) => !["docs/extension.md", "docs/pictures/story.png"].includes(file)),
     ...filesIn("examples"),
     "package.json",
     ...filesIn("syntaxes"),
@@ -96,7 +94,7 @@ test("without a repository, the extension's page has no picture, and a link out 
   expect(readFileSync(page, "utf8")).toContain("## Connect to my cluster in 30 seconds");
   expect(readFileSync(page, "utf8")).not.toContain("npm ");
   expect(listTargets(page)).toEqual([]);
-  expect(readFileSync(path.join(staged.offline, "docs/command-line.md"), "utf8")).toContain(", install it and run");
+  expect(readFileSync(path.join(staged.offline, "docs/limits.md"), "utf8")).toContain("see the security policy.");
 });
 
 test("with a repository, the extension's page has the animation and a picture", () => {
@@ -104,9 +102,7 @@ test("with a repository, the extension's page has the animation and a picture", 
     `${address}/raw/v1.2.0/docs/pictures/story.png`,
     `${address}/raw/v1.2.0/docs/pictures/changes-light.png`,
   ]);
-  expect(listTargets(path.join(staged.published, "docs/command-line.md"))).toContain(
-    `${address}/blob/v1.2.0/README.md#install`,
-  );
+  expect(listTargets(path.join(staged.published, "docs/limits.md"))).toContain(`${address}/blob/v1.2.0/SECURITY.md`);
   expect(JSON.parse(readFileSync(path.join(staged.published, "package.json"), "utf8")).repository).toEqual({
     type: "git",
     url: address,

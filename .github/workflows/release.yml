@@ -1,5 +1,5 @@
 # A tag like v0.5.0 builds, tests and publishes that version. A manual start is a trial run, which publishes nothing.
-# The stores trust this file by its name. "Release" in CONTRIBUTING.md has the steps that set this up.
+# The stores trust this file by its name. RELEASING.md has the steps that set this up.
 name: Release
 on:
   push:

@@ -41,7 +41,7 @@ export interface CliEnvironment {
   readonly findDocs?: () => string | undefined;
 }
 
-/** The exit codes, documented in docs/command-line.md. Precedence: usage, findings, unreachable. */
+/** The exit codes, documented in docs/ci.md. Precedence: usage, findings, unreachable. */
 export const exitCodes = {
   clean: 0,
   /** There is an error finding or, with `--strict`, an object that could not be checked. */

@@ -1,13 +1,12 @@
-/** The code blocks of docs/ci.md, and its role on the test server. */
+/** The code blocks of the manual, and the role of docs/ci.md on the test server. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
 
-const page = readFileSync(path.resolve(import.meta.dirname, "../../docs/ci.md"), "utf8");
-
 /** The first code block of the page that contains `text`. */
-export function findDocumentedBlock(text: string): string {
+export function findDocumentedBlock(text: string, pageName = "ci.md"): string {
+  const page = readFileSync(path.resolve(import.meta.dirname, "../../docs", pageName), "utf8");
   const block = [...page.matchAll(/^```\w*\n(.*?)^```/gms)].find(([, content]) => content?.includes(text))?.[1];
-  if (block === undefined) throw new Error(`docs/ci.md has no code block with "${text}"`);
+  if (block === undefined) throw new Error(`docs/${pageName} has no code block with "${text}"`);
   return block;
 }
 

@@ -15,7 +15,6 @@ const checkout = path.join(import.meta.dirname, "..", "..");
 const cluster = sharedServer();
 const manifest = deployment("integrated", { spec: "replicas: 3" });
 const read = (...names: string[]): string => readFileSync(path.resolve(checkout, ...names), "utf8");
-const firstBlockOf = (page: string): string => /```\w+\n(.*?)```/s.exec(read("docs", page))?.[1] ?? "";
 let programs: string;
 
 beforeAll(async () => {
@@ -59,14 +58,14 @@ io.stdout:write(vim.json.encode({ message = found.message, hover = hover.result.
 
 test("Neovim gets diagnostics, a hover and a fix", { timeout: 300_000 }, async () => {
   const { root } = repositoryWith({ "web.yaml": manifest });
-  const home = folderWith({ "init.lua": firstBlockOf("other-editors.md"), "script.lua": neovimScript });
+  const home = folderWith({ "init.lua": findDocumentedBlock("vim.lsp", "editor.md"), "script.lua": neovimScript });
   home.write("kubectl-ownership", `#!/bin/sh\nexec "${process.execPath}" "${checkout}/dist/cli.cjs" "$@"\n`, 0o755);
   const environment = { PATH: `${home.root}:${process.env.PATH}`, HOME: home.root, KUBECONFIG: cluster.kubeconfig };
   const args = ["--headless", "-u", path.join(home.root, "init.lua"), "-l", path.join(home.root, "script.lua")];
   const { code, stdout, stderr } = await runProgram(path.join(programs, "nvim"), args, { folder: root, environment });
   expect(code, stderr).toBe(0);
   expect(JSON.parse(stdout)).toEqual({
-    message: expect.stringContaining("the autoscaler sets replicas"),
+    message: expect.stringContaining("the HPA sets replicas"),
     hover: expect.stringContaining("controller"),
   });
   expect(read(root, "web.yaml")).not.toContain("replicas");

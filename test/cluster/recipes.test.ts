@@ -1,6 +1,6 @@
 /**
  * The role, the workflow and the GitLab job of docs/ci.md, run as they are written there, for manifests, an overlay and
- * a chart.
+ * a chart. Likewise the Makefile and the hook of docs/terminal.md.
  */
 import { readFileSync } from "node:fs";
 import path from "node:path";
@@ -182,7 +182,7 @@ test("the workflow keeps one comment while a pull request changes", async () => 
 
   commitOnBase({ "notes.txt": "hello" });
   expect(await runWorkflow(github)).toMatchObject({ code: 0 });
-  expect(github.comments).toMatchObject([{ body: expect.stringContaining("no apply unit is affected") }]);
+  expect(github.comments).toMatchObject([{ body: expect.stringContaining("nothing deployed is affected") }]);
 });
 
 test("the Action checks a chart that its arguments name, and posts nothing for an empty plan", async () => {
@@ -309,4 +309,24 @@ test("--as, --as-group and --as-uid reach the server", async () => {
   expect(stranger).toMatchObject({ code: 3, stderr: expect.stringContaining('User "ann" cannot get') });
   expect(reader).toMatchObject({ code: 0, stdout: expect.stringContaining("1 unchanged") });
   expect(nobody).toMatchObject({ code: 3, stderr: expect.stringContaining("add --as USER") });
+});
+
+test("the Makefile and the agent's hook stop a deployment that would undo a hotfix", async () => {
+  commitOnBase({
+    Makefile: findDocumentedBlock(".PHONY", "terminal.md"),
+    "hook.sh": findDocumentedBlock("exit 2", "terminal.md"),
+    "deploy/manifests/web.yaml": web("replicas: 2").replaceAll("name: web", "name: gated"),
+  });
+  const run = (script: string): Promise<ProgramResult> => runScript(script, { KUBECONFIG: cluster.kubeconfig });
+  const runHook = (command: string): Promise<ProgramResult> =>
+    run(`echo '${JSON.stringify({ tool_input: { command } })}' | sh hook.sh`);
+  const apply = "kubectl apply -f deploy/manifests";
+  expect(await run("make deploy")).toMatchObject({ code: 0, stdout: expect.stringContaining("gated created") });
+  expect(await runHook(apply)).toMatchObject({ code: 0 });
+
+  await run("kubectl scale deployment gated --namespace recipes --replicas 5");
+  expect(await run("make deploy")).toMatchObject({ code: 2 });
+  expect(await runHook(apply)).toMatchObject({ code: 2, stderr: expect.stringContaining("kubectl scale") });
+  for (const command of ["git status", `kubectl ownership resolve -- ${apply}`])
+    expect(await runHook(command)).toMatchObject({ code: 0 });
 });

@@ -30,17 +30,15 @@ test("the command line's page lists every command", () => {
   expect(commands.map(({ name }) => name).filter((name) => !page.includes(`| [\`${name}\`](`))).toEqual([]);
 });
 
-test("the reference pages explain every flag, including those that the help leaves out", () => {
-  const documented = new Set(
-    readProse(["command-line.md", "helm.md", "troubleshooting-applies.md"]).match(/--[\w-]+/g),
-  );
+test("the reference explains every flag, including those that the help leaves out", () => {
+  const documented = new Set(readProse(["command-line.md"]).match(/--[\w-]+/g));
   const flags = commands.flatMap(({ flags }) => flags.map(({ name }) => `--${name}`));
   expect(flags).toContain("--markdown-file");
   expect([...new Set(flags)].filter((flag) => !documented.has(flag))).toEqual([]);
 });
 
-test("the editor's page of commands lists every command", () => {
-  const page = readPage("editor-commands.md");
+test("the editor's page lists every command", () => {
+  const page = readPage("editor.md");
   const ids = contributions.commands.map(({ command }) => command.replace(/^fieldOwnership\./, ""));
   expect(ids.filter((id) => !page.includes(`\`${id}\``))).toEqual([]);
 });

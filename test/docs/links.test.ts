@@ -25,7 +25,7 @@ function findBrokenLinks(page: string): readonly string[] {
 }
 
 test("every relative link leads to a file and its heading", () => {
-  const pages = globSync(["*.md", "docs/**/*.md"], { cwd: root });
+  const pages = globSync(["*.md", "design/*.md", "docs/**/*.md"], { cwd: root });
   expect(pages).toContain("README.md");
   expect(pages.flatMap((page) => findBrokenLinks(page).map((link) => `${page}: ${link}`))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** An audit as JSON, documented in docs/audit.md. */
+/** An audit as JSON, documented in docs/json.md. */
 import type { ClusterFlags } from "../flags/arguments.ts";
 import type { Audit, AuditedObject, AuditGap, ManagerWrite } from "./model.ts";
 import { composeBlameCommand, composeGoneVersionCommand } from "./nextCommands.ts";

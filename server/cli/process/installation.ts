@@ -18,7 +18,7 @@ export function findInstalledDocs(): string | undefined {
   const isExecutable = readExecutableAsset("version") !== undefined;
   const folder = isExecutable ? path.dirname(realpathSync(process.execPath)) : findPackage(findEntryScript())?.folder;
   const docs = folder && path.join(folder, "docs");
-  return docs !== undefined && existsSync(path.join(docs, "differences.md")) ? docs : undefined;
+  return docs !== undefined && existsSync(path.join(docs, "command-line.md")) ? docs : undefined;
 }
 
 export function startLanguageServer(): void {

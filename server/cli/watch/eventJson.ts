@@ -1,4 +1,4 @@
-/** Prints a watch event as one line of JSON. The keys are documented in docs/troubleshooting-applies.md. */
+/** Prints a watch event as one line of JSON. The keys are documented in docs/json.md. */
 
 import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";

@@ -6,15 +6,15 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: b7b78058-309a-4024-9096-bb5b7a3d5b1f
-      resourceVersion: "224"
+      uid: 9e394744-df86-4c2a-85ef-dbe7beea8bb8
+      resourceVersion: "229"
       generation: 3
-      creationTimestamp: "2026-12-29T05:03:44Z"
+      creationTimestamp: "2027-01-02T07:32:40Z"
       managedFields:
         - manager: ci
           operation: Apply
           apiVersion: apps/v1
-          time: "2026-12-29T05:03:44Z"
+          time: "2027-01-02T07:32:40Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -43,7 +43,7 @@ items:
         - manager: kubectl-set
           operation: Update
           apiVersion: apps/v1
-          time: "2026-12-29T05:03:45Z"
+          time: "2027-01-02T07:32:40Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -86,3 +86,45 @@ items:
       revisionHistoryLimit: 10
       progressDeadlineSeconds: 600
     status: {}
+  - apiVersion: v1
+    kind: ConfigMap
+    metadata:
+      name: proxy
+      namespace: shop
+      uid: ab037930-4f09-45bd-90e4-4caa5132f844
+      resourceVersion: "226"
+      creationTimestamp: "2027-01-02T07:32:41Z"
+      annotations:
+        kubectl.kubernetes.io/last-applied-configuration: |
+          {"apiVersion":"v1","data":{"proxy.conf":"client_max_body_size 1m;\ngzip on;\nkeepalive_timeout 65s;\nproxy_read_timeout 30s;\n","upstream":"web"},"kind":"ConfigMap","metadata":{"name":"proxy","namespace":"shop"}}
+      managedFields:
+        - manager: kubectl
+          operation: Apply
+          apiVersion: v1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:data:
+              f:upstream: {}
+        - manager: kubectl-last-applied
+          operation: Apply
+          apiVersion: v1
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:metadata:
+              f:annotations:
+                f:kubectl.kubernetes.io/last-applied-configuration: {}
+        - manager: kubectl-patch
+          operation: Update
+          apiVersion: v1
+          time: "2027-01-02T07:32:43Z"
+          fieldsType: FieldsV1
+          fieldsV1:
+            f:data:
+              f:proxy.conf: {}
+    data:
+      proxy.conf: |
+        client_max_body_size 1m;
+        gzip on;
+        keepalive_timeout 65s;
+        proxy_read_timeout 120s;
+      upstream: web

@@ -6,15 +6,15 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: 4cedda4e-e3e9-42ef-9135-bbabeb347c83
-      resourceVersion: "232"
-      generation: 4
-      creationTimestamp: "2026-12-29T05:03:57Z"
+      uid: e8b76b4c-50af-4777-815d-65cd330a5912
+      resourceVersion: "241"
+      generation: 2
+      creationTimestamp: "2027-01-02T07:33:02Z"
       managedFields:
         - manager: ci
           operation: Apply
           apiVersion: apps/v1
-          time: "2026-12-29T05:04:01Z"
+          time: "2027-01-02T07:33:02Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -72,10 +72,10 @@ items:
     metadata:
       name: worker
       namespace: shop
-      uid: 0095d5b6-b3aa-49ba-bc75-1f3e35df57c0
-      resourceVersion: "228"
+      uid: 556348ff-a65c-4ca5-a048-f2d537f40b1d
+      resourceVersion: "240"
       generation: 2
-      creationTimestamp: "2026-12-29T05:03:57Z"
+      creationTimestamp: "2027-01-02T07:33:03Z"
       annotations:
         kubectl.kubernetes.io/last-applied-configuration: |
           {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"name":"worker","namespace":"shop"},"spec":{"replicas":3,"selector":{"matchLabels":{"app":"worker"}},"template":{"metadata":{"labels":{"app":"worker"}},"spec":{"containers":[{"image":"registry.example.com/worker:1.4","name":"worker"}]}}}}
@@ -91,7 +91,7 @@ items:
         - manager: kubectl-client-side-apply
           operation: Update
           apiVersion: apps/v1
-          time: "2026-12-29T05:03:57Z"
+          time: "2027-01-02T07:33:03Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:

@@ -6,9 +6,9 @@ items:
     metadata:
       name: flags
       namespace: shop
-      uid: 53b22966-4905-4bc8-831b-5f4ca2117c71
-      resourceVersion: "240"
-      creationTimestamp: "2026-12-29T05:04:18Z"
+      uid: 13b1635c-f6ef-4c41-a07c-7350b8fd4821
+      resourceVersion: "248"
+      creationTimestamp: "2027-01-02T07:33:16Z"
       managedFields:
         - manager: ci
           operation: Apply
@@ -21,7 +21,7 @@ items:
         - manager: jenkins
           operation: Apply
           apiVersion: v1
-          time: "2026-12-29T05:04:18Z"
+          time: "2027-01-02T07:33:16Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

@@ -6,10 +6,10 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: f65186dc-8d55-44f0-869d-f04cc817abf0
-      resourceVersion: "247"
+      uid: 986ee44b-4039-457a-a621-b0cd074b11e1
+      resourceVersion: "260"
       generation: 2
-      creationTimestamp: "2026-12-29T05:04:29Z"
+      creationTimestamp: "2027-01-02T07:33:30Z"
       annotations:
         kubectl.kubernetes.io/last-applied-configuration: |
           {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"annotations":{},"name":"web","namespace":"shop"},"spec":{"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{"containers":[{"image":"registry.example.com/web:1.5","name":"web"}]}}}}
@@ -17,7 +17,7 @@ items:
         - manager: kubectl-client-side-apply
           operation: Update
           apiVersion: apps/v1
-          time: "2026-12-29T05:04:29Z"
+          time: "2027-01-02T07:33:30Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:
@@ -57,7 +57,7 @@ items:
         - manager: kubectl-set
           operation: Update
           apiVersion: apps/v1
-          time: "2026-12-29T05:04:30Z"
+          time: "2027-01-02T07:33:31Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:

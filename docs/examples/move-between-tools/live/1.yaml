@@ -6,10 +6,10 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: cbb4d1b5-ac87-427f-a4c7-f34ace152367
-      resourceVersion: "253"
+      uid: 27dc8e5a-12ef-4c78-b413-ed4043366e7b
+      resourceVersion: "266"
       generation: 1
-      creationTimestamp: "2026-12-29T05:04:40Z"
+      creationTimestamp: "2027-01-02T07:33:39Z"
       labels:
         app.kubernetes.io/managed-by: Helm
       annotations:
@@ -19,7 +19,7 @@ items:
         - manager: helm
           operation: Apply
           apiVersion: apps/v1
-          time: "2026-12-29T05:04:40Z"
+          time: "2027-01-02T07:33:39Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:
@@ -89,11 +89,11 @@ items:
     metadata:
       name: sh.helm.release.v1.web.v1
       namespace: shop
-      uid: ed337c38-94fd-4110-86d5-7fd6472e6b40
-      resourceVersion: "254"
-      creationTimestamp: "2026-12-29T05:04:40Z"
+      uid: 84b41505-2743-4129-b8c9-4c869da364fd
+      resourceVersion: "267"
+      creationTimestamp: "2027-01-02T07:33:39Z"
       labels:
-        modifiedAt: "1798520680"
+        modifiedAt: "1798875219"
         name: web
         owner: helm
         status: deployed
@@ -102,7 +102,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2026-12-29T05:04:40Z"
+          time: "2027-01-02T07:33:39Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

@@ -6,10 +6,10 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: cbb4d1b5-ac87-427f-a4c7-f34ace152367
-      resourceVersion: "253"
+      uid: 27dc8e5a-12ef-4c78-b413-ed4043366e7b
+      resourceVersion: "266"
       generation: 1
-      creationTimestamp: "2026-12-29T05:04:40Z"
+      creationTimestamp: "2027-01-02T07:33:39Z"
       labels:
         app.kubernetes.io/managed-by: Helm
       annotations:
@@ -19,7 +19,7 @@ items:
         - manager: helm
           operation: Apply
           apiVersion: apps/v1
-          time: "2026-12-29T05:04:40Z"
+          time: "2027-01-02T07:33:39Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:

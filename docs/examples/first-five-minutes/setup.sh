@@ -1,0 +1,1 @@
+# The page starts with an empty namespace, and creates the Deployment itself.

@@ -1,6 +1,0 @@
-spec:
-  template:
-    spec:
-      tolerations:
-        - {key: spot, operator: Exists}
-        - {key: dedicated, operator: Exists}
