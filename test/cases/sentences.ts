@@ -301,7 +301,7 @@ export const sentences: readonly Sentence[] = [
     "!leave: ",
   ],
   ["C32d", "an aliased selector is immutable, and is not dropped", "error immutable-field", "!leave: "],
-  ["C32e", "an alias knows the anchors of its own document only", "from line 5: line 9: no anchor of this name"],
+  ["C32e", "an alias knows the anchors of its own document only", "from line 5: line 9: unknown anchor"],
   ["C32f", "an alias bomb is rejected, as by kubectl", "kubectl refuses it", "//- hover |bomb\nnone"],
   [
     "C34a",

@@ -32,8 +32,8 @@ test("a run that starts above the viewport is labelled at its top, and the width
 test.each([
   ["kubectl edit,.", "kubectl edit + this file"],
   ["a-very-long-operator-name,.", "a-very-long-ope… + this file"],
-  ["the HPA,kubectl scale", "the HPA + 1 other"],
-  ["the HPA,kubectl scale,.", "the HPA + 2 others"],
+  ["the autoscaler,kubectl scale", "the autoscaler + 1 other"],
+  ["the autoscaler,kubectl scale,.", "the autoscaler + 2 others"],
 ])("a shared line says with whom: %s", (managers, label) => {
   expect(buildOwnerColumn(toOwners([managers]), 0).labelsByLine.get(0)).toBe(label);
 });

@@ -68,7 +68,7 @@ test("every report has the error, and none calls it not checked", async () => {
   });
   for (const output of ["text", "markdown", "github", "gitlab", "sarif"])
     expect(await print(output), output).toContain("Apply of apps will fail: service.yaml is not there");
-  expect(await print("markdown")).toMatch(/^### Apply will fail for 1 of 3 apply units/);
+  expect(await print("markdown")).toMatch(/^### Apply will fail for 1 Kustomization;/);
   expect(await check(service)).toMatchObject({ code: 0, failures: [] });
 });
 

@@ -149,7 +149,12 @@ const cases: readonly {
     kind: "broken",
     problems: [["syntax", "<<<<<<< HEAD", "merge conflict"]],
   },
-  { name: "unknown anchor", text: `${configMap}  a: *x\n`, kind: "broken", problems: [["syntax", "*x", "no anchor"]] },
+  {
+    name: "unknown anchor",
+    text: `${configMap}  a: *x\n`,
+    kind: "broken",
+    problems: [["syntax", "*x", "unknown anchor"]],
+  },
   {
     name: "an anchor in itself",
     text: `${configMap}  a: &a\n    b: *a\n`,

@@ -202,15 +202,10 @@ test.each<[string, string, readonly string[]]>([
 ])("%s", (_, body, lines) => expect(said(configMap, "merge", body)).toEqual(lines));
 
 test("managers with the same display name are shown by their real names", () => {
-  const hpa = deployment.replace("kube-controller-manager", "vpa-updater");
-  const { snapshot, explanation } = explainFixture(
-    hpa,
-    "merge scale",
-    "spec: {replicas: 2}",
-    "kube-controller-manager",
-  );
+  const vpa = deployment.replace("kube-controller-manager", "vpa-updater");
+  const { snapshot, explanation } = explainFixture(vpa, "merge scale", "spec: {replicas: 2}", "vpa-recommender");
   expect(describeChangedFields(snapshot, explanation.fields)).toEqual([
-    'replicas: 5 becomes 2, set by "kube-controller-manager" (before: "vpa-updater")',
+    'replicas: 5 becomes 2, set by "vpa-recommender" (before: "vpa-updater")',
   ]);
 });
 

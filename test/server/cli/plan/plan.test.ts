@@ -40,8 +40,8 @@ describe("on a terminal", () => {
         "code": 1,
         "stderr": "",
         "stdout": "Deployment web · pods restart
-        ✗ replicas  5 → 2  conflicts with the HPA  web.yaml:5
-        ✗ image     2 → 1  conflicts with kubectl set     web.yaml:12
+        ✗ replicas  5 → 2  conflicts with the HPA      web.yaml:5
+        ✗ image     2 → 1  conflicts with kubectl set  web.yaml:12
 
       The apply to shop (as saved) will fail: 2 conflicts.
       To choose: kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --server-side
@@ -53,10 +53,9 @@ describe("on a terminal", () => {
   test("a forced apply says whose values it takes", async () => {
     expect((await onTerminal("check --force-conflicts")).stdout).toMatchInlineSnapshot(`
       "Deployment web · pods restart
-        ! replicas  5 → 2  overwrites the HPA  web.yaml:5
-            Each apply will cut replicas from 5 to 2 until the HPA raises it
-            again
-        ! image     2 → 1  overwrites kubectl set     web.yaml:12
+        ! replicas  5 → 2  overwrites the HPA      web.yaml:5
+            Each apply will cut replicas from 5 to 2 until the HPA raises it again
+        ! image     2 → 1  overwrites kubectl set  web.yaml:12
 
       The apply to shop (as saved) will overwrite 2 values of others.
       To choose: kubectl ownership resolve -f web.yaml --live live.json --field-manager ci --force-conflicts --server-side

@@ -178,7 +178,7 @@ describe("an invalid manifest that no deployer reads", () => {
 
   test("does not fail the edit of its neighbour", async () => {
     const { code, stdout } = await check(createHistory({ ...deployed, ...template }, editOfNeighbour), "markdown");
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/base already had.*will fail if it is deployed/s)]);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/base branch already had.*will fail if it is deployed/s)]);
   });
 
   test.each<[string, Readonly<Record<string, string>>, Tree]>([

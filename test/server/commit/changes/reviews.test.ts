@@ -411,7 +411,7 @@ test("line ends that Git converts are no change", async () => {
   const check = async (): Promise<string> =>
     (await cli("check -R -f . --base HEAD --changed-since HEAD", { cwd: root })).stderr;
   utimesSync(write("a/a.conf", "one\r\ntwo\r\n"), 1, 1);
-  expect(await check()).toContain("affect 1 apply unit");
+  expect(await check()).toContain("affect 1 overlay");
   git("config", "core.autocrlf", "true");
   expect(await check()).toContain("affect nothing");
 });

@@ -119,7 +119,7 @@ describe("an error that the base has too", () => {
     const { code, text } = await review({ ...values, "argo/wiki.yaml": leftover }, editValues);
     expect([code, text]).toEqual([
       0,
-      expect.stringMatching(/^### .*1 not checked.*base already had.*will fail if it is deployed/s),
+      expect.stringMatching(/^### .*1 not checked.*base branch already had.*will fail if it is deployed/s),
     ]);
   });
 
@@ -137,7 +137,7 @@ describe("an error that the base has too", () => {
 
   test("is not claimed for a new error", async () => {
     const { code, text } = await review(appOfApps, { "shop/kustomization.yaml": list("typo.yaml") });
-    expect([code, text]).toEqual([1, expect.not.stringContaining("The base has")]);
+    expect([code, text]).toEqual([1, expect.not.stringContaining("The base branch has")]);
   });
 
   test("is a gap if it is a syntax error in a manifest that nothing reads", async () => {

@@ -127,7 +127,7 @@ describe("Flux clusters", () => {
     ]);
     expect(units.filter((unit) => unit.endsWith("unchanged"))).toHaveLength(3);
     expect(stderr.match(/^not checked: .*/gm)).toEqual([
-      expect.stringContaining("3 apply units are for other clusters"),
+      expect.stringContaining("2 Kustomizations and 1 file are for other clusters"),
     ]);
     expect(code).toBe(0);
   });

@@ -149,7 +149,7 @@ test("base and head share the parse of a kustomization that the change does not 
     cwd: root,
     client: createFakeCluster().cluster,
   });
-  expect(stderr).toContain("affect 1 apply unit");
+  expect(stderr).toContain("affect 1 file");
   expect(readDocuments.mock.calls.filter(([text]) => text === kustomization)).toHaveLength(1);
 });
 
@@ -195,6 +195,6 @@ test("the units below a root that applies itself are built only if the change re
     client: createFakeCluster().cluster,
     variables,
   });
-  expect(stderr).toContain("affect 1 apply unit");
+  expect(stderr).toContain("affect 1 Application");
   expect(new Set(buildUnit.mock.calls.map(([, { unit }]) => unit.name))).toEqual(new Set(["apps", "web"]));
 });
