@@ -19,9 +19,12 @@ import { notify } from "../plainText.ts";
 export function registerFieldCommands(host: FeatureHost): void {
   async function resolveField(params: ResolveFieldParams): Promise<void> {
     const progress = { location: vscode.ProgressLocation.Window, title: "Trying the resolution" };
-    const files = await vscode.window.withProgress(progress, () => host.request(resolveFieldRequest, params));
-    if (files === null) return openReview(params);
-    if (await editFiles(files)) await revealAndSaveEdits(files.map(({ uri }) => uri));
+    const resolved = await vscode.window.withProgress(progress, () => host.request(resolveFieldRequest, params));
+    if (resolved === null) return openReview(params);
+    const { files, followUp } = resolved;
+    if (!(await editFiles(files))) return;
+    await revealAndSaveEdits(files.map(({ uri }) => uri));
+    if (followUp !== undefined) void offerCommand(followUp.message, followUp.line);
   }
 
   async function copyApply(scope: ReviewScope): Promise<void> {
@@ -37,6 +40,10 @@ export function registerFieldCommands(host: FeatureHost): void {
     vscode.commands.registerCommand(copyApplyCommand, copyApply),
     vscode.commands.registerCommand(saveEditedCommand, revealAndSaveEdits),
   );
+}
+
+async function offerCommand(message: string, line: string): Promise<void> {
+  if (await notify(message, { button: "Copy Command" })) await vscode.env.clipboard.writeText(line);
 }
 
 async function openReview({ uri, unitName, field, intent }: ResolveFieldParams): Promise<void> {

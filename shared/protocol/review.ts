@@ -227,8 +227,13 @@ export interface ResolveFieldParams extends FieldParams {
  * Simulates a resolution of a contested field, and returns its edits. Returns null if the user must go through the
  * review instead. If the resolution is not possible, the review explains why.
  */
-export const resolveFieldRequest: RequestType<ResolveFieldParams, readonly EditedFile[] | null> =
-  "fieldOwnership/resolveField";
+export const resolveFieldRequest: RequestType<ResolveFieldParams, ResolvedField | null> = "fieldOwnership/resolveField";
+
+export interface ResolvedField {
+  readonly files: readonly EditedFile[];
+  /** A command that only a later apply needs, and the message that offers it. */
+  readonly followUp?: { readonly message: string; readonly line: string } | undefined;
+}
 
 /** The command that shows the file's value of a field beside the other manager's value. Takes `FieldParams`. */
 export const compareFieldCommand = "fieldOwnership.compareField";

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
 import type { CodeAction } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
+import type { ResolvedField } from "../../shared/protocol/review.ts";
 import {
   type EditedFile,
   type Review,
@@ -48,9 +49,13 @@ export function readEditedFiles(root: string, files: readonly EditedFile[] | nul
 }
 
 /** The edits that a click on a resolution makes. Null if it opens the review instead. */
-export function clickResolution(
+export async function clickResolution(
   editor: LspClient,
   action: Pick<CodeAction, "command"> | undefined,
 ): Promise<readonly EditedFile[] | null> {
-  return editor.connection.sendRequest(resolveFieldRequest, action?.command?.arguments?.[0]);
+  const resolved: ResolvedField | null = await editor.connection.sendRequest(
+    resolveFieldRequest,
+    action?.command?.arguments?.[0],
+  );
+  return resolved?.files ?? null;
 }

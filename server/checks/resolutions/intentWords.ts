@@ -78,6 +78,13 @@ const wordsByAction = {
       purpose: describePurposeOfForce(dispute),
     },
   }),
+  "keep-mine: free": ({ owners }) => ({
+    short: { action: (name) => `make ${name} yours again` },
+    long: {
+      effect: `Ends the ownership of ${owners}, by a command`,
+      advice: () => "End that ownership before you apply",
+    },
+  }),
   "keep-mine: former name": (_, dispute) => ({
     short: { action: () => "apply under the former manager name" },
     long: { effect: "Applies your value under the former manager name", purpose: describePurposeOfForce(dispute) },
@@ -278,6 +285,7 @@ function findAction(
   const { kind } = dispute;
   switch (intent) {
     case "keep-mine":
+      if (liveChange?.kind === "free") return "keep-mine: free";
       if (liveChange?.kind === "exchange") return "keep-mine: exchange";
       if (kind === "extra" || kind === "excluded") return "keep-mine: remove from cluster";
       if (kind === "lost-item") return "keep-mine: server-side";

@@ -87,6 +87,8 @@ export interface DisputeChoice {
 export type LiveChange =
   /** Takes fields out of kubectl's last-applied annotation. */
   | { readonly kind: "forget"; readonly paths: readonly FieldPath[] }
+  /** Takes a field out of the managedFields entries of edits by hand. */
+  | { readonly kind: "free"; readonly path: FieldPath }
   | { readonly kind: "retire"; readonly entries: readonly ManagedFieldsEntry[] }
   /** Lets the manifest's field at or below `path` replace the live field that excludes it. */
   | { readonly kind: "exchange"; readonly path: FieldPath }

@@ -44,6 +44,7 @@ import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
+import { isKeptHotfix, planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
@@ -155,6 +156,8 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   if (kind === "overwrite") return [mayBeSkipped ? { ...steps, options: [{ kind: "undo-drift" }] } : steps];
   const formerName = findFormerManagerName(dispute);
   const alternatives: Steps[] = [];
+  if (isKeptHotfix(snapshot, field) && planFreeing(snapshot, [field.path]) !== undefined)
+    alternatives.push({ liveChange: { kind: "free", path: field.path } });
   if (getForceOption(snapshot) !== undefined) alternatives.push({ ...steps, options: [force] });
   if (formerName !== undefined) alternatives.push({ options: [{ kind: "field-manager", manager: formerName }] });
   return alternatives;

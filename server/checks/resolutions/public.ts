@@ -48,6 +48,7 @@ export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";
 export { describeOptionStep, describeRemovalForOwner, droppedEditWords, getIntentWords } from "./intentWords.ts";
+export { listKeptPaths, planCommandsWithFreeing } from "./keptHotfix.ts";
 export {
   type FieldToLeave,
   findResetPrevention,

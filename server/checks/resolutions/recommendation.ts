@@ -27,7 +27,9 @@ import { isWebhookFailurePolicy } from "../rules/advice/installOnly.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
 import { describeLiftedRestrictions } from "../rules/consequences/liftedRestrictions.ts";
+import { isKeptHotfix } from "../rules/retirement/disownFields.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
+import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { findAdoption } from "./adoption.ts";
 import { excludesOwnEdit } from "./coupledFields.ts";
 import { mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
@@ -116,7 +118,10 @@ function doesDamage(dispute: Dispute, intent: Intent): boolean {
 function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   const { snapshot, kind, field, authorship, habit } = dispute;
   if (kind === "lost-item") return ["keep-mine"];
-  if (kind === "changed-key") return [];
+  if (kind === "changed-key") {
+    const path = findChangedKey(snapshot, field.path)?.liveItem.path;
+    return path !== undefined && isKeptHotfix(snapshot, { ...field, path }) ? ["keep-mine"] : [];
+  }
   // The user has removed these fields, and their holder only copied them.
   if (dispute.leftovers[0]?.role === "copy") return ["keep-mine"];
   // The field in the way is a default that nobody has chosen.
@@ -183,6 +188,7 @@ function needsUsersJudgement(dispute: Dispute): boolean {
  */
 export const findHarmlessForce: (dispute: Dispute) => HarmlessForce | undefined = memoize((dispute) => {
   if (dispute.kind !== "conflict" || dispute.habit === "rewrites") return undefined;
+  if (listProposals(dispute, "keep-mine")[0]?.liveChange?.kind === "free") return undefined;
   const reason = findReasonToForce(dispute);
   if (reason === undefined || needsUsersJudgement(dispute) || findAdoption(dispute) !== undefined) return undefined;
   return doesDamage(dispute, "keep-mine") ? undefined : reason;

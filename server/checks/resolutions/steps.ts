@@ -9,6 +9,7 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
+import { planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
@@ -18,27 +19,45 @@ import type { ApplyOption, LiveChange } from "./model.ts";
 import { planKeepingObject } from "./secretPlaceholders.ts";
 
 /**
- * Builds the kubectl commands for these changes to the live object. Changes of one kind share a command (except
- * `restore-key`), because each command is planned against the current object, not against the previous command's
- * result. Undefined if any command cannot be built.
+ * Builds the kubectl commands for these changes to the live object. Changes of one kind share a command. Undefined if
+ * any command cannot be built.
  */
 export function planCommands(
   snapshot: Snapshot,
   changes: readonly LiveChange[],
 ): readonly AdvisedCommand[] | undefined {
+  const commands: AdvisedCommand[] = [];
+  let current = snapshot;
+  for (const plan of listPlanners(changes)) {
+    // A patch tests the entries that it edits, so it is planned against the result of the commands before it.
+    current = withCommands(current, commands.slice(-1)) ?? current;
+    const command = plan(current);
+    if (command === undefined) return undefined;
+    commands.push(command);
+  }
+  return commands;
+}
+
+type Planner = (snapshot: Snapshot) => AdvisedCommand | undefined;
+
+/** The patches of managedFields come first, since they test `generation`, which a change of a value increments. */
+function listPlanners(changes: readonly LiveChange[]): readonly Planner[] {
+  const freedPaths = changes.flatMap((change) => (change.kind === "free" ? [change.path] : []));
   const entries = changes.flatMap((change) => (change.kind === "retire" ? change.entries : []));
   const paths = changes.flatMap((change) => (change.kind === "forget" ? change.paths : []));
   const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
   const exchangedPaths = changes.flatMap((change) => (change.kind === "exchange" ? [change.path] : []));
-  const commands: (AdvisedCommand | undefined)[] = [];
+  const planners: Planner[] = [];
+  if (freedPaths.length > 0) planners.push((snapshot) => planFreeing(snapshot, freedPaths));
+  if (entries.length > 0)
+    planners.push((snapshot) => adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
   for (const change of changes)
-    if (change.kind === "restore-key") commands.push(planKeyRestoration(snapshot, change.path));
-  if (changes.some(({ kind }) => kind === "keep-object")) commands.push(planKeepingObject(snapshot));
-  if (entries.length > 0) commands.push(adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
-  if (exchangedPaths.length > 0) commands.push(planFieldExchange(snapshot, exchangedPaths));
-  if (leftovers.length > 0) commands.push(planLiveRemoval(snapshot, leftovers));
-  if (paths.length > 0) commands.push(buildLastAppliedRemoval(snapshot, ...paths));
-  return commands.every((command) => command !== undefined) ? commands : undefined;
+    if (change.kind === "restore-key") planners.push((snapshot) => planKeyRestoration(snapshot, change.path));
+  if (exchangedPaths.length > 0) planners.push((snapshot) => planFieldExchange(snapshot, exchangedPaths));
+  if (leftovers.length > 0) planners.push((snapshot) => planLiveRemoval(snapshot, leftovers));
+  if (changes.some(({ kind }) => kind === "keep-object")) planners.push(planKeepingObject);
+  if (paths.length > 0) planners.push((snapshot) => buildLastAppliedRemoval(snapshot, ...paths));
+  return planners;
 }
 
 /** The snapshot after the commands have run. Undefined if the API server would refuse a command. */

@@ -34,7 +34,12 @@ export interface JsonResolution
 
 export type JsonStep = { readonly description: string } & (
   | { readonly kind: "edit"; readonly file: string; readonly edits: readonly JsonEdit[]; readonly addsLookup?: true }
-  | { readonly kind: "command"; readonly command: string; readonly prerequisites?: readonly string[] }
+  | {
+      readonly kind: "command";
+      readonly command: string;
+      readonly prerequisites?: readonly string[];
+      readonly isOptional?: true;
+    }
   | { readonly kind: "option"; readonly arguments: readonly string[]; readonly isPermanent?: true }
 );
 
@@ -87,11 +92,12 @@ export function toJsonPreview(
         }),
       ),
       ...commands.map(
-        ({ purpose, line, prerequisites = [] }): JsonStep => ({
+        ({ purpose, line, prerequisites = [], isOptional }): JsonStep => ({
           kind: "command",
           description: capitalize(purpose),
           command: line,
           ...(prerequisites.length > 0 && { prerequisites }),
+          ...(isOptional && { isOptional }),
         }),
       ),
       ...options.map(

@@ -83,10 +83,10 @@ export function printNextSteps(
     if (openFields.length + verdict.leftOutFields.length + verdict.otherErrorCount === 0)
       lines.push(describeApplyAfterSteps(run, verdict));
   }
-  const undoLines = written?.commands.flatMap(({ undoLine }) => undoLine ?? []) ?? [];
+  const undoLines = written?.commands.flatMap(({ undoLine }) => undoLine ?? []).toReversed() ?? [];
   if (undoLines.length > 0)
     lines.push(
-      `To undo the ${pluralize(preview.commands.length, "command", "commands")} before the apply:`,
+      `To undo the ${pluralize(undoLines.length, "command", "commands")} before the apply:`,
       ...undoLines.map((line) => `  ${line}`),
     );
   if (written === undefined && printsPatchesInline(result) && preview.commands.some(({ patch }) => patch?.undoBody))

@@ -4,6 +4,7 @@ import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTrigg
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatOfferTitle, type Offer } from "../../../shared/intents.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
+import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { Resolution } from "../../unit/types/public.ts";
@@ -43,7 +44,12 @@ export async function listOfferActions(
     resolution: Resolution | undefined,
   ): Pick<CodeAction, "command" | "edit"> | undefined {
     if (clientAbilities.isOwnExtension) return { command: toOfferCommand(uri, finding, offer) };
-    if (resolution === undefined || resolution.files.length === 0 || resolution.commands.length > 0) return undefined;
+    if (
+      resolution === undefined ||
+      resolution.files.length === 0 ||
+      selectRequiredCommands(resolution.commands).length > 0
+    )
+      return undefined;
     return toCodeActionEdit(document, { files: resolution.files, version }, clientAbilities);
   }
 

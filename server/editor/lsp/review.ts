@@ -137,8 +137,14 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const finding = await findFinding(session, params);
     const tried = finding && (await contestedFields.tryNow(session, uri, finding));
     if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
-    const files = tried.resolutions.find((resolution) => resolution.intent === intent)?.files;
-    return files === undefined ? null : toEditedFiles(files);
+    const resolution = tried.resolutions.find((candidate) => candidate.intent === intent);
+    if (resolution === undefined) return null;
+    const [command] = resolution.commands;
+    const followUp = command && {
+      message: `Your next edit of this field would conflict with ${tried.others}. To ${command.purpose}, run one command${command.lacksContext ? " against its cluster" : ""} before you apply.`,
+      line: command.line,
+    };
+    return { files: toEditedFiles(resolution.files), followUp };
   });
 
   handleRequest(context, compareFieldRequest, null, async (session, params) => {

@@ -5,6 +5,7 @@
 
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
 import { equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { getCommandContext } from "../../../shared/ownership/wording/kubectlCommands.ts";
@@ -93,7 +94,7 @@ function undoesUnseenChange(reviewed: Snapshot, current: Snapshot): boolean {
 function changesCluster({ preview }: UnownedFieldRemoval): boolean {
   const { commands = [], options = [], effects = [] } = preview ?? {};
   return (
-    commands.some(({ effect }) => effect.kind !== "installPlugin") ||
+    selectRequiredCommands(commands).some(({ effect }) => effect.kind !== "installPlugin") ||
     options.some(({ isPermanent }) => !isPermanent) ||
     effects.some(({ consequences }) => consequences.length > 0)
   );

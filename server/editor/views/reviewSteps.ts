@@ -21,7 +21,7 @@ export function listReviewSteps(
   const steps = listRemainingSteps(removal.preview ?? { commands: [], options: [] }, lines).flatMap(
     (step) => toReviewStep(step, removal) ?? [],
   );
-  for (const { undoLine } of lines)
+  for (const { undoLine } of lines.toReversed())
     if (undoLine !== undefined)
       steps.push({ kind: "undo", text: "To undo the command before the apply", line: undoLine });
   return steps.map((step) => ({ ...step, text: toSanitizedLine(step.text) }));

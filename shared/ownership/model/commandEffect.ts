@@ -10,7 +10,8 @@ export type CommandEffect = LiveObjectEffect | UnitEffect;
 
 /** A command's write to the live object that the finding is about. A patch is exactly what the command sends. */
 export type LiveObjectEffect =
-  | { readonly kind: "jsonPatch"; readonly operations: readonly Value[] }
+  /** `manager` is the value of `--field-manager`. */
+  | { readonly kind: "jsonPatch"; readonly operations: readonly Value[]; readonly manager?: string }
   | { readonly kind: "mergePatch"; readonly patch: Value; readonly subresource?: "status" }
   /** Deletes the object. If `orphans` is true, the objects that it owns are not deleted with it. */
   | { readonly kind: "delete"; readonly orphans: boolean };

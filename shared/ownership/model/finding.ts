@@ -212,8 +212,14 @@ export interface AdvisedCommand {
   readonly lacksContext?: boolean;
   /** Set if the command must run before the current manifest is applied. */
   readonly runsFirst?: true;
+  /** Set if the next apply succeeds without it too. Only a later one needs it. */
+  readonly isOptional?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */
   readonly patch?: PatchCommand;
+}
+
+export function selectRequiredCommands(commands: readonly AdvisedCommand[]): readonly AdvisedCommand[] {
+  return commands.filter(({ isOptional }) => !isOptional);
 }
 
 /** The prerequisites of several commands, each once. */

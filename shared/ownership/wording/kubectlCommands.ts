@@ -27,6 +27,8 @@ export interface KubectlTarget {
 /** A command target with the up-to-date live object. */
 export interface KubectlObjectTarget extends KubectlTarget {
   readonly live: LiveObject;
+  /** The field manager of a patch, in place of kubectl's default. */
+  readonly manager?: string;
 }
 
 /** Returns undefined if no command is safe: the object's current state is unknown, or it was saved without its uid. */
@@ -133,7 +135,7 @@ export function toPatchCommand(
   operations: readonly Value[],
   undoOperations?: readonly Value[],
 ): PatchCommand | undefined {
-  const lineWithoutPatch = composeKubectlCommand(target, ["patch", formatResourceArgument(target), "--type=json"]);
+  const lineWithoutPatch = composeKubectlCommand(target, listPatchArguments(target));
   if (lineWithoutPatch === undefined) return undefined;
   const { live, namespace } = target;
   return {
@@ -146,6 +148,11 @@ export function toPatchCommand(
     body: printJson(addUidTest(target, operations)),
     undoBody: undoOperations && printJson(addUidTest(target, undoOperations)),
   };
+}
+
+function listPatchArguments(target: KubectlObjectTarget): readonly string[] {
+  const managerFlags = target.manager === undefined ? [] : [`--field-manager=${target.manager}`];
+  return ["patch", formatResourceArgument(target), "--type=json", ...managerFlags];
 }
 
 /** The context of an object that was saved to a file is not known, so its patch first tests the uid. */
@@ -165,14 +172,13 @@ export function buildPatchCommand(
 ): AdvisedCommand | undefined {
   const patch = toPatchCommand(target, operations, undoOperations);
   if (patch === undefined) return undefined;
-  const line = composeKubectlCommand(target, [
-    "patch",
-    formatResourceArgument(target),
-    "--type=json",
-    "-p",
-    patch.body,
-  ]);
-  const command = toAdvisedCommand(target.source, purpose, line, { kind: "jsonPatch", operations });
+  const line = composeKubectlCommand(target, [...listPatchArguments(target), "-p", patch.body]);
+  const { source, manager } = target;
+  const command = toAdvisedCommand(source, purpose, line, {
+    kind: "jsonPatch",
+    operations,
+    ...(manager && { manager }),
+  });
   return command && { ...command, patch };
 }
 

@@ -57,7 +57,7 @@ export function simulatePatch(snapshot: Snapshot, effect: PatchEffect): PatchOut
     live: live.live,
     object,
     type,
-    manager: "kubectl-patch",
+    manager: (effect.kind === "jsonPatch" ? effect.manager : undefined) ?? "kubectl-patch",
     subresource,
     resetFields,
   });

@@ -55,6 +55,7 @@ export const movedItem: Rule = {
           verdict: "fails",
           detail: explainInvalidField(snapshot, errorFromKeyChange).detail,
           rows: findRowsOf(snapshot, [{ path: from }, { path: to }]),
+          fields: [to, from],
           severity: "error",
         });
       else

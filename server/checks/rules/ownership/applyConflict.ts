@@ -31,6 +31,7 @@ import {
   withVerbSet,
 } from "../../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../../shared/util/text.ts";
+import { isKeptHotfix } from "../retirement/disownFields.ts";
 import { isRetirable } from "../retirement/planRetirement.ts";
 import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
 
@@ -53,6 +54,8 @@ import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
  * `upgrade.crds: CreateReplace` in the HelmRelease.
  *
  * Writing the live value does not end the other manager's ownership, so your next change of the field conflicts again.
+ * After an edit by hand, Take theirs therefore ends with a command that makes the field yours again. If you skip it,
+ * that next conflict offers it once more.
  *
  * A field that a controller keeps writing is best left to it. Whether you, they or both changed the field is [worked
  * out from what was last applied](../concepts.md#glossary). Where that does not decide, the finding states the choices
@@ -157,6 +160,7 @@ export function describeConflict(
   const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
   if (equivalence !== undefined)
     return itemDiff === undefined ? equivalence : `${equivalence}, and ${withVerbSet(ownerNames)} it`;
+  if (isKeptHotfix(snapshot, conflict)) return `${describeEditOfKeptHotfix(fieldName, ownerNames)} (${valuesText})`;
   if (itemDiff === undefined) {
     if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
       return `no field manager is recorded for ${fieldName} (${valuesText})`;
@@ -208,9 +212,14 @@ function describeConflictBriefly(snapshot: Snapshot, conflict: FieldConflict): s
   const fieldName = formatShortFieldPath(path);
   if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
     return `no field manager is recorded for ${fieldName}`;
+  if (isKeptHotfix(snapshot, conflict)) return describeEditOfKeptHotfix(fieldName, ownerNames);
   if (findAuthorship(snapshot, conflict).changedBy === "me") return `you changed ${fieldName}, owned by ${ownerNames}`;
   if (isManualEdit(snapshot, managers)) return `${ownerNames} changed ${fieldName}`;
   return `${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${fieldName}${isCollection(sent) ? " as a whole" : ""}`;
+}
+
+function describeEditOfKeptHotfix(fieldName: string, ownerNames: string): string {
+  return `you changed ${fieldName}, which is still shared with ${ownerNames} since you kept that edit`;
 }
 
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */

@@ -1,18 +1,29 @@
-/** Builds the command that makes a server-side apply leave fields alone that it would otherwise remove. */
+/** Builds the commands that take fields out of managedFields entries, and change no value. */
 
+import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { fieldSetFromPaths, hasAtOrBelow, isEmpty, recursiveDifference } from "../../../../shared/fieldpath/set.ts";
+import {
+  fieldSetFromPaths,
+  has,
+  hasAtOrBelow,
+  isEmpty,
+  recursiveDifference,
+} from "../../../../shared/fieldpath/set.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { findAppliersManagedFieldsEntry, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
+import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { pluralize } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
+import type { EntryChange } from "./patches.ts";
 import { buildEntryPatch } from "./patches.ts";
 import { maxCommandLength } from "./retirementText.ts";
 
 /**
- * Plans a patch that takes the fields out of the applier's own managedFields entry and changes no value. Undefined if
- * that entry lacks one of them, or if `isSettled` rejects the snapshot after the patch.
+ * Takes the fields out of the applier's own entry, so that a server-side apply does not remove them. Undefined if that
+ * entry lacks one of them, or if `isSettled` rejects the snapshot after the patch.
  */
 export function planDisowning(
   snapshot: Snapshot,
@@ -22,15 +33,47 @@ export function planDisowning(
   const { applier, live, object } = snapshot;
   const target = isSimulated(live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined || !applier.decided || applier.with !== "server-side") return undefined;
-  const before = target.live.managedFields.find((entry) => isApplyEntryOf(applier.manager, entry));
-  if (before?.apiVersion !== object.apiVersion || !paths.every((path) => hasAtOrBelow(before.fields, path)))
+  const entry = target.live.managedFields.find((candidate) => isApplyEntryOf(applier.manager, candidate));
+  if (entry?.apiVersion !== object.apiVersion || !paths.every((path) => hasAtOrBelow(entry.fields, path)))
     return undefined;
-  const fields = recursiveDifference(before.fields, fieldSetFromPaths(paths));
-  if (isEmpty(fields)) return undefined;
-  const patch = buildEntryPatch(snapshot, target.live, [{ kind: "replace", before, after: { ...before, fields } }]);
+  const change = removeFields(entry, paths);
+  const patch = change.kind === "remove" ? undefined : buildEntryPatch(snapshot, target.live, [change]);
   if (patch === undefined) return undefined;
   const after = simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
   if (after === undefined || !isSettled(after)) return undefined;
   const command = buildPatchCommand(target, "give up ownership", patch.operations, patch.undoOperations);
   return command === undefined || command.line.length > maxCommandLength ? undefined : command;
+}
+
+/**
+ * Takes the fields out of the entries of edits by hand. The next apply then owns them alone, so that the user can change
+ * or remove them without a conflict.
+ */
+export function planFreeing(snapshot: Snapshot, paths: readonly FieldPath[]): AdvisedCommand | undefined {
+  const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
+  if (target === undefined) return undefined;
+  const { managedFields } = target.live;
+  const changes = managedFields
+    .filter((entry) => isManualEdit(snapshot, [entry]) && paths.some((path) => hasAtOrBelow(entry.fields, path)))
+    .map((entry) => removeFields(entry, paths));
+  // The first apply to an object without any entry conflicts with `before-first-apply` on all fields.
+  const leavesNoEntry = changes.filter(({ kind }) => kind === "remove").length === managedFields.length;
+  const patch = changes.length === 0 || leavesNoEntry ? undefined : buildEntryPatch(snapshot, target.live, changes);
+  const purpose = `make the ${pluralize(paths.length, "field", "fields")} yours again`;
+  const command = patch && buildPatchCommand(target, purpose, patch.operations);
+  return command === undefined || command.line.length > maxCommandLength ? undefined : command;
+}
+
+function removeFields(before: ManagedFieldsEntry, paths: readonly FieldPath[]): EntryChange {
+  const fields = recursiveDifference(before.fields, fieldSetFromPaths(paths));
+  return isEmpty(fields) ? { kind: "remove", before } : { kind: "replace", before, after: { ...before, fields } };
+}
+
+/** Whether the applier has applied the live value too, and otherwise only edits by hand own it. */
+export function isKeptHotfix(
+  snapshot: Snapshot,
+  { path, managers }: Pick<FieldConflict, "path" | "managers">,
+): boolean {
+  const entry = findAppliersManagedFieldsEntry(snapshot);
+  return entry?.operation === "Apply" && has(entry.fields, path) && isManualEdit(snapshot, managers);
 }

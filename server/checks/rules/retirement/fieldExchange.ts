@@ -10,7 +10,6 @@ import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { assumeCompleteManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
@@ -19,7 +18,6 @@ import {
   findExclusiveFieldPairs,
 } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import {
-  buildPatchCommand,
   createMergeKeyTests,
   createPatchOperation,
   type KubectlObjectTarget,
@@ -27,10 +25,8 @@ import {
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { identifyPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
-import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { ReversiblePatch } from "./patches.ts";
-import { planHarmlessStep, planRemovalByApply } from "./planRetirement.ts";
-import { maxCommandLength } from "./retirementText.ts";
+import { planReplacingCommand } from "./replacingCommands.ts";
 
 /**
  * Plans one command for the excluded fields of the manifest at or below `paths`. Undefined if none leaves the apply
@@ -48,37 +44,21 @@ const getCommandsByPaths = memoize((_: Snapshot) => new Map<string, readonly (Ad
 function planCommand(snapshot: Snapshot, pairs: readonly ExclusiveFieldPair[]): AdvisedCommand | undefined {
   const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return undefined;
-  const toCommand = (purpose: string, patch: ReversiblePatch | undefined): AdvisedCommand | undefined => {
-    const after = patch && simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
-    if (patch === undefined || after === undefined || !canSetFields(after, pairs)) return undefined;
-    const command = buildPatchCommand(target, purpose, patch.operations, patch.undoOperations);
-    return command !== undefined && command.line.length <= maxCommandLength ? command : undefined;
-  };
-  // A handover changes no value before the apply, and leaves the new field to the applier alone, so it comes first.
-  return (
-    toCommand("let the next apply replace the old field", planHandover(snapshot, target, pairs)) ??
-    toCommand("change both fields in one step", buildExchangePatch(snapshot, target, pairs))
-  );
+  return planReplacingCommand(snapshot, target, {
+    fields: pairs.map(({ stays }) => ({ path: stays })),
+    patch: buildExchangePatch(snapshot, target, pairs),
+    purpose: "change both fields in one step",
+    isSettled: (after) => canSetFields(after, pairs),
+  });
 }
 
 function listPairsAt(snapshot: Snapshot, paths: readonly FieldPath[]): readonly ExclusiveFieldPair[] {
   return findExclusiveFieldPairs(snapshot).filter((pair) => paths.some((path) => isAtOrBelow(pair.path, path)));
 }
 
-function canSetFields(patched: Snapshot, pairs: readonly ExclusiveFieldPair[]): boolean {
-  // The applier's entry may now own more than the file has, which would otherwise suggest a partial manifest.
-  const snapshot = assumeCompleteManifest(patched);
+function canSetFields(snapshot: Snapshot, pairs: readonly ExclusiveFieldPair[]): boolean {
   const paths = pairs.map(({ path }) => path);
   return listPairsAt(snapshot, paths).length === 0 && paths.every((path) => findConflict(snapshot, path) === undefined);
-}
-
-function planHandover(
-  snapshot: Snapshot,
-  target: KubectlObjectTarget,
-  pairs: readonly ExclusiveFieldPair[],
-): ReversiblePatch | undefined {
-  const fields = pairs.map(({ stays }) => ({ path: stays }));
-  return planHarmlessStep(snapshot, [], (withheld) => planRemovalByApply(snapshot, target, fields, withheld)).step;
 }
 
 function buildExchangePatch(

@@ -2,12 +2,14 @@
 
 import { type FieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
-import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { planHarmlessStep, planValueRemoval } from "./planRetirement.ts";
 import { describeRemovalHarm } from "./protectedFields.ts";
+import { planReplacingCommand } from "./replacingCommands.ts";
 import { maxCommandLength } from "./retirementText.ts";
 
 /**
@@ -24,7 +26,14 @@ export function planLiveRemoval(snapshot: Snapshot, leftovers: readonly Leftover
     planValueRemoval(snapshot, target, removable, withheld),
   );
   if (step === undefined) return undefined;
-  const command = buildPatchCommand(step.target, "remove the orphaned fields", step.operations, step.undoOperations);
+  const purpose = "remove the orphaned fields";
+  const { kind, policy } = snapshot;
+  const objectAfter = getUpToDateLiveObject(step.after.live);
+  const getsDefault = step.removed.some(({ path }) => valueAtPath(objectAfter, path, kind.type) !== undefined);
+  // A controller may see no reason to apply again, and no manager can block it.
+  if (getsDefault && (policy === undefined || policy.isCommand))
+    return planReplacingCommand(snapshot, target, { fields: step.removed, patch: step, purpose });
+  const command = buildPatchCommand(step.target, purpose, step.operations, step.undoOperations);
   return command === undefined || command.line.length > maxCommandLength ? undefined : command;
 }
 

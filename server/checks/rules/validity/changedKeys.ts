@@ -26,7 +26,6 @@ import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import {
-  buildPatchCommand,
   createMergeKeyTests,
   createPatchOperation,
   toKubectlObjectTarget,
@@ -39,7 +38,7 @@ import {
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { simulateCommand } from "../commands/simulateCommand.ts";
+import { planReplacingCommand } from "../retirement/replacingCommands.ts";
 import type { RowFinding } from "../rule.ts";
 
 type LiveItem = Pick<Leftover, "path" | "live" | "owner">;
@@ -132,9 +131,8 @@ export function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /**
- * Builds the command that changes a live list item's merge key back to the key of the file's item at `path`. The item's
- * other fields, such as a node port, are kept. Returns undefined if that item's key was not changed in the cluster, or
- * if the API server would refuse the command.
+ * Builds the command after which the file's item at `path` takes the place of the live item with another merge key.
+ * Undefined if there is no such item, or if the API server would refuse the command.
  */
 export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
   const change = findChangedKey(snapshot, path);
@@ -148,14 +146,12 @@ export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): Advised
       createPatchOperation("add", [...keys, field.name], field[to]),
     ]),
   ];
-  const operations = listOperations("live", "sent");
-  if (simulateCommand(snapshot, { kind: "jsonPatch", operations }) === undefined) return undefined;
-  const command = buildPatchCommand(
-    target,
-    "give the live item the file's key",
-    operations,
-    listOperations("sent", "live"),
-  );
+  const command = planReplacingCommand(snapshot, target, {
+    fields: [change.liveItem],
+    patch: { operations: listOperations("live", "sent"), undoOperations: listOperations("sent", "live") },
+    purpose: "give the live item the file's key",
+    isSettled: (after) => findChangedKey(after, path) === undefined,
+  });
   return command && { ...command, runsFirst: true };
 }
 
@@ -195,6 +191,7 @@ export function describeChangedKey(snapshot: Snapshot, { liveItem, path, fields,
   return {
     path,
     rows: findRowsOf(snapshot, [{ path }, liveItem]),
+    fields: [path, liveItem.path],
     managers: [liveItem.owner],
     ...(failsApply
       ? { verdict: "fails", detail: `${edit}, and the file's item cannot be added beside it` }

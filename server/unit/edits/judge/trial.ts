@@ -10,6 +10,7 @@ import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { listScalarTexts, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { hasSecretValues } from "../../../../shared/masking/writtenText.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
+import { selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getPatchOriginal } from "../../../../shared/ownership/prediction/clientSideApply.ts";
@@ -25,8 +26,10 @@ import {
   describeOption,
   hasError,
   listConsequencesOfApply,
+  listKeptPaths,
   listPossibleConsequences,
   planCommands,
+  planCommandsWithFreeing,
   selectIncidentalConsequences,
   setConflictsAside,
   simulateResolution,
@@ -117,8 +120,9 @@ export async function tryChoices(
     if (result === undefined) continue;
     if ("failure" in result) return result;
     predicted.push(result);
-    commands.set(object.located.summary.id, result.commands);
+    commands.set(object.located.summary.id, selectRequiredCommands(result.commands));
   }
+  const allCommands = [...commands.values(), ...predicted.map((result) => result.commands)].flat();
   const results = onDryRun ? await Promise.all(predicted.map((result) => verifyTrial(result, onDryRun))) : predicted;
   const snapshot = written.choices.find(({ proposal }) => proposal.options !== undefined)?.dispute.snapshot;
   const possibleEffects = coversWholeApply
@@ -129,7 +133,7 @@ export async function tryChoices(
     editTexts: [...new Set(written.choices.flatMap(({ editText }) => editText ?? []))],
     lookupFiles: written.choices.flatMap(({ lookupFiles = [] }) => lookupFiles),
     publicTexts: written.choices.flatMap((choice) => [...listPublicTexts(choice), ...(choice.addedTexts ?? [])]),
-    commands: [...new Map([...commands.values()].flat().map((command) => [command.line, command])).values()],
+    commands: [...new Map(allCommands.map((command) => [command.line, command])).values()],
     options: [
       ...(snapshot === undefined ? [] : options.map((option) => describeOption(snapshot, option, options))),
       ...(neededFlags === undefined ? [] : [describeNeededFlags(neededFlags)]),
@@ -207,7 +211,7 @@ async function verifyTrial(trial: ObjectTrial, onDryRun: NonNullable<PlanOptions
   if (snapshots === undefined) return skip("It is no longer applied under this name");
   const { before, after } = snapshots;
   if (trial.hasOpenConflict || after === before) return trial;
-  if (commands.length > 0) return skip("A command changes the live object first");
+  if (selectRequiredCommands(commands).length > 0) return skip("A command changes the live object first");
   const { report, facts } = await object.scope.context.verifications.verifySimulated(object.located, after, onDryRun);
   const answered = withDryRunFacts(after, facts);
   return {
@@ -277,6 +281,9 @@ function tryObject(
   const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
   const [harm] = ownCommands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
+  // The apply has been tried without freeing the kept fields, since the user may skip that.
+  const mayFree = commands.length === ownCommands.length && choices.every(({ policy }) => policy === "chosen");
+  const commandsWithFreeing = mayFree ? planCommandsWithFreeing(snapshot, choices) : undefined;
   const triedChoices: TriedChoice[] = [];
   for (const choice of choices) {
     const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
@@ -284,6 +291,7 @@ function tryObject(
     triedChoices.push({
       ...choice,
       ...outcome,
+      ...(commandsWithFreeing && listKeptPaths(choice).length > 0 && { laterEdit: "arrives" }),
       ...(hasHazard(choice.effects, "pinsValue") && { laterEdit: "ignored" }),
     });
   }
@@ -300,7 +308,7 @@ function tryObject(
     choices: triedChoices,
     object,
     snapshots: { before: snapshot, after: prepared },
-    commands,
+    commands: commandsWithFreeing ?? commands,
     effects: {
       object: key,
       consequences,

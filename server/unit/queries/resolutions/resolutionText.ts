@@ -2,6 +2,7 @@
 
 import { isAtOrBelow, pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { labelIntent } from "../../../../shared/intents.ts";
+import { selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import {
@@ -18,7 +19,7 @@ import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 export function composeResolutionTitle({ intent, editTexts, commands, options }: Resolution): string {
   const steps = [
     ...editTexts,
-    ...commands.map(({ purpose }) => `run a command to ${purpose}`),
+    ...selectRequiredCommands(commands).map(({ purpose }) => `run a command to ${purpose}`),
     ...options.map(describeOptionStep),
   ];
   return `${labelIntent(intent)}: ${steps.join(", then ") || "apply as it is"}`;

@@ -7,7 +7,7 @@
 
 import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { type Intent, intents } from "../../../../shared/intents.ts";
-import { rewordFinding } from "../../../../shared/ownership/model/finding.ts";
+import { rewordFinding, selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import { findUnknownInputAffecting } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { formatFieldPaths } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import type { AdvisedIntents, Dispute, Proposal, SimulationFailure } from "../../../checks/resolutions/public.ts";
@@ -176,7 +176,8 @@ function needsRuleElsewhere({ object: { scope }, dispute }: UnitDispute): boolea
 
 /** Whether a resolution does more than to edit the files for its field. */
 function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
-  if (preview.files.length === 0 || preview.commands.length + preview.options.length > 0) return true;
+  if (preview.files.length === 0 || selectRequiredCommands(preview.commands).length + preview.options.length > 0)
+    return true;
   const { resetsOnce, coupled } = choice.proposal;
   if (choice.effects.some(({ hazard }) => hazard !== "undoesChange") || resetsOnce || coupled !== undefined)
     return true;

@@ -1,0 +1,39 @@
+/**
+ * A server-side apply of a kept hotfix shares the field with the manager of that edit, so the user's next edit of it
+ * would conflict. These are the steps that end the sharing, at once or at that next edit.
+ */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { findChangedKey } from "../rules/validity/changedKeys.ts";
+import type { DisputeChoice, LiveChange } from "./model.ts";
+import { planCommands } from "./steps.ts";
+
+/** The fields that a choice copies from an edit by hand. A forced apply takes a changed field from its managers anyway. */
+export function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath[] {
+  const { snapshot, kind, field, habit, isApplierOpen } = dispute;
+  const { applier } = snapshot;
+  if (habit !== "hand" || isApplierOpen || proposal.intent === "keep-mine" || proposal.writes === undefined) return [];
+  if (!applier.decided || applier.with !== "server-side" || applier.force === true) return [];
+  if (proposal.options?.some((option) => option.kind === "force")) return proposal.coupled ?? [];
+  const liveItem = kind === "changed-key" ? findChangedKey(snapshot, field.path)?.liveItem : undefined;
+  return (liveItem === undefined ? proposal.writes : [liveItem]).map(({ path }) => path);
+}
+
+/**
+ * Plans the commands of one object's choices, with the one that frees their kept fields. That one is optional unless
+ * others are planned on top of it. Undefined if no field is kept, or if it cannot be built.
+ */
+export function planCommandsWithFreeing(
+  snapshot: Snapshot,
+  choices: readonly DisputeChoice[],
+): readonly AdvisedCommand[] | undefined {
+  const freeings = choices.flatMap(listKeptPaths).map((path): LiveChange => ({ kind: "free", path }));
+  if (freeings.length === 0) return undefined;
+  const changes = choices.flatMap(({ proposal }) => proposal.liveChange ?? []);
+  // A removal from a Secret tests `resourceVersion`, which any earlier patch changes.
+  if (snapshot.object.kind === "Secret" && changes.length > 0) return undefined;
+  const commands = planCommands(snapshot, [...freeings, ...changes]);
+  return changes.length > 0 ? commands : commands?.map((command) => ({ ...command, isOptional: true }));
+}
