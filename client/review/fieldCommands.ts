@@ -21,10 +21,10 @@ export function registerFieldCommands(host: FeatureHost): void {
     const progress = { location: vscode.ProgressLocation.Window, title: "Trying the resolution" };
     const resolved = await vscode.window.withProgress(progress, () => host.request(resolveFieldRequest, params));
     if (resolved === null) return openReview(params);
-    const { files, followUp } = resolved;
+    const { files, message, line } = resolved;
     if (!(await editFiles(files))) return;
     await revealAndSaveEdits(files.map(({ uri }) => uri));
-    if (followUp !== undefined) void offerCommand(followUp.message, followUp.line);
+    if (message !== undefined) void (line === undefined ? notify(message) : offerCommand(message, line));
   }
 
   async function copyApply(scope: ReviewScope): Promise<void> {

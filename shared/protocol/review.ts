@@ -231,8 +231,10 @@ export const resolveFieldRequest: RequestType<ResolveFieldParams, ResolvedField 
 
 export interface ResolvedField {
   readonly files: readonly EditedFile[];
-  /** A command that only a later apply needs, and the message that offers it. */
-  readonly followUp?: { readonly message: string; readonly line: string } | undefined;
+  /** What the user must know for later applies. */
+  readonly message?: string | undefined;
+  /** The command that the message offers. */
+  readonly line?: string | undefined;
 }
 
 /** The command that shows the file's value of a field beside the other manager's value. Takes `FieldParams`. */

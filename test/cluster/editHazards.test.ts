@@ -49,7 +49,10 @@ const files = {
 const editSettings = (text: string) => ({ "chart/templates/settings.yaml": text });
 
 /** What each proposal writes besides the edit that reaches its goal. The other hazards follow from a goal alone. */
-const textsByHazard: Record<Exclude<Hazard, "undoesChange" | "losesValue" | "drawback"> | "none", object> = {
+const textsByHazard: Record<
+  Exclude<Hazard, "undoesChange" | "losesValue" | "drawback" | "overridesChart"> | "none",
+  object
+> = {
   none: {},
   forbiddenFile: { "chart/templates/built.yaml": files["chart/templates/built.yaml"] + marker },
   forbiddenValue: editSettings(`${printConfigMap("settings")}# ${password}\n`),

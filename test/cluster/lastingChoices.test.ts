@@ -1,39 +1,8 @@
 /** Choices that are carried out with the real tools, after which the apply succeeds without force. */
-import { readFileSync } from "node:fs";
-import path from "node:path";
-import { describe, expect, inject, test } from "vitest";
-import { createCluster } from "../../server/io/cluster/cluster.ts";
-import { cli } from "../support/cli.ts";
+import { describe, expect, test } from "vitest";
 import { printDeployment } from "../support/replicatedChart.ts";
-import { createHelmProject, findFinding, type HelmProject } from "./helmProject.ts";
-import { sharedServer } from "./sharedServer.ts";
-
-const cluster = sharedServer();
-const chartInputs = "--helm chart --release web --values prod.yaml";
-
-function createProject(files: Record<string, string>, helm: "helm3" | "helm4" = "helm4"): HelmProject {
-  const project = createHelmProject(cluster, helm);
-  const chart = { ".git/config": "", "chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n" };
-  for (const [name, text] of Object.entries({ ...chart, ...files })) project.write(name, text);
-  return project;
-}
-
-/** Writes the choices and runs their commands. Returns the written files. */
-async function resolve(project: HelmProject, line: string, helm = "helm4"): Promise<Record<string, string>> {
-  const { root, namespace } = project;
-  const { code, stdout, stderr } = await cli(
-    `resolve ${line} --write -o json -n ${namespace} --kubeconfig ${cluster.kubeconfig}`,
-    {
-      cwd: root,
-      client: createCluster(),
-      variables: { KUBECTL_OWNERSHIP_HELM: path.join(inject("deployers"), helm) },
-    },
-  );
-  expect(code, stdout + stderr).toBe(0);
-  const { steps, written } = JSON.parse(stdout);
-  for (const step of steps) if (step.kind === "command") await project.runCommand(step.command);
-  return Object.fromEntries(written.map((name: string) => [name, readFileSync(path.join(root, name), "utf8")]));
-}
+import { chartInputs, createProject } from "./choosingProject.ts";
+import { findFinding } from "./helmProject.ts";
 
 describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose number has changed, with %s", (tool) => {
   const file = tool.startsWith("helm") ? "chart/templates/web.yaml" : "web.yaml";
@@ -47,7 +16,7 @@ describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose nu
     ["keep-mine", 80, 80],
     ["keep-mine", 82, 82],
   ])("%s with %i in the file ends at %i, and the next edit has a way too", async (intent, written, expected) => {
-    const project = createProject({ [file]: printService(80), "prod.yaml": "stage: prod\n" }, helm);
+    const project = createProject({ [file]: printService(80) }, helm);
     const deploy = () =>
       tool === helm ? project.helm("upgrade --install web chart -f prod.yaml") : project.kubectl(`apply ${inputs}`);
     const readPorts = () => project.kubectl("get service web -o jsonpath={.spec.ports[*].port}");
@@ -57,13 +26,15 @@ describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose nu
       'patch service web --field-manager=OpenAPI-Generator --type=json -p [{"op":"replace","path":"/spec/ports/0/port","value":81}]',
     );
     project.write(file, printService(written));
-    await resolve(project, `${inputs} --choose-all OpenAPI-Generator=${intent}`, helm);
+    await project.resolve(`${inputs} --choose-all OpenAPI-Generator=${intent}`);
     await deploy();
     expect(await readPorts()).toBe(String(expected));
+    expect(await project.listManagers("service web")).not.toContain("kubectl-patch");
 
     project.write(file, printService(90));
-    if (tool === "server-side" || tool === "helm4")
-      await resolve(project, `${inputs} --choose ports[90/TCP]=keep-mine`, helm);
+    // A script may write again, so Take theirs leaves it its share of the port.
+    if (intent === "take-theirs" && (tool === "server-side" || tool === "helm4"))
+      await project.resolve(`${inputs} --choose ports[90/TCP]=keep-mine`);
     await deploy();
     expect(await readPorts()).toBe("90");
   });
@@ -78,7 +49,7 @@ test("an item that was removed by hand leaves the user's values", async () => {
   });
   await project.helm("install web chart --create-namespace -f prod.yaml");
   await project.kubectl("set env deploy/web TRACE-");
-  expect(await resolve(project, `${chartInputs} --choose env[TRACE]=take-theirs`)).toEqual({ "prod.yaml": kept });
+  expect(await project.resolve(`${chartInputs} --choose env[TRACE]=take-theirs`)).toEqual({ "prod.yaml": kept });
 });
 
 test("the narrower of two values takes a hotfix", async () => {
@@ -91,18 +62,154 @@ test("the narrower of two values takes a hotfix", async () => {
   });
   await project.helm("install web chart --create-namespace -f prod.yaml");
   await project.kubectl("set env deploy/web POOL=large");
-  expect(await resolve(project, `${chartInputs} --choose-all kubectl-set=take-theirs`)).toEqual({
+  expect(await project.resolve(`${chartInputs} --choose-all kubectl-set=take-theirs`)).toEqual({
     "prod.yaml": "stage: prod\nweb:\n  pool: large\n",
   });
   await project.helm("upgrade web chart -f prod.yaml");
 });
 
 test("the patch that removes a variable does not hold its value", async () => {
-  const project = createProject({ "chart/templates/web.yaml": printDeployment("web"), "prod.yaml": "stage: prod\n" });
+  const project = createProject({ "chart/templates/web.yaml": printDeployment("web") });
   await project.helm("install web chart --create-namespace -f prod.yaml");
   await project.kubectl("set env deploy/web DB_PASSWORD=planted-1");
   const command = findFinding(await project.check(chartInputs), "edited-by-hand")?.command;
   expect((await project.printReport(chartInputs)).stdout).not.toContain("planted-1");
   await project.runCommand(command);
   expect(await project.kubectl("get deploy web -o json")).not.toContain("DB_PASSWORD");
+});
+
+const packedInputs = chartInputs.replace("chart", "web-1.0.0.tgz");
+
+test("a flag that the chart prints through tpl is kept with its value", async () => {
+  const args = `          args:
+            - --site=north
+            {{- with tpl (default "" .Values.zone) . }}
+            - --cloud-zone={{ . }}
+            {{- end }}
+`;
+  const project = createProject({
+    "chart/values.yaml": "zone:\n",
+    "chart/templates/web.yaml": printDeployment("web") + args,
+  });
+  await project.helm("package chart");
+  await project.helm("install web web-1.0.0.tgz --create-namespace -f prod.yaml");
+  await project.kubectl(
+    'patch deploy web --type=json -p [{"op":"add","path":"/spec/template/spec/containers/0/args/-","value":"--cloud-zone=west"}]',
+  );
+  expect(await project.resolve(`${packedInputs} --choose args=take-theirs`)).toEqual({
+    "prod.yaml": "stage: prod\nzone: west\n",
+  });
+  await project.helm("upgrade web web-1.0.0.tgz -f prod.yaml");
+});
+
+test.each([
+  ["lines", "\n    app: web"],
+  ["a helper", '\n    {{- dict "app" "web" | toYaml | nindent 4 }}'],
+  ["a helper on its own line", ' {{- dict "app" "web" | toYaml | nindent 6 }}'],
+])("a selector from %s keeps the hash of each rollout", async (_, selector) => {
+  const project = createProject({
+    "chart/templates/web.yaml": `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  selector:${selector}\n  ports:\n    - port: 80\n`,
+  });
+  const key = "rollouts-pod-template-hash";
+  const roll = (hash: string) =>
+    project.kubectl(
+      `patch service web --field-manager=rollouts-controller -p {"spec":{"selector":{"${key}":"${hash}"}}}`,
+    );
+  const readSelector = async () => JSON.parse(await project.kubectl("get service web -o jsonpath={.spec.selector}"));
+  await project.helm("install web chart --create-namespace -f prod.yaml");
+  await roll("5c8d7f6b4");
+  expect((await project.plan(`${chartInputs} --yes`)).steps).toEqual([]);
+  await project.resolve(`${chartInputs} --choose selector=leave`);
+  await project.helm("upgrade web chart -f prod.yaml");
+  await roll("7745896");
+  expect((await project.check(chartInputs)).findings).toEqual([]);
+  await project.helm("upgrade web chart -f prod.yaml");
+  expect(await readSelector()).toEqual({ app: "web", [key]: "7745896" });
+
+  await project.helm("uninstall web");
+  await project.helm("install web chart -f prod.yaml");
+  expect(await readSelector()).toEqual({ app: "web" });
+});
+
+test("Flux only creates a Secret whose placeholders an operator fills in", async () => {
+  const data = "data:\n  token: e30=\n  key: e30=\n";
+  const head = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: web\n";
+  const project = createProject({ "web.yaml": head + data });
+  const inputs = "-f web.yaml --field-manager=kustomize-controller";
+  await project.kubectl(`create namespace ${project.namespace}`);
+  await project.kubectl(`apply --server-side ${inputs}`);
+  await project.kubectl('patch secret web --field-manager=manager -p {"stringData":{"token":"one","key":"two"}}');
+  expect((await project.plan(`${inputs} --yes`)).steps).toEqual([]);
+  expect(await project.resolve(`${inputs} --choose-all manager=leave`)).toEqual({
+    "web.yaml": `${head}  annotations:\n    kustomize.toolkit.fluxcd.io/ssa: IfNotPresent\n${data}`,
+  });
+  expect((await project.check(inputs)).findings).toEqual([]);
+});
+
+test("one finding names all fields on which two tools disagree", async () => {
+  const print = (timeout: string, url: string, metadata = "") =>
+    `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n${metadata}data:\n  timeout: ${timeout}\n  url: ${url}\n`;
+  const template = "chart/templates/web.yaml";
+  const project = createProject({ [template]: `${print("3m", "mine")}  mode: slow\n` });
+  await project.helm("install web chart --create-namespace -f prod.yaml");
+  const tracking = `  annotations: {argocd.argoproj.io/tracking-id: "settings:/ConfigMap:${project.namespace}/web"}\n`;
+  project.write("theirs.txt", print("3m", "theirs", tracking));
+  await project.kubectl("apply --field-manager=argocd-controller -f theirs.txt");
+  project.write(template, `${print("2m", "mine")}  mode: fast\n`);
+  const message = findFinding(await project.check(chartInputs), "shared-object")?.message;
+  expect(message?.match(/data\.\w+/g)).toEqual(["data.timeout", "data.url"]);
+});
+
+test("an object whose Helm label an operator has taken can leave the release", async () => {
+  const project = createProject({ "chart/templates/web.yaml": printDeployment("web") });
+  await project.helm("install web chart --create-namespace -f prod.yaml");
+  await project.kubectl("label deploy web --field-manager=manager --overwrite app.kubernetes.io/managed-by=tenants");
+  expect(findFinding(await project.check(chartInputs), "apply-conflict")?.message).toContain("resource-policy: keep");
+  await project.kubectl("annotate deploy web helm.sh/resource-policy=keep");
+  project.write("chart/templates/web.yaml", printDeployment("other"));
+  await project.helm("upgrade web chart -f prod.yaml");
+  expect(await project.kubectl("get deploy -l app.kubernetes.io/managed-by=tenants -o name")).toContain("/web");
+});
+
+test("a CRD that prunes more gets its command only while it has no objects", async () => {
+  const project = createProject({ "chart/templates/web.yaml": printDeployment("web") });
+  const group = `${project.namespace}.example.com`;
+  const writeCrd = (spec: string) =>
+    project.write(
+      "chart/crds/gate.yaml",
+      `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: gates.${group}}
+spec:
+  group: ${group}
+  scope: Namespaced
+  names: {kind: Gate, plural: gates}
+  versions:
+    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, ${spec}}}}}}
+`,
+    );
+  const findSkippedCrds = async () => findFinding(await project.check(chartInputs), "skipped-crds");
+  writeCrd("x-kubernetes-preserve-unknown-fields: true");
+  await project.helm("install web chart --create-namespace -f prod.yaml");
+  writeCrd("properties: {header: {type: string}}");
+  expect(await findSkippedCrds()).toHaveProperty("command");
+  project.write("gate.txt", `{apiVersion: ${group}/v1, kind: Gate, metadata: {name: one}, spec: {other: 1}}`);
+  await project.kubectl("create -f gate.txt");
+  expect(await findSkippedCrds()).not.toHaveProperty("command");
+  await project.kubectl(`delete crd gates.${group}`);
+});
+
+test("replicas are not left to an HPA by a switch that starts another autoscaler", async () => {
+  const condition = "{{- if not .Values.autoscaler.enabled }}\n  replicas: 2\n  {{- end }}";
+  const project = createProject({
+    "chart/values.yaml": "autoscaler:\n  enabled: false\n",
+    "chart/templates/web.yaml": printDeployment("web").replace("replicas: 2", condition),
+    "chart/templates/scaler.yaml": `{{- if .Values.autoscaler.enabled }}\n${printDeployment("scaler")}{{- end }}\n`,
+  });
+  await project.helm("package chart");
+  await project.helm("install web web-1.0.0.tgz --create-namespace -f prod.yaml");
+  await project.kubectl('patch deploy web --subresource=scale --field-manager=kube-controller-manager --type=merge -p {"spec":{"replicas":3}}');
+  const { written } = await project.plan(`${packedInputs} --choose replicas=leave --write`);
+  expect(written).toContain("web-post-renderer/patches.yaml");
+  expect(written).not.toContain("prod.yaml");
 });

@@ -10,7 +10,7 @@ export const annotateAsCreateOnly: FixProvider = {
   findingCodes: ["replaces-list"],
   propose({ snapshot: { policy } }) {
     const createOnlyAnnotation = policy?.advice?.createOnlyAnnotation;
-    if (createOnlyAnnotation === undefined) return [];
+    if (!createOnlyAnnotation?.replacesOption) return [];
     return {
       title: `Change the file to ${createOnlyAnnotation.label} (${policy?.tool} only creates it)`,
       link: `Change to ${createOnlyAnnotation.label}`,

@@ -13,6 +13,7 @@ import type { Intent } from "../../../shared/intents.ts";
 import { isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
+import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
 import { findExclusiveFieldPair } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
@@ -35,8 +36,9 @@ import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
 import { explainRefusedProposal, findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
-import { findHarmlessForce, orderIntents, recommendIntent } from "./recommendation.ts";
+import { findHarmlessForce, isSpecificToLiveObject, orderIntents, recommendIntent } from "./recommendation.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
+import { looksLikeSingleWrite } from "./simulation.ts";
 import { describeOption, planCommands } from "./steps.ts";
 
 /**
@@ -156,20 +158,19 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
     if (isRemoval && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
     // A merge that only respells keeps all of the user's values, as force does, and lasts. So it takes force's place.
     if (mergesOnlyNotation(dispute) && isAvailable("merge")) return intent !== "keep-mine" && isAvailable(intent);
-    // Do not advise copying the live value of a scalar that its manager keeps rewriting, since the copy is soon out of
-    // date. There is one exception: the user has not edited the field, the apply would silently overwrite it, and
-    // `leave` is unavailable. Copying is then the only way to protect the live value.
-    const isStopgap =
-      habit === "rewrites" &&
-      !hasChildren(field.sent) &&
-      (kind !== "overwrite" || authorship.hasOwnEdit || isAvailable("leave"));
-    if (intent === "take-theirs" && (isStopgap || isAvailable("merge"))) return false;
+    if (intent === "take-theirs" && (keepsMoving(dispute) || isAvailable("merge"))) return false;
     // If the user has already merged the live changes into the file's list, copying the live list would undo all of the
     // user's edits to it.
     const isMerged =
       authorship.hasOwnEdit && hasChildren(field.sent) && equalValues(authorship.merged ?? null, field.sent ?? null);
     return !(intent === "take-theirs" && kind === "overwrite" && isMerged) && isAvailable(intent);
   });
+}
+
+/** Whether a copy of the live value is out of date at its manager's next write. */
+function keepsMoving(dispute: Dispute): boolean {
+  const { habit, field } = dispute;
+  return habit === "rewrites" && (!hasChildren(field.sent) || isSpecificToLiveObject(dispute));
 }
 
 function describeProposal(speech: Speech, proposal: Proposal): Advice {
@@ -259,7 +260,7 @@ function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
     const command = proposal.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0];
     return { advice: `To ${purpose}, ${keepPolicyInstruction}, then ${leaving ?? plainInstruction}`, command };
   }
-  if (leaving !== undefined || proposal.leaving === "lookup" || proposal.leaving === "install-only")
+  if (leaving !== undefined || (proposal.leaving !== "removal" && proposal.leaving !== "ignore-rule"))
     return { advice: `To ${purpose}, ${leaving ?? plainInstruction}${remark}` };
   if (proposal.leaving === "ignore-rule") {
     return composeAdvice(adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path));
@@ -298,6 +299,11 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
       ? []
       : ["Force would leave a field that the file's value excludes", pointToGuide("rules/excluded-field")];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
+  if (isHelmReleaseMetadata(snapshot, field.path) && !looksLikeSingleWrite(dispute) && habit !== "deployer")
+    return [
+      `Helm always sets it, so one of the two must give up this ${snapshot.object.kind}`,
+      `To leave it to ${ownerNames}, ${keepPolicyInstruction}, then take it out of the chart`,
+    ];
   const guide = pointToGuide("field-keeps-changing");
   const reconfiguration = composeAdvice(`It changes back if ${ownerNames} writes it again`, guide);
   // Both intents, copying the live value and leaving the field to the controller, would drop the user's edit. So also

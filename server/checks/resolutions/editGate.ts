@@ -23,11 +23,11 @@ export function findWriteRefusal(snapshot: Snapshot, writes: readonly FieldValue
 }
 
 /**
- * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change. `keep-mine` copies nothing
- * from the cluster, so it always passes.
+ * Like `findWriteRefusal`, and also refuses to take admission's value for somebody's change. `keep-mine` and `leave`
+ * copy nothing from the cluster, so they always pass.
  */
 export function findProposalRefusal(dispute: Dispute, { intent, writes = [] }: Proposal): string | undefined {
-  if (intent === "keep-mine") return undefined;
+  if (intent === "keep-mine" || intent === "leave") return undefined;
   return findWriteRefusal(dispute.snapshot, writes) ?? findAdmissionRefusal(dispute, writes);
 }
 

@@ -240,6 +240,16 @@ const wordsByAction = {
       instruction: "put it inside {{- if .Release.IsInstall }} in the template",
     },
   }),
+  "leave: create only": (words, dispute) => {
+    const { object, policy } = dispute.snapshot;
+    const { key, value } = policy?.advice?.createOnlyAnnotation ?? {};
+    const result = `${policy?.tool} creates the ${object.kind} and never updates it`;
+    const instruction = `annotate it with "${key}: ${value}", so that ${result}`;
+    return {
+      short: { action: () => `only create the ${object.kind}` },
+      long: { effect: result, purpose: describePurposeOfLeaving(words, dispute), instruction, edit: () => instruction },
+    };
+  },
   "leave: whole object": (words, dispute) => ({
     short: { action: () => `switch the ${dispute.snapshot.object.kind} off` },
     long: {
@@ -300,6 +310,7 @@ function findAction(
       if (kind === "extra") return "leave: keep in cluster";
       if (leaving === "lookup") return "leave: lookup";
       if (leaving === "install-only") return "leave: install only";
+      if (leaving === "create-only") return "leave: create only";
       if (leaving === "object") return "leave: whole object";
       return leaving === "ignore-rule" ? "leave: ignore rule" : "leave: omit";
     case "merge":

@@ -63,9 +63,10 @@ export interface Proposal {
   readonly displaced?: readonly FieldPath[];
   /**
    * How the manifest stops sending the disputed field. With `lookup`, a chart sends whatever the cluster has. With
-   * `install-only`, its upgrades omit the field, and with `object` it no longer renders the object.
+   * `install-only`, its upgrades omit the field, and with `object` it no longer renders the object. With
+   * `create-only`, the annotation in `writes` makes the tool create the object and never update it.
    */
-  readonly leaving?: "removal" | "ignore-rule" | "lookup" | "install-only" | "object";
+  readonly leaving?: "removal" | "ignore-rule" | "lookup" | "install-only" | "object" | "create-only";
   /** Set if a chart prints the live flags in another order. */
   readonly movesFlags?: true;
   /** Set if the first apply without the field resets it, until the other manager writes again. */

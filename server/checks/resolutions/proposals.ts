@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
@@ -27,6 +27,8 @@ import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -41,6 +43,7 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { nameGuide } from "../rules/advice/guides.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
+import { isSecretData } from "../rules/advice/secrets.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
@@ -111,7 +114,7 @@ const valueProposers: Proposers = {
   "keep-mine": proposeKeepingMine,
   "take-theirs": proposeTakingTheirs,
   merge: proposeMerge,
-  leave: proposeLeaving,
+  leave: (dispute) => addCreatingOnly(dispute, proposeLeaving(dispute)),
   "take-over": proposeTakeOver,
 };
 
@@ -262,6 +265,23 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
   return [kind === "conflict" ? { ...steps, options: [force] } : steps];
 }
 
+/**
+ * Adds the arrangement in which the tool only creates the object. It is the last resort, except for a Secret's
+ * placeholder: pods may need that key before its program has filled it in.
+ */
+function addCreatingOnly({ snapshot, field, habit }: Dispute, others: readonly Steps[]): readonly Steps[] {
+  const annotation = snapshot.policy?.advice?.createOnlyAnnotation;
+  if (annotation === undefined || (habit !== "rewrites" && habit !== "controller" && habit !== "unknown"))
+    return others;
+  // The annotation would stop the user's pending edits of other fields too.
+  if (field.managers.length === 0 || listLedgerRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives"))
+    return others;
+  const write = { path: fieldPath("metadata", "annotations", annotation.key), value: annotation.value };
+  const steps: Steps = { leaving: "create-only", writes: [write] };
+  const losesPlaceholder = habit !== "rewrites" && isSecretData(snapshot, field.path) && isTruthy(field.sent);
+  return others.length === 0 || (losesPlaceholder && others[0]?.leaving === "removal") ? [steps, ...others] : others;
+}
+
 /** A Secret's placeholders are left together. If the Secret cannot be created without them, only a chart has a way. */
 function proposeLeaving(dispute: Dispute): readonly Steps[] {
   const { snapshot, field } = dispute;
@@ -332,7 +352,8 @@ function canBeLookedUp(
   if (renderFacts?.mayUseLookup !== true || object.kind === "Secret" || habit === "former" || habit === "deployer")
     return false;
   if (!isMap(sent) || !isMap(live)) return !isCollection(sent) && habit !== "hand";
-  return sent.size === live.size && [...sent].every(([key, value]) => live.has(key) && !isCollection(value));
+  const keepsOwnKeys = [...sent].every(([key, value]) => live.has(key) && !isCollection(value));
+  return keepsOwnKeys && (sent.size === live.size || habit !== "hand");
 }
 
 function keepsLiveValueWithout(snapshot: Snapshot, field: FieldConflict): boolean {

@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { hasChildren, isCollection, isMap, isTruthy, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, hasChildren, isCollection, isMap, isTruthy, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
@@ -43,7 +43,7 @@ const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
   blocksOwnEdit,
   losesSecretValue,
   blocksRequests,
-  givesUpObject,
+  changesArrangement,
   mayWidenAccess,
   failsLedgerUntried,
 ];
@@ -93,9 +93,16 @@ function losesSecretValue({ snapshot, kind, field, habit }: Dispute, intent: Int
   return isAtStake && isSecretData(snapshot, field.path) && isTruthy(field.sent);
 }
 
-/** Only the user knows whether the other manager creates the object on a new cluster. */
-function givesUpObject(dispute: Dispute, intent: Intent): boolean {
-  return intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "object";
+/**
+ * Whether the tool would stop managing the object, or the chart would print keys that only the cluster has. Only the user
+ * knows whether that suits their other clusters.
+ */
+function changesArrangement(dispute: Dispute, intent: Intent): boolean {
+  const { sent, live } = dispute.field;
+  const leaving = intent === "leave" ? listProposals(dispute, intent)[0]?.leaving : undefined;
+  return (
+    leaving === "object" || leaving === "create-only" || (leaving === "lookup" && asMap(live).size > asMap(sent).size)
+  );
 }
 
 /** A webhook that keeps `Fail` while the apply resets its certificate refuses all requests until that is injected again. */

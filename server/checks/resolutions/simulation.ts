@@ -85,10 +85,13 @@ export function simulateResolution(
       return !passesLedger(dispute, proposal, prepared);
     },
     get nextApply() {
-      return proposal.leaving === "lookup" ? "holds" : playNextApply(dispute, applied, state);
+      return proposal.leaving === "lookup" || proposal.leaving === "create-only"
+        ? "holds"
+        : playNextApply(dispute, applied, state);
     },
     get laterEdit() {
-      return proposal.leaving === "lookup" ? "ignored" : playLaterEdit(dispute, applied, state);
+      const readsOwnValue = proposal.leaving === "lookup" && !onlyAddsTo(field.sent, field.live);
+      return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, applied, state);
     },
   };
 }

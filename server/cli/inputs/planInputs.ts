@@ -21,7 +21,7 @@ import {
 import type { ChangedFile, Plan, PlanFinding, PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
-import { listNotesBesidePlan, listStderrNotes } from "../reports/notes.ts";
+import { listNotesBesidePlan, listStderrNotes, noteConflictOfDryRun } from "../reports/notes.ts";
 import { isSavedCluster, parseSavedCluster } from "../saved/format.ts";
 import { createMaskedSecretFilter, createReplayCluster } from "../saved/replay.ts";
 import { printLine } from "../terminal/printable.ts";
@@ -323,6 +323,7 @@ async function planWithSavedLiveFiles(
   for (const line of [
     ...savedFileErrors,
     ...folderWarnings,
+    ...(options.deployCommand?.isDryRun ? noteConflictOfDryRun(plans) : []),
     ...describeSkippedDocuments(savedContents),
     ...(options.output === "plan" && !options.isVerbose
       ? listNotesBesidePlan(planRun)

@@ -69,6 +69,18 @@ export function listNotesBesidePlan({ plans, getFileName }: PlanRun): readonly s
   ];
 }
 
+/** For a deploy command with `--dry-run`, where the findings' advice to force once does not last. */
+export function noteConflictOfDryRun(plans: readonly Plan[]): readonly string[] {
+  const hasConflict = listSentObjects(plans).some(
+    ({ applier, conflictPaths = [] }) => conflictPaths.length > 0 && applier.decided && !isHelmManager(applier.manager),
+  );
+  return hasConflict
+    ? [
+        "note: a dry run stores nothing, so forcing it once does not last. If you deploy without --server-side, drop that flag here too, or always force this dry run",
+      ]
+    : [];
+}
+
 function listInputProblems(plans: readonly Plan[], getFileName: PlanRun["getFileName"]): ReadonlySet<string> {
   const brokenDocuments = plans.flatMap(({ leftOut }) => leftOut.filter((document) => document.broken));
   const warnings = plans.flatMap((plan) => (isForOtherCluster(plan) ? [] : plan.warnings));

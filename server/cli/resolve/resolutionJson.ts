@@ -30,6 +30,7 @@ export interface JsonResolution
   readonly title: string;
   readonly recommended: boolean;
   readonly alsoDecides?: readonly string[];
+  readonly overridesChart?: true;
 }
 
 export type JsonStep = { readonly description: string } & (
@@ -69,6 +70,7 @@ export function toJsonResolution(resolution: Resolution, getFileName: FileNamer)
     ...toJsonPreview(resolution, getFileName),
     dropsEdit,
     ...(coupledPaths.length > 0 && { alsoDecides: coupledPaths.map((path) => printPath(path)) }),
+    ...(resolution.chartCaveat !== undefined && { overridesChart: true }),
     nextApply,
     laterEdit,
     otherConflicts,

@@ -18,7 +18,7 @@ import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { writeCommandFiles } from "../../commit/migrate/public.ts";
 import { findRepositoryRoot, isWithin } from "../../io/files/public.ts";
 import { takeFingerprint } from "../../unit/queries/public.ts";
-import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
+import type { Resolution, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
 import { narrowToRemovals } from "../views/removalReview.ts";
@@ -139,12 +139,12 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     if (tried?.offers.find((offer) => offer.intent === intent)?.needsReview !== false) return null;
     const resolution = tried.resolutions.find((candidate) => candidate.intent === intent);
     if (resolution === undefined) return null;
-    const [command] = resolution.commands;
-    const followUp = command && {
-      message: `Your next edit of this field would conflict with ${tried.others}. To ${command.purpose}, run one command${command.lacksContext ? " against its cluster" : ""} before you apply.`,
-      line: command.line,
+    const { files, commands } = resolution;
+    return {
+      files: toEditedFiles(files),
+      message: describeLaterApplies(resolution, tried.others),
+      line: commands[0]?.line,
     };
-    return { files: toEditedFiles(resolution.files), followUp };
   });
 
   handleRequest(context, compareFieldRequest, null, async (session, params) => {
@@ -160,6 +160,17 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const findings = await contestedFields.list(session, uri);
     return findings.find((candidate) => candidate.contested.id === field && candidate.unitName === unitName);
   }
+}
+
+function describeLaterApplies({ commands: [command], chartCaveat }: Resolution, others: string): string | undefined {
+  const sentences: string[] = [];
+  if (command !== undefined)
+    sentences.push(
+      `The field is still shared with ${others}, so your next edit of it would conflict.`,
+      `To ${command.purpose}, run one command${command.lacksContext ? " against its cluster" : ""} before you apply.`,
+    );
+  if (chartCaveat !== undefined) sentences.push(`Your values set the field now, so ${chartCaveat}.`);
+  return sentences.join(" ") || undefined;
 }
 
 /** The conflicts that the user has chosen to overwrite by a forced apply. Force is the only option used once. */

@@ -5,6 +5,7 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
+import type { AppliedCrd } from "../../../shared/ownership/model/commandEffect.ts";
 import type {
   ApplyMethod,
   LiveLookupResult,
@@ -47,7 +48,7 @@ export interface LiveReleaseObject {
   readonly released: Value | "absent" | "unread";
 }
 
-export interface SkippedCrd {
+export interface SkippedCrd extends Pick<AppliedCrd, "isUnused"> {
   readonly key: ObjectKey;
   readonly value: Value;
   /** The whole text of the CRD's file. */

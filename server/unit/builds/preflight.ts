@@ -2,6 +2,7 @@
 
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { findBundledKind } from "../../../shared/schema/bundled.ts";
+import { findCommandHarm } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import {
   type DeployerConfig,
@@ -50,6 +51,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({
       ...crd,
       live: sources.live.answer(file.target, crd.key),
+      isUnused: sources.resourcePolicies.isCrdUnused(file.target, crd.key.name),
     })),
   }).map((finding) => ({ ...unit.declaredAt, unitName: build.name, ...finding }));
 }
@@ -131,6 +133,25 @@ export async function fetchReleaseRevisions(
     if (failure?.missingKind) sources.crds.hasCrdForKind(failure.missingKind.apiVersion, failure.missingKind.kind);
   if (build?.release !== undefined && findDeployer(readConfig(build, sources))?.failsOnPendingRelease)
     await sources.releases.fetchRevisions(file.target, build.release);
+}
+
+/** Lists the objects of each skipped CRD whose apply would do harm only if there are any. The CRDs must have been read. */
+export async function fetchObjectsOfSkippedCrds(
+  sources: SnapshotDependencies,
+  builds: UnitBuilds,
+  file: OpenFile,
+  maxAgeMs: number,
+): Promise<void> {
+  const build = builds.findBuild(file);
+  for (const { key, value: manifest } of build === undefined ? [] : listSkippedChartCrds(sources, build)) {
+    const answer = sources.live.answer(file.target, key);
+    if (answer.state !== "live" || answer.source.from !== "cluster" || answer.source.isSimulated) continue;
+    const live = answer.live.object;
+    const doesHarm = (isUnused: boolean): boolean =>
+      findCommandHarm({ kind: "applyCrds", crds: [{ manifest, live, isUnused }] }, undefined) !== undefined;
+    if (doesHarm(false) && !doesHarm(true))
+      await sources.resourcePolicies.fetchCustomObjects(file.target, live, maxAgeMs);
+  }
 }
 
 function readConfig({ file, deployer }: UnitBuild, { live }: SnapshotDependencies): DeployerConfig {

@@ -86,9 +86,15 @@ export async function writeChoices(
     const editedPaths = [...editedTexts.keys()].filter(
       (path) => path !== flagValuesName && editedTexts.get(path) !== textsBefore.get(path),
     );
-    writtenChoices.push({ ...choice, ...written, editedPaths });
+    const effects = [...written.effects, ...judgeArrangement(written.proposal)];
+    writtenChoices.push({ ...choice, ...written, effects, editedPaths });
   }
   return { files, choices: writtenChoices };
+}
+
+function judgeArrangement({ leaving }: Proposal): readonly Effect[] {
+  if (leaving === "lookup") return [{ hazard: "drawback", text: "the chart would read the cluster" }];
+  return leaving === "create-only" ? [{ hazard: "drawback", text: "the object would never be updated again" }] : [];
 }
 
 /** Uncouples the fields that a removal would leave too, if the user chose otherwise for them. */
@@ -113,7 +119,7 @@ async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextC
   const isInPlace = isEditedInPlace(object.scope);
   if (isInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
   if (!isInPlace && !hasUnitToEdit(object.scope)) return { failure: explainUnpatchedManifest(object.scope.file) };
-  return proposal.leaving === undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
+  return proposal.writes !== undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
 }
 
 /** A trial passes the release's post-renderer if it has its script among its texts. */
@@ -221,7 +227,6 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const remark = drawback === undefined ? "" : ` (${drawback})`;
   const edit = (removalPlace === undefined ? `for ${name}, ${instruction}` : `remove ${name} ${removalPlace}`) + remark;
   const effects = [...result.effects, ...(proposal.intent === "take-theirs" ? judgePinning(unit, texts) : [])];
-  if (written.leaving === "lookup") effects.push({ hazard: "drawback", text: "the chart would read the cluster" });
   return {
     proposal: written,
     editText: hasHazard(effects, "pinsValue") ? describePinning(edit) : edit,

@@ -1,10 +1,12 @@
 /**
- * Reads the ResourceQuotas, LimitRanges and claims of a namespace, and the server's version. The caller decides whether
- * a failed read is a gap. A forbidden list is not repeated.
+ * Reads the ResourceQuotas, LimitRanges and PVCs of a namespace, the objects of a CRD, and the server's version. The
+ * caller decides whether a failed read is a gap. A forbidden list is not repeated.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { listCrdVersions } from "../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { ClusterTarget, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
@@ -17,6 +19,10 @@ export interface ResourcePolicyStore {
   /** Lists the PersistentVolumeClaims of `namespace`, or of all namespaces if it is empty. */
   fetchClaims(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
+  /** Lists the objects of a live CRD in all namespaces. */
+  fetchCustomObjects(target: ClusterTarget, crd: Value, maxAgeMs: number): Promise<void>;
+  /** False also if the list was not read. */
+  isCrdUnused(target: ClusterTarget, crdName: string): boolean;
   /**
    * Returns the API server's minor version, or undefined if it was not read. It limits the version of the Pod Security
    * Standards that the server can enforce.
@@ -54,11 +60,16 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
       serverMinorsById.set(getId(target, "", ""), Number(minor));
   }
 
-  function fetchList(target: ClusterTarget, namespace: string, kind: string, maxAgeMs: number): Promise<void> {
+  function fetchList(
+    target: ClusterTarget,
+    namespace: string,
+    kind: string,
+    maxAgeMs: number,
+    resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace },
+  ): Promise<void> {
     const id = getId(target, namespace, kind);
     const lastRead = readsById.get(id);
     if (lastRead !== undefined && now() - lastRead.startedAt <= maxAgeMs) return lastRead.done;
-    const resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
     const done = Promise.resolve(clusters.loadAllowed())
       .then((cluster) => cluster?.listObjects(target, resource, namespace || undefined, AbortSignal.timeout(timeoutMs)))
       .catch(() => undefined)
@@ -81,6 +92,21 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
     fetchClaims: (target, namespace, maxAgeMs) => fetchList(target, namespace, "PersistentVolumeClaim", maxAgeMs),
     fetch: async (target, namespace, maxAgeMs) =>
       void (await Promise.all(resourcePolicyKinds.map((kind) => fetchList(target, namespace, kind, maxAgeMs)))),
+    async fetchCustomObjects(target, crd, maxAgeMs) {
+      const version = listCrdVersions(crd).find(({ served }) => served)?.name;
+      const group = stringAt(crd, "spec", "group") ?? "";
+      const plural = stringAt(crd, "spec", "names", "plural") ?? "";
+      if (version === undefined || ![group, version, plural].every((segment) => /^[a-z\d][a-z\d.-]*$/.test(segment)))
+        return;
+      const kind = stringAt(crd, "spec", "names", "kind") ?? "";
+      await fetchList(target, "", `${plural}.${group}`, maxAgeMs, {
+        apiVersion: `${group}/${version}`,
+        kind,
+        plural,
+        usualNamespace: "",
+      });
+    },
+    isCrdUnused: (target, crdName) => listsById.get(getId(target, "", crdName))?.length === 0,
     getServerMinor: (target) => serverMinorsById.get(getId(target, "", "")),
     fetchServerMinor,
     clear() {

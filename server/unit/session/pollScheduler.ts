@@ -14,7 +14,7 @@ import { listObjectsAtRisk } from "../analysis/reinstalls.ts";
 import { listSecondOwnerReads } from "../analysis/secondOwners.ts";
 import { listClassesOfGrowingClaims } from "../analysis/storageClasses.ts";
 import type { AnalyzedFiles } from "../builds/buildAnalysis.ts";
-import { fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
+import { fetchObjectsOfSkippedCrds, fetchReleaseRevisions, listReleaseReads } from "../builds/preflight.ts";
 import { isComparedWithLive, maxBatchDocuments } from "../openFiles/documentCache.ts";
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { listDeployerKeys } from "../openFiles/openFiles.ts";
@@ -158,6 +158,7 @@ export function createPollScheduler(
         fetchDueObjects(file.relatedObjectKeys),
         ...otherUnits.releases.map((release) => sources.releases.fetchRevisions(file.target, release)),
       ]);
+      await fetchObjectsOfSkippedCrds(sources, builds, file, ageMs);
       await fetchPodPolicies(sources, analysis, file, ageMs);
     }
     if (keepsFresh) updateWatches();

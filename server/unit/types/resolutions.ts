@@ -62,6 +62,8 @@ export interface Resolution extends Preview {
   readonly dropsEdit: boolean;
   /** Whether a patch overrides the chart's value from then on. */
   readonly pinsValue: boolean;
+  /** Says that the field stops following the chart, if it does. */
+  readonly chartCaveat?: string | undefined;
   /** The object's other contested fields that it decides too, since their values are valid only together. */
   readonly coupledPaths: readonly FieldPath[];
   /** The paths of the object's other findings whose fields its take-over deletes, so that they need no question. */

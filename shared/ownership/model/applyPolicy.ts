@@ -184,10 +184,14 @@ export interface DeployerAdviceTexts {
   readonly dryRunCommand?: string;
   /**
    * The annotation that makes the deployer create the object but never update it, such as Flux's `ssa: IfNotPresent`.
-   * It is offered in place of a configured option such as `ssa: Merge`, which cannot keep an atomic
-   * list from being replaced.
    */
-  readonly createOnlyAnnotation?: { readonly label: string; readonly key: string; readonly value: string } | undefined;
+  readonly createOnlyAnnotation?: {
+    readonly label: string;
+    readonly key: string;
+    readonly value: string;
+    /** Whether the object has an option under that key, such as `ssa: Merge`, which cannot keep an atomic list. */
+    readonly replacesOption: boolean;
+  };
 }
 
 /** Whether a deployer prunes a live object that is no longer in its manifests, and how to prevent that. */

@@ -40,6 +40,8 @@ export type UnitEffect =
 export interface AppliedCrd {
   readonly manifest: Value;
   readonly live: Value | "absent" | "unread";
+  /** Set if the cluster was seen to have no object of its kind. */
+  readonly isUnused?: boolean | undefined;
 }
 
 /** A live object of a Helm release that is rolled back. */

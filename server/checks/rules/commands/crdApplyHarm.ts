@@ -18,36 +18,40 @@ import { memoize } from "../../../../shared/util/collections.ts";
 
 /** Describes the harm of force-applying the CRDs, phrased to follow "it would"; undefined if there is none. */
 export function findCrdApplyHarm(crds: readonly AppliedCrd[]): string | undefined {
-  for (const { manifest, live } of crds) {
+  for (const { manifest, live, isUnused } of crds) {
     const name = stringAt(manifest, "metadata", "name");
     if (live === "unread") return `overwrite ${name}, which was not read`;
-    const loss = isMap(manifest) && isMap(live) ? findLoss(manifest)(live)[0] : undefined;
-    if (loss !== undefined) return `${loss} of ${name}`;
+    const losses = isMap(manifest) && isMap(live) ? getLosses(manifest)(live) : [];
+    const loss = losses.find(({ needsObjects }) => !(needsObjects && isUnused));
+    if (loss !== undefined) return `${loss.text} of ${name}`;
   }
   return undefined;
 }
 
-/**
- * Finds the first loss from replacing a live CRD with the manifest's. Memoized, because schemas are large and the check
- * runs on each keystroke.
- */
-const findLoss = memoize((manifest: ValueMap) => memoize((live: ValueMap) => listLosses(manifest, live).slice(0, 1)));
+interface Loss {
+  readonly text: string;
+  /** Set if it costs nothing while the kind has no objects. */
+  readonly needsObjects?: true;
+}
 
-function listLosses(manifest: Value, live: Value): readonly string[] {
+/** Memoized, because schemas are large and the check runs on each keystroke. */
+const getLosses = memoize((manifest: ValueMap) => memoize((live: ValueMap) => listLosses(manifest, live)));
+
+function listLosses(manifest: Value, live: Value): readonly Loss[] {
   const versions = listCrdVersions(manifest);
-  const versionLosses = listCrdVersions(live).flatMap(({ name, served, schema }) => {
+  const versionLosses = listCrdVersions(live).flatMap(({ name, served, schema }): Loss | readonly never[] => {
     const version = versions.find((candidate) => candidate.name === name);
-    if (version === undefined) return `remove version ${name}`;
-    if (served === true && version.served === false) return `stop serving version ${name}`;
+    if (version === undefined) return { text: `remove version ${name}` };
+    if (served === true && version.served === false) return { text: `stop serving version ${name}` };
     const droppedField = findDroppedField(schema, version.schema, 0);
     return droppedField === undefined
       ? []
-      : `drop ${droppedField.slice(1) || "the undeclared fields"} from all objects`;
+      : { text: `drop ${droppedField.slice(1) || "the undeclared fields"} from all objects`, needsObjects: true };
   });
   const bundle = stringAt(manifest, "spec", "conversion", "webhook", "clientConfig", "caBundle");
   const liveBundle = stringAt(live, "spec", "conversion", "webhook", "clientConfig", "caBundle");
   return bundle !== undefined && liveBundle && bundle !== liveBundle
-    ? [...versionLosses, "overwrite the caBundle"]
+    ? [...versionLosses, { text: "overwrite the caBundle" }]
     : versionLosses;
 }
 

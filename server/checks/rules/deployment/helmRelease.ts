@@ -47,7 +47,8 @@ export const dropsValues: UnitRule = { code: "drops-values", severity: "warning"
  * Argo CD applies is not reported.
  *
  * What to do: apply the CRDs before the upgrade, with the command of the finding. It is withheld if the chart's CRDs
- * lack a version or a field that the cluster's have, since existing objects would lose it.
+ * lack a version that the cluster's have, or a field that existing objects would lose. To rule the latter out, the check
+ * lists the objects of that kind.
  */
 export const skippedCrds: UnitRule = { code: "skipped-crds", severity: "warning" };
 

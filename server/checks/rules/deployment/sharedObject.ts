@@ -1,13 +1,19 @@
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
 import { composeAdvice, warn } from "../../../../shared/ownership/model/finding.ts";
 import {
   type CompetingUnit,
   getUpToDateLiveObject,
   type Snapshot,
 } from "../../../../shared/ownership/model/snapshot.ts";
+import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import { findHelmOwnershipMismatches } from "../../../../shared/ownership/owners/releaseOwnership.ts";
-import { predict } from "../../../../shared/ownership/prediction/predict.ts";
-import { formatCount } from "../../../../shared/util/text.ts";
+import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
+import { predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { adviseOnAdoptedRelease, isAdoptedRelease } from "../advice/adoptedRelease.ts";
 import { listConsequences } from "../consequences/consequences.ts";
 import type { Rule, RuleFinding } from "../rule.ts";
@@ -15,7 +21,7 @@ import type { Rule, RuleFinding } from "../rule.ts";
 /**
  * Another Application, Kustomization or release applies this object too. If both use the same tool, they share a field
  * manager, so no conflict stops them: each apply undoes the other's, and removing the object from one of them may
- * delete it.
+ * delete it. The finding names the fields on which the two disagree.
  *
  * The other one is known from the live object's tracking labels and annotations, or because it is checked in the same
  * run. A Helm release that has lost an object to another one still lists it. The release that adopted it sees that only
@@ -64,30 +70,44 @@ export const sharedObject: Rule = {
           warn("Don't uninstall the release: that deletes its objects"),
         ),
       });
+    const sharing =
+      release === "other"
+        ? `This ${object.kind} is also applied by ${name}: each upgrade takes it back, and dropping it from either release deletes it for both`
+        : describeDoublyAppliedObject(object.kind, name).detail;
     report({
-      ...describeDoublyAppliedObject(object.kind, name),
-      ...(release === "other" && {
-        detail: `This ${object.kind} is also applied by ${name}: each upgrade takes it back, and dropping it from either release deletes it for both`,
-      }),
+      ...note,
+      detail: sharing + describeDisagreement(snapshot, name),
       ...composeAdvice(
         adviseOnAdoptedRelease(snapshot),
         `To keep it only here, add "${keepAnnotation}" to it in both, apply both, then take it out of the other's files and apply this one again`,
-        describeChangeOfKeeping(snapshot),
         warn(`Don't uninstall or delete ${name} for this`),
       ),
     });
   },
 };
 
-/** The other unit's version may be the one that runs, so keeping this one is a choice of values too. */
-function describeChangeOfKeeping(snapshot: Snapshot): string | undefined {
-  const objectAfter = predict(snapshot).result?.object;
-  const changes = (objectAfter === undefined ? [] : listConsequences(snapshot, objectAfter)).filter(
-    ({ category, change }) => change !== undefined && category !== "bookkeeping",
-  );
-  const [first] = changes;
-  if (first === undefined) return undefined;
-  return `This version ${first.text}${changes.length > 1 ? `, and ${formatCount(changes.length - 1, "more field")}` : ""}`;
+const maxListedFields = 20;
+
+/** Names the live values that this apply changes, forced if need be, and that the other unit has applied. */
+function describeDisagreement(snapshot: Snapshot, otherUnit: string): string {
+  const { live, applier, kind } = snapshot;
+  const result = predictStoredResult(snapshot);
+  if (live.state !== "live" || result === undefined || !applier.decided) return "";
+  const rivals = live.live.managedFields.filter((entry) => getManagerRole(snapshot, entry) === "deployer");
+  // A client-side apply owns only the values that it has changed, but its annotation lists all.
+  const record = rivals.some(ownsLastAppliedAnnotation) ? readLastAppliedObject(live.live) : undefined;
+  const isTheirs = (path: FieldPath): boolean =>
+    rivals.some(({ fields }) => hasAtOrBelow(fields, path)) || valueAtPath(record, path, kind.type) !== undefined;
+  const names = listConsequences(snapshot, result)
+    .filter(({ category, change }) => change?.before !== undefined && category !== "bookkeeping")
+    // Units of one tool share a field manager.
+    .filter(({ path }) => rivals.length === 0 || isTheirs(path))
+    .map(({ path }) => formatShortFieldPath(path));
+  if (names.length === 0) return "";
+  const fields = formatList(names, maxListedFields);
+  if (rivals.length === 0) return `. This version changes ${fields}`;
+  const blocks = applier.with === "server-side" && applier.force === false ? ", which then blocks yours" : "";
+  return `. The two disagree on ${fields}: the next apply by ${otherUnit} sets ${pluralize(names.length, "it", "them")} back${blocks}`;
 }
 
 function findListingRelease({ otherListingRelease: name }: Snapshot): CompetingUnit | undefined {

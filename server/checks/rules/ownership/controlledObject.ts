@@ -61,7 +61,8 @@ export const controlledObject: Rule = {
     const isClusterExport = ["uid", "resourceVersion", "creationTimestamp"].some(
       (name) => stringAt(object.value, "metadata", name) !== undefined,
     );
-    if (controllerRef === undefined) return reportPlatformFields(snapshot, report);
+    if (controllerRef === undefined)
+      return verdict === "unchanged" ? undefined : reportPlatformFields(snapshot, report);
     if (!isClusterExport && (verdict === "unchanged" || findControllerReference(object.value) !== undefined)) return;
     const kind = stringAt(controllerRef, "kind") ?? "";
     const name = stringAt(controllerRef, "name") ?? "";

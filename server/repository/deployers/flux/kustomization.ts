@@ -170,9 +170,12 @@ function createApplyPolicy(request: ApplyRequest): ApplyPolicy {
     advice: {
       ...adviseOnIgnoring(request),
       recreate: `To have Flux delete and recreate it, annotate it with ${apiGroup}/force: enabled, or set force: true in the Kustomization`,
-      createOnlyAnnotation: usesMergePolicy
-        ? { label: "ssa: IfNotPresent", key: `${apiGroup}/ssa`, value: "IfNotPresent" }
-        : undefined,
+      createOnlyAnnotation: {
+        label: "ssa: IfNotPresent",
+        key: `${apiGroup}/ssa`,
+        value: "IfNotPresent",
+        replacesOption: usesMergePolicy,
+      },
     },
     unmodelled: [
       ...(areAllRulesEvaluated || live === undefined

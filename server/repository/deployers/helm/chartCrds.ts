@@ -190,8 +190,12 @@ function buildApplyCommand(
   return toAdvisedCommand(source, "apply the CRDs", line, { kind: "applyCrds", crds });
 }
 
-function toAppliedCrd({ value, live }: SkippedCrd): AppliedCrd {
-  return { manifest: value, live: getUpToDateLiveObject(live) ?? (live.state === "absent" ? "absent" : "unread") };
+function toAppliedCrd({ value, live, isUnused }: SkippedCrd): AppliedCrd {
+  return {
+    manifest: value,
+    isUnused,
+    live: getUpToDateLiveObject(live) ?? (live.state === "absent" ? "absent" : "unread"),
+  };
 }
 
 /** How the helm command names a release's chart; undefined if it cannot, or if the address holds a login. */

@@ -160,7 +160,7 @@ function findOverreach(
     (changed) => changed.object === field.object && (changed.after ?? null) !== null && !isMinorSideEffect(changed),
   );
   if (candidate.editsTemplate && joined !== undefined) return `change ${formatShortFieldPath(joined.path)}`;
-  return findNewAutoscaler(diff.added.map(({ value }) => value));
+  return findNewWriter(diff.added.map(({ value }) => value));
 }
 
 /** The caller names the generated files. */
@@ -228,14 +228,19 @@ async function tryDraft(
   const hasSiblings = asMap(valueAtPath(object.value, parentPath, snapshot.kind.type)).size > 1;
   if (hasSiblings && toKeyPath(draft.object, parentPath, snapshot.kind.type) === undefined)
     return { obstacle: `remove the rest of ${formatShortFieldPath(parentPath)}` };
-  const obstacle = findNewAutoscaler(draft.objects.filter((value) => findSameObject(unit, value) === undefined));
+  const obstacle = findNewWriter(draft.objects.filter((value) => findSameObject(unit, value) === undefined));
   return obstacle === undefined ? undefined : { obstacle };
 }
 
-/** Words a new autoscaler as an obstacle: it would take the field from the owner that the field is to be left to. */
-function findNewAutoscaler(addedObjects: readonly Value[]): string | undefined {
-  const autoscaler = addedObjects.find((value) => valueAt(value, "spec", "scaleTargetRef") !== undefined);
-  return autoscaler === undefined ? undefined : `add ${formatKindAndName(autoscaler)}, which then sets it`;
+/**
+ * Words a new autoscaler or workload as an obstacle. A chart that omits a field because it starts a program means that
+ * program to set it, which would fight the owner that the field is to be left to.
+ */
+function findNewWriter(addedObjects: readonly Value[]): string | undefined {
+  const writer = addedObjects.find(
+    (value) => (valueAt(value, "spec", "scaleTargetRef") ?? valueAt(value, "spec", "template", "spec", "containers")) !== undefined,
+  );
+  return writer === undefined ? undefined : `add ${formatKindAndName(writer)}, which then sets it`;
 }
 
 export function findRenderedField(

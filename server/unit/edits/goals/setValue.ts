@@ -5,9 +5,9 @@ import { pathsOverlap } from "../../../../shared/fieldpath/pathElement.ts";
 import { someString, type Value } from "../../../../shared/fieldpath/value.ts";
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
-import { type FieldChange, hasLiveValue, listItemKeys } from "../../../checks/resolutions/public.ts";
+import { type FieldChange, hasLiveValue, listItemKeys, onlyAddsTo } from "../../../checks/resolutions/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { RenderedObject } from "../../../repository/render/public.ts";
+import type { RenderedObject, ValuesProbe } from "../../../repository/render/public.ts";
 import type { Candidate } from "../candidate.ts";
 import type { AffectedField } from "../compareRenderings.ts";
 import { isMinorSideEffect } from "../compareRenderings.ts";
@@ -69,7 +69,8 @@ export async function searchValueEdit(change: PendingChange): Promise<SearchResu
   const goal = createValueGoal(change);
   const own = await searchEdit(scope, goal, listOwnCandidates());
   const found = "refusals" in own && shared.length > 0 ? await searchEdit(scope, goal, shared) : own;
-  if (!("refusals" in found)) return found;
+  if (!("refusals" in found))
+    return { ...found, effects: [...found.effects, ...listOverrideEffects(change, found.edited)] };
   const [refusal] = found.refusals;
   if (refusal?.hazard === "forbiddenFile")
     return { reason: `${refusal.text}, and no other file was found that can override it` };
@@ -78,6 +79,29 @@ export async function searchValueEdit(change: PendingChange): Promise<SearchResu
   return rejection !== undefined && unit.release !== undefined && unit.rendering.errors === undefined
     ? { reason: `the chart rejects the edit that was tried: ${rejection.message}` }
     : { reason: describeMissingEdit(unit, object, field) };
+}
+
+/**
+ * Says if the edit replaces something that a new version of the chart would have updated: any default of somebody else's
+ * chart, or what the user's own derives from an empty value, such as a tag from `appVersion`.
+ */
+function listOverrideEffects(
+  { unit, object, snapshot, field }: PendingChange,
+  edited: RenderedUnit,
+): readonly Effect[] {
+  const rendered = valueAtPath(object.value, field.path, snapshot.kind.type);
+  if (rendered === undefined || onlyAddsTo(rendered, field.live)) return [];
+  const [before, after] = [unit, edited].map(({ rendering }) => rendering.probeValues?.());
+  if (before === undefined || after === undefined) return [];
+  const isOthersChart = object.sources.get("")?.isDeclaration === true;
+  const listOwnKeys = ({ passed, given, defaults }: ValuesProbe): readonly string[] =>
+    [...passed, ...given, ...(isOthersChart ? [] : defaults.values())]
+      .filter(({ value }) => value !== null && value !== "")
+      .map(({ keys }) => keys.join("\n"));
+  const keysBefore = new Set(listOwnKeys(before));
+  return listOwnKeys(after).every((key) => keysBefore.has(key))
+    ? []
+    : [{ hazard: "overridesChart", text: "later versions of the chart no longer update it" }];
 }
 
 function listOrderEffects(change: PendingChange, editedObject: Value): readonly Effect[] {

@@ -18,6 +18,8 @@ export type Hazard =
   | "newFailure"
   /** A patch overrides the chart's value from then on. */
   | "pinsValue"
+  /** A value of the user's replaces one that later versions of the chart would have updated. */
+  | "overridesChart"
   /** It works only with further flags of the apply. */
   | "needsFlags"
   /** The apply after it undoes somebody's change or drops an edit. It may do that without the edit too. */
@@ -50,6 +52,7 @@ const rulingsByHazard: Readonly<Record<Hazard, Readonly<Record<EditPolicy, Rulin
   deletion: never,
   newFailure: never,
   pinsValue: { ...never, chosen: "say" },
+  overridesChart: { silent: "allow", unasked: "allow", recommended: "say", quickFix: "allow", chosen: "say" },
   needsFlags: { ...never, recommended: "say", chosen: "say" },
   undoesChange: { ...never, unasked: "allow", quickFix: "allow", chosen: "say" },
   losesValue: { ...never, quickFix: "say", chosen: "say" },

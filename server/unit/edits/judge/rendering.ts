@@ -82,12 +82,20 @@ function listSideEffects<Tried extends Candidate>(goal: Goal<Tried>, attempt: At
     if (harm !== undefined) return describe("newFailure", harm);
   }
   const noun = goal.unit.release === undefined ? "overlay" : "release";
+  const harmlessNames = nameChangedFields(otherFields.filter(losesOnlyLineBreak)).map(
+    (name) => `the last line break of ${name}`,
+  );
   const names = [
-    ...nameChangedFields(otherFields.filter(({ path }) => !isDerivedField(path))),
+    ...nameChangedFields(otherFields.filter((field) => !isDerivedField(field.path) && !losesOnlyLineBreak(field))),
     ...diff.added.map(({ value }) => `the ${noun} by adding ${formatKindAndName(value)}`),
   ];
   if (names.length > 0 && goal.isExact(candidate)) return describe("overreach", `change ${formatList(names)}`);
-  return [...toFieldEffects(names), ...(goal.listEffects?.(attempt) ?? [])];
+  return [...toFieldEffects([...names, ...harmlessNames]), ...(goal.listEffects?.(attempt) ?? [])];
+}
+
+/** Any post-renderer has this effect on some texts under Helm 4. In a Secret, a line break may be part of a password. */
+function losesOnlyLineBreak({ object, before, after }: AffectedField): boolean {
+  return typeof after === "string" && before === `${after}\n` && stringAt(object.value, "kind") !== "Secret";
 }
 
 function hasNewProblem({ rendering: before }: RenderedUnit, { rendering: after }: RenderedUnit): boolean {

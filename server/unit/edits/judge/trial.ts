@@ -38,6 +38,7 @@ import {
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
 import { findCommandHarm } from "../../../checks/rules/public.ts";
+import { adjustApplierForDeployer } from "../../../repository/deployers/public.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
 import type { Change } from "../../types/change.ts";
@@ -226,10 +227,20 @@ function isAcceptedWithoutError(snapshot: Snapshot): boolean {
   return ["unchanged", "changes", "creates"].includes(getFinalApplyOutcome(snapshot).verdict) && !hasError(snapshot);
 }
 
-/** An edit leaves an undecided applier undecided, so it is tried with the candidate that its dispute was made for. */
-function keepCandidateApplier(edited: EditedSnapshot, dispute: Dispute | undefined): EditedSnapshot {
-  if (!dispute?.isApplierOpen || typeof edited === "string" || edited.applier.decided) return edited;
-  return { ...edited, applier: dispute.snapshot.applier, policy: dispute.snapshot.policy };
+/**
+ * An edit leaves an undecided applier undecided, so it is tried with the candidate that its dispute was made for. An
+ * added annotation may exempt the object from its tool's applies.
+ */
+function withApplierAfterEdit(edited: EditedSnapshot, dispute: Dispute | undefined): EditedSnapshot {
+  if (dispute === undefined || typeof edited === "string") return edited;
+  const { applier, object, live } = edited;
+  if (!applier.decided)
+    return dispute.isApplierOpen
+      ? { ...edited, applier: dispute.snapshot.applier, policy: dispute.snapshot.policy }
+      : edited;
+  const request = { controller: undefined, manifest: object.value, live: "live" in live ? live.live : undefined };
+  const adjusted = adjustApplierForDeployer(applier, request, true);
+  return adjusted.decided ? edited : { ...edited, applier: adjusted, policy: undefined };
 }
 
 /** Undefined for an object that is not compared with a live one, such as a hook. */
@@ -246,7 +257,7 @@ function tryObject(
   const snapshot = choices[0]?.dispute.snapshot ?? getSnapshot(object);
   if (snapshot === undefined) return undefined;
   const key = readLiveKey(object, snapshot);
-  const editedSnapshot = keepCandidateApplier(edited.snapshots.get(object) ?? snapshot, choices[0]?.dispute);
+  const editedSnapshot = withApplierAfterEdit(edited.snapshots.get(object) ?? snapshot, choices[0]?.dispute);
   const ownCommands = planCommands(
     snapshot,
     choices.flatMap(({ proposal }) => proposal.liveChange ?? []),

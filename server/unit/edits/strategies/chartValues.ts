@@ -12,6 +12,7 @@ import {
   isCollection,
   isList,
   isMap,
+  listAt,
   stringAt,
   type Value,
   type ValueList,
@@ -24,13 +25,13 @@ import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/at
 import type { FieldChange } from "../../../checks/resolutions/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import { flagValuesName } from "../../../repository/render/public.ts";
-import type { Candidate, CandidateEdit, EditedText, RenderedField } from "../candidate.ts";
+import type { Candidate, CandidateEdit, RenderedField } from "../candidate.ts";
 import { describeRemoval, toGuess } from "../candidate.ts";
 import type { PendingChange } from "../goals/fieldChange.ts";
 import { stripPrefixAndSuffix } from "../renderedFix.ts";
 import { listImageGuesses, listTagKeys } from "./imageValues.ts";
 import { deriveValue, indexKnownValues, type KnownValues } from "./knownValues.ts";
-import { listItemWrites, nameItem, replacePart, subtractItems } from "./listValues.ts";
+import { listItemWrites, nameItem, replacePart, subtractItems, toMapEntry } from "./listValues.ts";
 import { guessWritesIntoText } from "./textValues.ts";
 import {
   type ChartObject,
@@ -73,8 +74,7 @@ const structuralFields: readonly string[] = ["metadata", "spec", "template", "jo
 export async function* guessChartValues(change: PendingChange): AsyncGenerator<Candidate> {
   const { unit, object, snapshot, field, fixedObject } = change;
   if (unit.release === undefined || snapshot.object.hasMaskedValues) return;
-  for await (const edit of guessChartValueEdits({ unit, object, fixedObject, change: field, type: snapshot.kind.type }))
-    yield toGuess(edit);
+  yield* guessChartValueEdits({ unit, object, fixedObject, change: field, type: snapshot.kind.type });
 }
 
 /** Proposes to take a list item out of the value that supplies it. */
@@ -104,7 +104,7 @@ function withKnownValues(field: ChartField): KnownField | undefined {
   return { ...field, known: indexKnownValues(probe, stringAt(object.value, "metadata", "name") ?? "") };
 }
 
-async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<EditedText> {
+async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<Candidate> {
   const { unit } = chartField;
   const field = withKnownValues(chartField);
   if (field === undefined) return;
@@ -118,7 +118,7 @@ async function* guessChartValueEdits(chartField: ChartField): AsyncGenerator<Edi
       // The first guess is usually right, and is verified at once.
       const isPlausible = triedTexts.size === 0 || (await passesDraft(field, writes));
       triedTexts.add(id);
-      if (isPlausible) yield { file: location.file, text };
+      if (isPlausible) yield toGuess({ file: location.file, text });
       if (triedTexts.size >= maxGuesses) return;
     }
   }
@@ -153,7 +153,7 @@ async function* listGuesses(field: KnownField): AsyncGenerator<Guess> {
   yield* listWritesIntoEqualTexts(field);
   // An image has guesses of its own, which know its parts.
   if (getFieldName(field.change.path.at(-1)) !== "image") yield* guessWritesIntoText(field);
-  const slots = [...listImageSlots(field), ...listTextSlots(field), ...listSlotsByName(field)];
+  const slots = [...listImageSlots(field), ...listTextSlots(field), ...listSlotsByName(field), ...listItemSlots(field)];
   // Each rank is probed alone, so that no value hides a better one. The best adds to the chart's own content.
   const getRank = ({ keys }: ValueSlot): number =>
     field.known.isPreferred(keys) ? Number(!/extra|additional/i.test(keys.join())) : 2;
@@ -372,6 +372,30 @@ function listSlotsByName(field: KnownField): readonly ValueSlot[] {
         return sample ? [{ keys, sample, path, guesses: guesses.map((writes) => [...traced.writes, ...writes]) }] : [];
       }),
     );
+  });
+}
+
+/**
+ * Lists the scalar values that are named like a new flag or variable, such as `zone` for `--cloud-zone`. A chart often
+ * prints such an item only if its value is set, and through `tpl` or a variable, which no trace follows.
+ */
+function listItemSlots(field: KnownField): readonly ValueSlot[] {
+  const { object, fixedObject, type, known } = field;
+  return listNamedPaths(field).flatMap(({ path }) => {
+    const [item, otherItem] = subtractItems(
+      listAt(valueAtPath(fixedObject, path, type)),
+      listAt(valueAtPath(object.value, path, type)),
+    );
+    const entry = item === undefined || otherItem !== undefined ? undefined : toMapEntry([], item);
+    const value = entry?.value;
+    if (entry === undefined || typeof value !== "string" || value === "" || value.includes("{{")) return [];
+    const normalize = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, "");
+    const itemName = normalize(entry.keys.join(""));
+    return known
+      .listKeys(
+        (key, current) => (current === null || typeof current === "string") && itemName.endsWith(normalize(key)),
+      )
+      .map((keys) => ({ keys, sample: { keys, value }, path, guesses: [[{ keys, value }]] }));
   });
 }
 

@@ -61,7 +61,7 @@ export function listItemWrites(
 }
 
 /** Writes a flag or an environment variable as an entry of a map. */
-function toMapEntry(keys: ValueKeys, item: Value): ValueWrite | undefined {
+export function toMapEntry(keys: ValueKeys, item: Value): ValueWrite | undefined {
   const name = nameItem(item);
   const value =
     typeof item === "string"

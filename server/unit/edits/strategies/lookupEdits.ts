@@ -4,7 +4,7 @@
  */
 import path from "node:path";
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { type FieldPath, field } from "../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, field, getFieldName } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, stringAt } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
@@ -45,11 +45,16 @@ export function listDifferingScalars(target: LookupTarget, fieldPath: FieldPath)
 export function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[]): readonly CandidateEdit[] {
   const nameLine = findLine(target, [field("metadata"), field("name")]);
   const call = printLookupCall(target);
-  const lines = paths.flatMap((fieldPath) => findLine(target, fieldPath) ?? []);
+  const lines = paths.flatMap(
+    (fieldPath) => findLine(target, isRendered(target, fieldPath) ? fieldPath : fieldPath.slice(0, -1)) ?? [],
+  );
   const [firstLine] = lines.toSorted((a, b) => a.key.start - b.key.start);
   if (call === undefined || firstLine === undefined || lines.length < paths.length) return [];
   const { file, text } = firstLine;
-  const edits = lines.flatMap((line, index) => readFromLiveObject(target, line, paths[index] ?? []) ?? []);
+  const edits = lines.flatMap((line, index) => {
+    const fieldPath = paths[index] ?? [];
+    return (isRendered(target, fieldPath) ? readFromLiveObject : addFromLiveObject)(target, line, fieldPath) ?? [];
+  });
   if (edits.length < paths.length || lines.some((line) => line.file !== file)) return [];
   const insertCall = (line: OwnTemplateLine, offset: number): CandidateEdit => {
     const newText = `${readIndent(line)}{{- $live := ${call} }}${detectNewline(text)}`;
@@ -63,6 +68,10 @@ export function listLookupEdits(target: LookupTarget, paths: readonly FieldPath[
     insertCall(firstLine, locateEntryLines(text, firstLine.key.start).start),
     ...(nameLine?.file === file ? [insertCall(nameLine, findNextLineStart(text, nameLine.value.end))] : []),
   ];
+}
+
+function isRendered({ object, snapshot }: LookupTarget, fieldPath: FieldPath): boolean {
+  return toKeyPath(object.value, fieldPath, snapshot.kind.type) !== undefined;
 }
 
 function findLine({ unit, object, snapshot }: LookupTarget, fieldPath: FieldPath): OwnTemplateLine | undefined {
@@ -127,14 +136,36 @@ function readFromLiveObject(target: LookupTarget, line: OwnTemplateLine, fieldPa
   return { range, newText: lines.map((code) => code + detectNewline(text)).join("") };
 }
 
+/** Adds a key that only the live map has below the line of that map, for as long as the cluster has it. */
+function addFromLiveObject(target: LookupTarget, mapLine: OwnTemplateLine, fieldPath: FieldPath): TextEdit | undefined {
+  const statements = printReadStatements(target, fieldPath);
+  const name = getFieldName(fieldPath.at(-1));
+  // The key comes from the cluster, and must never become template code.
+  if (statements === undefined || name === undefined || !/^[\w./-]+$/.test(name)) return undefined;
+  const { text, key } = mapLine;
+  const start = findNextLineStart(text, key.end);
+  const firstEntry = text.slice(start, findNextLineStart(text, start));
+  const printedWidth = /indent (\d{1,2})\b/.exec(text.slice(key.end, start) + firstEntry)?.[1];
+  const indent = " ".repeat(Math.max(Number(printedWidth ?? firstEntry.search(/\S/)), readIndent(mapLine).length + 2));
+  const lines = [
+    ...statements.map((code) => `{{- ${code} }}`),
+    '{{- if not (kindIs "invalid" $liveValue) }}',
+    `${name}: {{ toJson $liveValue }}`,
+    "{{- end }}",
+  ];
+  return { range: { start, end: start }, newText: lines.map((code) => indent + code + detectNewline(text)).join("") };
+}
+
 /** Sets `$liveValue` to the field of `$live`, or to nil. The path may lead through one list whose items have names. */
 function printReadStatements({ object, snapshot }: LookupTarget, fieldPath: FieldPath): readonly string[] | undefined {
-  const keys = toKeyPath(object.value, fieldPath, snapshot.kind.type) ?? [];
+  const liveObject = getUpToDateLiveObject(snapshot.live) ?? null;
+  const source = toKeyPath(object.value, fieldPath, snapshot.kind.type) === undefined ? liveObject : object.value;
+  const keys = toKeyPath(source, fieldPath, snapshot.kind.type) ?? [];
   const quote = (part: typeof keys): string => part.map((key) => JSON.stringify(key)).join(" ");
   const declaration = (code: string): string => `$liveValue := ${code}`;
   const listDepth = keys.findIndex((key) => typeof key === "number");
   if (listDepth < 0) return [declaration(`dig ${quote(keys)} nil $live`)];
-  const itemName = stringAt(valueAtKeyPath(object.value, keys.slice(0, listDepth + 1)), "name");
+  const itemName = stringAt(valueAtKeyPath(source, keys.slice(0, listDepth + 1)), "name");
   if (itemName === undefined || keys.findLastIndex((key) => typeof key === "number") !== listDepth) return undefined;
   return [
     "$liveItem := dict",

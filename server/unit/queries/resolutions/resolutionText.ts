@@ -95,11 +95,13 @@ export function describeCaveats({
   nextApply,
   isAgainstSingleWrite,
   laterEdit,
+  chartCaveat,
 }: Resolution): readonly string[] {
   const remarks = [
     dropsEdit ? droppedEditWords.remark : undefined,
     isAgainstSingleWrite ? undefined : remarksByNextApply[nextApply],
     remarksByLaterEdit[laterEdit],
+    chartCaveat,
   ];
   return remarks.filter((remark) => remark !== undefined);
 }

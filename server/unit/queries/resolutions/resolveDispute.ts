@@ -28,7 +28,7 @@ import {
 } from "../../../checks/resolutions/public.ts";
 import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
-import { findRefusedEffect, hasHazard } from "../../edits/judge/policy.ts";
+import { findRefusedEffect, hasHazard, selectEffects } from "../../edits/judge/policy.ts";
 import type { Trial, TriedChoice } from "../../edits/judge/trial.ts";
 import { tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
@@ -179,7 +179,11 @@ function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
   if (preview.files.length === 0 || selectRequiredCommands(preview.commands).length + preview.options.length > 0)
     return true;
   const { resetsOnce, coupled } = choice.proposal;
-  if (choice.effects.some(({ hazard }) => hazard !== "undoesChange") || resetsOnce || coupled !== undefined)
+  if (
+    choice.effects.some(({ hazard }) => hazard !== "undoesChange" && hazard !== "overridesChart") ||
+    resetsOnce ||
+    coupled !== undefined
+  )
     return true;
   return preview.effects.some(({ consequences }) => consequences.some(({ isDestructive }) => isDestructive));
 }
@@ -226,6 +230,7 @@ function toResolution(
     isRecommended,
     dropsEdit,
     pinsValue: hasHazard(choice.effects, "pinsValue"),
+    chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
     coupledPaths,
     deletedPaths,
     nextApply,
