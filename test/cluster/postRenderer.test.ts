@@ -186,15 +186,17 @@ test("Helm 3 leaves a controller's request after one deletion, which is not reco
   expect(await shell(readRequests)).toBe('{"cpu":"80m","memory":"1Gi"}');
 });
 
-test("no patch is offered where Helm 4 would drop the line break of a text", { timeout }, async () => {
+test("a patch names the line break that Helm 4 drops from a text", { timeout }, async () => {
   const printText = (name: string): string =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\ndata:\n  text: |\n    one`;
   const texts = { "open.yaml": printText("open"), "closed.yaml": `${printText("closed")}\n` };
   const helm4 = await installRelease("helm4", texts);
   await helm4.shell(editSetting("mode", "other"));
-  expect((await helm4.runOnChart("resolve --choose mode=take-theirs")).stderr).toContain(
-    "a post-renderer would also change data.text of ConfigMap open",
+  expect((await helm4.runOnChart("resolve")).stdout).toContain("line break of data.text of ConfigMap open");
+  await helm4.upgrade(
+    await helm4.followSteps((await helm4.runOnChart("resolve --choose mode=take-theirs --write")).stdout),
   );
+  expect(await helm4.shell("kubectl get configmap open closed -o jsonpath={.items[*].data.text}")).toBe("one one\n");
 
   const { shell, upgrade, runOnChart, followSteps } = await installRelease("helm3", texts);
   await shell(editSetting("mode", "other"));

@@ -22,6 +22,7 @@ export const annotationReadersByReason: Readonly<Record<string, readonly string[
   ],
   "asks what its owner sends, which need not be the file's deployer": [
     "server/checks/rules/advice/secrets.ts",
+    "server/checks/rules/deployment/sharedObject.ts",
     "server/cli/audit/significantFields.ts",
     "shared/ownership/owners/origin/sentValues.ts",
     "shared/ownership/prediction/fields/leftovers.ts",

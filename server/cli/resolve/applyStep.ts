@@ -27,7 +27,9 @@ export function listGitOpsSteps(
   return [
     ...(names.length === 0
       ? []
-      : [`Apply ${formatList(names)} yourself, unless a deployer does: a push alone does not change the live object`]),
+      : [
+          `Apply ${formatList(names)} yourself, unless Flux or Argo CD does: a push alone does not change the live object`,
+        ]),
     `Commit and push${files.length > 0 ? "" : " any edits"}, and ${run}`,
   ];
 }

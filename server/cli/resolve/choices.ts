@@ -69,7 +69,7 @@ export function parseChoice(argument: string, flag: keyof typeof formsByFlag): C
   if (separator < 1) throw new UsageError(`invalid value "${argument}" for --${flag}: write ${formsByFlag[flag]}`);
   return {
     text: argument.slice(0, separator),
-    intent: requireChoice(`the intent of --${flag}`, argument.slice(separator + 1), intents),
+    intent: requireChoice(`the choice of --${flag}`, argument.slice(separator + 1), intents),
   };
 }
 

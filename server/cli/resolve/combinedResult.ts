@@ -62,7 +62,8 @@ export function combineResult(run: PlanRun): CombinedResult {
   const clash = files.find(([first, ...others]) => others.some(({ edits }) => !isDeepStrictEqual(edits, first.edits)));
   const problem =
     failure ??
-    (clash && `several apply units need different edits of ${getFileName(clash[0].path)}: resolve one at a time`);
+    (clash &&
+      `several releases or overlays need different edits of ${getFileName(clash[0].path)}: resolve one at a time`);
   const collect = <Item>(list: (recipe: Preview) => readonly Item[]): readonly Item[] =>
     problem === undefined ? recipes.flatMap(list) : [];
   const preview: Preview = {

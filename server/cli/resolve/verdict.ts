@@ -96,14 +96,14 @@ export function describeRunWithoutChoices({ plans }: PlanRun, verdict: Verdict):
       : `, but the apply has ${formatCount(warningCount, "warning")}: see kubectl ownership check`;
   if (isResolved) return `Nothing to resolve${describeCoverage(plans, verdict)}${pointer}`;
   if (otherErrorCount > 0)
-    return `No field is contested, but the apply has ${formatCount(otherErrorCount, "error")}: see kubectl ownership check`;
+    return `No field conflicts, but the apply has ${formatCount(otherErrorCount, "error")}: see kubectl ownership check`;
   if (refusedObjects.length > 0) return describeRefusal(verdict);
   const possibleFailure = listFindings(plans).find(({ verdict, advice }) => verdict === "possiblyFails" && advice);
   const nextStep =
     possibleFailure === undefined
       ? acceptGapsAdvice
       : `The apply may fail. ${possibleFailure.advice}. kubectl ownership check has the details`;
-  return `Not resolved: ${notCheckedCount} not checked, where fields may be contested. ${nextStep}`;
+  return `Not resolved: ${notCheckedCount} not checked, where fields may conflict. ${nextStep}`;
 }
 
 /** The closing sentence once no step is left but those that were printed. */

@@ -210,7 +210,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const { proposal, dispute, object } = choice;
   const { snapshot, field } = dispute;
   const unit = await findUnitToEdit(object.scope, snapshot);
-  if (unit === undefined) return { failure: "its deployer's files cannot be rendered" };
+  if (unit === undefined) return { failure: "the Kustomization or Application that applies it cannot be rendered" };
   const result = await searchLeaving(choice, unit, earlierTexts);
   if ("reason" in result) return { failure: result.reason };
   const { texts, textsBefore, keepsField, instruction, removalPlace } = result;

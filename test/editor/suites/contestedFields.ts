@@ -139,6 +139,7 @@ export const contestedFieldSteps: Tests = {
     assert.ok(selection.active.line > 1);
     await hides(lens, takeTheirs);
     await picture("edit-of-another-file");
+    await vscode.commands.executeCommand("notifications.clearAll");
     await press("Control+z");
     await eventually("the undo", () => assert.equal(document.getText(), overlay));
     await document.save();
@@ -177,10 +178,17 @@ export const contestedFieldSteps: Tests = {
     await clickLens(takeTheirs);
     await eventually("the saved value", () => assert.equal(readFromDisk("levels/values.yaml"), "level: debug\n"));
     await eventually("no finding", () => assert.deepEqual(findings(template), []));
+    await shows(".notification-toast", "kubectl patch");
+    await picture("kept-hotfix");
+    await vscode.env.clipboard.writeText("");
+    await click(".notification-toast .monaco-button", "Copy Command");
+    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl patch/));
+    await runInShell(await vscode.env.clipboard.readText());
     assert.equal(
       await runInShell("helm upgrade levels levels >&2 && kubectl get configmap/levels -o 'jsonpath={.data.level}'"),
       "debug",
     );
+    await runInShell("helm upgrade levels levels --set level=warn");
   },
 
   "the review of a release that has no values is conclusive, since the release is read": async () => {

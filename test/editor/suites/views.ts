@@ -22,7 +22,7 @@ import {
 } from "./editor.ts";
 import { click, hides, picture, press, shows, standsStill, statusBar, textsOf, type } from "./page.ts";
 import { clickLens, lens, openPreview, showsDecoration, showsInPreview } from "./preview.ts";
-import { acceptReview, acceptReviewAndCopy, chooseInReview, showsChosen, showsVerdict } from "./review.ts";
+import { acceptReview, acceptReviewAndCopy, chooseInReview, closeReview, showsChosen, showsVerdict } from "./review.ts";
 import { eventually, suite } from "./suite.ts";
 
 const cluster = connect(JSON.parse(env.EDITOR_TEST_CLUSTER ?? "") as ClusterAddress);
@@ -64,7 +64,8 @@ export const run: () => Promise<void> = suite({
     for (const field of ["tolerations", "image", "LOG_LEVEL"]) await chooseInReview(field, takeTheirs);
     await showsVerdict("will succeed");
     await picture("preview-resolved");
-    await acceptReview("Save storefront.yaml");
+    assert.match(await acceptReviewAndCopy("Save storefront.yaml"), /^kubectl patch/);
+    await closeReview();
     assert.doesNotMatch(readFromDisk("shop/storefront.yaml"), /replicas:/);
     await eventually("no conflict", () => assert.equal(errorsIn("shop/storefront.yaml"), 0));
     await open("shop/storefront.yaml");
@@ -250,7 +251,8 @@ export const run: () => Promise<void> = suite({
       await clickLens(takeTheirs);
       await showsChosen("level", takeTheirs);
       await picture("chart-review");
-      await acceptReview("Save values.yaml");
+      assert.match(await acceptReviewAndCopy("Save values.yaml"), /^kubectl patch/);
+      await closeReview();
       assert.equal(readFromDisk("chart/values.yaml"), "level: debug\n");
       await hides(statusItem, "apply conflict");
       await writeFile("chart/values.yaml", "level: info\n");

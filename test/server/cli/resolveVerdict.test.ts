@@ -50,7 +50,7 @@ describe("exit code 0", () => {
     const { code, stdout } = await setUp(`${configMap}immutable: maybe\n`, "data:\n  mode: plain # @ci\n").run(
       "resolve",
     );
-    expect(stdout).toBe("No field is contested, but the apply has 1 error: see kubectl ownership check\n");
+    expect(stdout).toBe("No field conflicts, but the apply has 1 error: see kubectl ownership check\n");
     expect(code).toBe(1);
   });
 

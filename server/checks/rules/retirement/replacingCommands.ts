@@ -14,7 +14,7 @@ import type { ReversiblePatch } from "./patches.ts";
 import { planHarmlessStep, planRemovalByApply } from "./planRetirement.ts";
 import { maxCommandLength } from "./retirementText.ts";
 
-export interface Replacement {
+interface ReplacingRequest {
   /** The live fields that must go. */
   readonly fields: readonly { readonly path: FieldPath }[];
   /** The patch that changes their values itself. */
@@ -31,7 +31,7 @@ export interface Replacement {
 export function planReplacingCommand(
   snapshot: Snapshot,
   target: KubectlObjectTarget,
-  { fields, patch, purpose, isSettled = () => true }: Replacement,
+  { fields, patch, purpose, isSettled = () => true }: ReplacingRequest,
 ): AdvisedCommand | undefined {
   function toCommand(
     sender: KubectlObjectTarget,

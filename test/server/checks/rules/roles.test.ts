@@ -180,8 +180,10 @@ spec:
       { advice: expect.stringContaining("write suspend: false into the file") },
     ]));
 
-  test("is removed by a command, if that default would conflict", () =>
-    expect(check(suspended("force=off"))[0]?.command?.line).toContain('{"op":"remove","path":"/spec/suspend"}'));
+  test("is handed to the applier by a command, if that default would conflict", () =>
+    expect(check(suspended("force=off"))[0]?.command?.line).toContain(
+      '{"f:spec":{"f:schedule":{},"f:suspend":{}}},"manager":"ci"',
+    ));
 
   test("is kept with the map that the file lacks, and without the others' keys in it", () =>
     checkResolution(

@@ -5,7 +5,7 @@ test("names what keeping this unit's version of a shared object changes", () =>
   checkDiagnostics(`
 //- manifest manager=kustomize-controller force=on
 kind: ConfigMap
-^^^^ warning shared-object Kustomization platform … This version changes data.level from "debug" to "info", and 1 more field
+^^^^ warning shared-object Kustomization platform … This version changes data.level and data.mode
 data:
   level: info
   mode: plain

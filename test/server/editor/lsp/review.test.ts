@@ -98,7 +98,7 @@ test("an edit by hand starts without a choice, and force waits until every confl
     consequences: expect.arrayContaining([
       { objects: "Deployment shop/web", lines: expect.arrayContaining(["~ replicas: 5 → 3"]) },
     ]),
-    steps: [{ line: "--force-conflicts" }],
+    steps: [{ kind: "command" }, { line: "--force-conflicts" }],
   });
 });
 
@@ -118,7 +118,7 @@ test("the review of a file that a kustomization only lists has the conflicts of 
   expect(await requestReview(editor, { uri, choices: { ...choices, [findId("api")]: "take-theirs" } })).toMatchObject({
     verdict: { outcome: "succeeds" },
     files: [{ uri: uriOf("api.yaml") }],
-    steps: [{ line: "--force-conflicts" }],
+    steps: [{ kind: "command" }, { line: "--force-conflicts" }],
   });
   expect((await request(compareFieldRequest, { uri, field: findId("api") }))?.theirs).toContain("replicas: 5");
 });

@@ -98,7 +98,11 @@ test("a request that needs its limit is one row with it, and one choice decides 
     "mine limits.memory: 512Mi",
   ]);
   const theirs = await choose({ "containers[api].resources": "take-theirs" });
-  expect(theirs).toMatchObject({ heading: "2 conflicts are decided", verdict: { outcome: "succeeds" }, steps: [] });
+  expect(theirs).toMatchObject({
+    heading: "2 conflicts are decided",
+    verdict: { outcome: "succeeds" },
+    steps: [{ kind: "command" }, { kind: "instruction" }],
+  });
   expect(readText(theirs)).toMatch(/memory: 1Gi.*memory: 2Gi/s);
   const mine = await choose({ "containers[api].resources": "keep-mine" });
   expect(mine).toMatchObject({ verdict: { outcome: "succeeds" }, files: [], steps: [{ line: "--force-conflicts" }] });
@@ -139,7 +143,7 @@ test("a list that has all their items asks nothing, and its force waits for the 
   );
   expect(await choose({ "containers[api].workingDir": "take-theirs" })).toMatchObject({
     verdict: { outcome: "succeeds" },
-    steps: [{ line: "--force-conflicts" }],
+    steps: [{ kind: "command" }, { line: "--force-conflicts" }],
   });
 });
 
