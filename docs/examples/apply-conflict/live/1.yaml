@@ -6,15 +6,15 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: 9e394744-df86-4c2a-85ef-dbe7beea8bb8
-      resourceVersion: "220"
+      uid: 8eb0682e-59ff-4b7c-8426-e8d073a6c7d7
+      resourceVersion: "219"
       generation: 3
-      creationTimestamp: "2027-01-02T07:32:40Z"
+      creationTimestamp: "2027-01-02T08:05:37Z"
       managedFields:
         - manager: ci
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T07:32:40Z"
+          time: "2027-01-02T08:05:37Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -40,7 +40,7 @@ items:
         - manager: kubectl-set
           operation: Update
           apiVersion: apps/v1
-          time: "2027-01-02T07:32:40Z"
+          time: "2027-01-02T08:05:37Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -88,9 +88,9 @@ items:
     metadata:
       name: proxy
       namespace: shop
-      uid: ab037930-4f09-45bd-90e4-4caa5132f844
-      resourceVersion: "226"
-      creationTimestamp: "2027-01-02T07:32:41Z"
+      uid: cc81e862-695d-48d1-9b25-1aa849fb74ac
+      resourceVersion: "225"
+      creationTimestamp: "2027-01-02T08:05:38Z"
       annotations:
         kubectl.kubernetes.io/last-applied-configuration: |
           {"apiVersion":"v1","data":{"proxy.conf":"client_max_body_size 1m;\ngzip on;\nkeepalive_timeout 65s;\nproxy_read_timeout 30s;\n","upstream":"web"},"kind":"ConfigMap","metadata":{"name":"proxy","namespace":"shop"}}
@@ -113,7 +113,7 @@ items:
         - manager: kubectl-patch
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T07:32:43Z"
+          time: "2027-01-02T08:05:38Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

@@ -6,15 +6,15 @@ items:
     metadata:
       name: web
       namespace: shop
-      uid: 9e394744-df86-4c2a-85ef-dbe7beea8bb8
-      resourceVersion: "229"
+      uid: 8eb0682e-59ff-4b7c-8426-e8d073a6c7d7
+      resourceVersion: "227"
       generation: 3
-      creationTimestamp: "2027-01-02T07:32:40Z"
+      creationTimestamp: "2027-01-02T08:05:37Z"
       managedFields:
         - manager: ci
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T07:32:40Z"
+          time: "2027-01-02T08:05:37Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -40,20 +40,6 @@ items:
             f:spec:
               f:replicas: {}
           subresource: scale
-        - manager: kubectl-set
-          operation: Update
-          apiVersion: apps/v1
-          time: "2027-01-02T07:32:40Z"
-          fieldsType: FieldsV1
-          fieldsV1:
-            f:spec:
-              f:template:
-                f:spec:
-                  f:containers:
-                    k:{"name":"web"}:
-                      f:resources:
-                        f:limits:
-                          f:memory: {}
     spec:
       replicas: 5
       selector:
@@ -91,9 +77,9 @@ items:
     metadata:
       name: proxy
       namespace: shop
-      uid: ab037930-4f09-45bd-90e4-4caa5132f844
-      resourceVersion: "226"
-      creationTimestamp: "2027-01-02T07:32:41Z"
+      uid: cc81e862-695d-48d1-9b25-1aa849fb74ac
+      resourceVersion: "225"
+      creationTimestamp: "2027-01-02T08:05:38Z"
       annotations:
         kubectl.kubernetes.io/last-applied-configuration: |
           {"apiVersion":"v1","data":{"proxy.conf":"client_max_body_size 1m;\ngzip on;\nkeepalive_timeout 65s;\nproxy_read_timeout 30s;\n","upstream":"web"},"kind":"ConfigMap","metadata":{"name":"proxy","namespace":"shop"}}
@@ -116,7 +102,7 @@ items:
         - manager: kubectl-patch
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T07:32:43Z"
+          time: "2027-01-02T08:05:38Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

@@ -6,15 +6,15 @@ items:
     metadata:
       name: ownership-demo
       namespace: shop
-      uid: fb64b311-85c7-4372-bc82-9582d5ad89b0
-      resourceVersion: "254"
+      uid: 18996d3a-60ef-47b1-a554-e4fef6c8b57f
+      resourceVersion: "233"
       generation: 2
-      creationTimestamp: "2027-01-02T07:33:22Z"
+      creationTimestamp: "2027-01-02T08:05:44Z"
       managedFields:
         - manager: kubectl
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T07:33:22Z"
+          time: "2027-01-02T08:05:44Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -31,7 +31,7 @@ items:
         - manager: kubectl-set
           operation: Update
           apiVersion: apps/v1
-          time: "2027-01-02T07:33:23Z"
+          time: "2027-01-02T08:05:45Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:

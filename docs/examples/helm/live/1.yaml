@@ -6,10 +6,10 @@ items:
     metadata:
       name: queue
       namespace: shop
-      uid: 6a2fc621-4029-4cac-9f85-0987d9fa819e
-      resourceVersion: "222"
+      uid: 1809ef85-16de-4262-9f93-ee800bcec148
+      resourceVersion: "241"
       generation: 3
-      creationTimestamp: "2027-01-02T07:35:12Z"
+      creationTimestamp: "2027-01-02T08:05:48Z"
       labels:
         app.kubernetes.io/managed-by: Helm
       annotations:
@@ -19,7 +19,7 @@ items:
         - manager: helm
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T07:35:12Z"
+          time: "2027-01-02T08:05:48Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:
@@ -42,7 +42,7 @@ items:
         - manager: kubectl-set
           operation: Update
           apiVersion: apps/v1
-          time: "2027-01-02T07:35:13Z"
+          time: "2027-01-02T08:05:49Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:spec:
@@ -91,11 +91,11 @@ items:
     metadata:
       name: sh.helm.release.v1.queue.v1
       namespace: shop
-      uid: 395ee583-8b95-4c9f-9e28-7437e8a03a67
-      resourceVersion: "220"
-      creationTimestamp: "2027-01-02T07:35:12Z"
+      uid: cb254138-b1a6-4e33-913f-60b7882c4d39
+      resourceVersion: "239"
+      creationTimestamp: "2027-01-02T08:05:48Z"
       labels:
-        modifiedAt: "1798875312"
+        modifiedAt: "1798877148"
         name: queue
         owner: helm
         status: deployed
@@ -104,7 +104,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T07:35:12Z"
+          time: "2027-01-02T08:05:48Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:

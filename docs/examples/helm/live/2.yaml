@@ -6,10 +6,10 @@ items:
     metadata:
       name: queue
       namespace: shop
-      uid: 6a2fc621-4029-4cac-9f85-0987d9fa819e
-      resourceVersion: "228"
+      uid: 1809ef85-16de-4262-9f93-ee800bcec148
+      resourceVersion: "246"
       generation: 3
-      creationTimestamp: "2027-01-02T07:35:12Z"
+      creationTimestamp: "2027-01-02T08:05:48Z"
       labels:
         app.kubernetes.io/managed-by: Helm
       annotations:
@@ -19,7 +19,7 @@ items:
         - manager: helm
           operation: Apply
           apiVersion: apps/v1
-          time: "2027-01-02T07:35:12Z"
+          time: "2027-01-02T08:05:48Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:metadata:
@@ -40,21 +40,6 @@ items:
                       ".": {}
                       f:image: {}
                       f:name: {}
-                      f:resources:
-                        f:limits:
-                          f:memory: {}
-        - manager: kubectl-set
-          operation: Update
-          apiVersion: apps/v1
-          time: "2027-01-02T07:35:13Z"
-          fieldsType: FieldsV1
-          fieldsV1:
-            f:spec:
-              f:template:
-                f:spec:
-                  f:containers:
-                    k:{"name":"queue"}:
-                      f:image: {}
                       f:resources:
                         f:limits:
                           f:memory: {}
@@ -95,11 +80,11 @@ items:
     metadata:
       name: sh.helm.release.v1.queue.v1
       namespace: shop
-      uid: 395ee583-8b95-4c9f-9e28-7437e8a03a67
-      resourceVersion: "229"
-      creationTimestamp: "2027-01-02T07:35:12Z"
+      uid: cb254138-b1a6-4e33-913f-60b7882c4d39
+      resourceVersion: "247"
+      creationTimestamp: "2027-01-02T08:05:48Z"
       labels:
-        modifiedAt: "1798875312"
+        modifiedAt: "1798877148"
         name: queue
         owner: helm
         status: superseded
@@ -108,7 +93,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T07:35:29Z"
+          time: "2027-01-02T08:05:56Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:
@@ -128,11 +113,11 @@ items:
     metadata:
       name: sh.helm.release.v1.queue.v2
       namespace: shop
-      uid: 6682faad-12a5-41f7-928c-63da1b1b277c
-      resourceVersion: "230"
-      creationTimestamp: "2027-01-02T07:35:29Z"
+      uid: 545c23a6-3fdf-40e7-8f9c-ea7dec186a0f
+      resourceVersion: "248"
+      creationTimestamp: "2027-01-02T08:05:56Z"
       labels:
-        modifiedAt: "1798875312"
+        modifiedAt: "1798877148"
         name: queue
         owner: helm
         status: deployed
@@ -141,7 +126,7 @@ items:
         - manager: Helm
           operation: Update
           apiVersion: v1
-          time: "2027-01-02T07:35:29Z"
+          time: "2027-01-02T08:05:56Z"
           fieldsType: FieldsV1
           fieldsV1:
             f:data:
