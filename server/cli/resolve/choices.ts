@@ -59,8 +59,8 @@ export interface ChoiceArgument {
 }
 
 const formsByFlag = {
-  choose: "PATH=INTENT, such as replicas=leave",
-  "choose-all": "MANAGER=INTENT, such as kubectl-edit=take-theirs",
+  choose: "PATH=CHOICE, such as replicas=leave",
+  "choose-all": "MANAGER=CHOICE, such as kubectl-edit=take-theirs",
 } as const;
 
 /** A path may have `=` in it, and an intent has none. */

@@ -64,7 +64,7 @@ function describeOpenField(
     fields.every((other) => namesField({ text }, other.finding) === (other === field));
   const { kind, name } = field.finding.object;
   const text = [shortName, `${kind}/${name}:${shortName}`].find(namesOnlyThisField) ?? field.id;
-  const flag = composeCommandLine(["--choose", `${text}=INTENT`]);
+  const flag = composeCommandLine(["--choose", `${text}=CHOICE`]);
   const hasChoices = field.dispute.resolutions.length > 0;
   return [
     ...describeDisputedField(field, partners, options),
@@ -79,7 +79,7 @@ function summarizeOpenFields(group: NonEmptyArray<DisputedField>, options: Resol
   const [first, ...others] = group;
   const names = formatList([...new Set(others.map(({ dispute }) => dispute.subject))], 4);
   const objectCount = new Set(others.map(({ finding }) => formatObjectKey(finding.object))).size;
-  const flag = composeCommandLine(["--choose-all", `${first.finding.managers[0]?.manager}=INTENT`]);
+  const flag = composeCommandLine(["--choose-all", `${first.finding.managers[0]?.manager}=CHOICE`]);
   const resolutionsByIntent = groupBy(
     group.flatMap(({ dispute }) => dispute.resolutions),
     ({ intent }) => intent,

@@ -17,7 +17,7 @@ describe("without a terminal", () => {
     const { run, read, text } = setUp(manifest, live);
     const { code, stdout } = await run("resolve --yes");
     expect(stdout).toContain("-  replicas: 2");
-    expect(stdout).toContain("Choose with --choose 'containers[app].image=INTENT'");
+    expect(stdout).toContain("Choose with --choose 'containers[app].image=CHOICE'");
     expect(stdout).not.toContain("will then succeed");
     expect(code).toBe(1);
     expect(read()).toBe(text);
@@ -49,7 +49,7 @@ describe("without a terminal", () => {
     ["--choose ports=leave", "no conflicting field is named ports"],
     ["--choose image=merge", "merge is not possible for containers[app].image"],
     ["--choose image=mine", 'invalid value "mine"'],
-    ["--choose image", "write PATH=INTENT"],
+    ["--choose image", "write PATH=CHOICE"],
   ])("%s is a usage error, and nothing is written", async (flags, message) => {
     const { run, read, text } = setUp(manifest, live);
     expect(await run(`resolve --yes --write ${flags}`)).toMatchObject({

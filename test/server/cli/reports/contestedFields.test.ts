@@ -164,7 +164,7 @@ describe("resolve", () => {
     const run = setUpConflicts(5, ["a", "b"], "kubectl-client-side-apply");
     const open = await run("resolve");
     expect(open.match(/Choose with .*/g)).toEqual([
-      "Choose with --choose-all kubectl-client-side-apply=INTENT. --verbose shows each field",
+      "Choose with --choose-all kubectl-client-side-apply=CHOICE. --verbose shows each field",
     ]);
     expect((await run("resolve --verbose")).match(/Choose with /g)).toHaveLength(10);
     const chosen = await run("resolve --choose-all kubectl-client-side-apply=take-over");
