@@ -86,7 +86,7 @@ export function readFlags(): Flags {
   }).values;
 }
 
-/** A comparison with the server of `--baseline`. It informs, and has no target. */
+/** A comparison with a peer, or with the server of `--baseline`. It informs, and has no target. */
 export function baselineRow(name: string, ours: number, baseline: number): Row {
   return { name, figures: { ours, baseline, ratio: ours / baseline }, target: "", ok: undefined };
 }

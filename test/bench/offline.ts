@@ -18,6 +18,7 @@ import { deployment } from "./inputs.ts";
 import { getEnvironmentOf, getNodeFlagsOf } from "./nodeFlags.ts";
 import { builtPrograms } from "./programs.ts";
 import { refreshViews, requestPreview } from "./views.ts";
+import { openInYamlServer, type StartedServer } from "./yamlPeer.ts";
 
 const warmUp = 100;
 const samples = 400;
@@ -25,8 +26,9 @@ const longEdits = 30;
 const startCount = 21;
 const root = join(import.meta.dirname, "..", "..");
 const { baseline: baselineBundle } = readFlags();
+const ownBundle = join(root, "dist", "server.cjs");
 /** Our language server, and the one that it is compared with. */
-const bundles = [join(root, "dist", "server.cjs"), ...(baselineBundle === undefined ? [] : [resolve(baselineBundle)])];
+const bundles = [ownBundle, ...(baselineBundle === undefined ? [] : [resolve(baselineBundle)])];
 const workspace = mkdtempSync(join(tmpdir(), "field-ownership-bench-"));
 process.once("exit", () => rmSync(workspace, { recursive: true }));
 cpSync(join(root, "examples"), workspace, { recursive: true });
@@ -84,14 +86,38 @@ async function openInEachServer(
   );
 }
 
-export async function starts(): Promise<readonly Row[]> {
-  const runs = await takeTurns(bundles, startCount, async (bundle) => {
-    const { client, initialized, spawnedAt } = await startServer(bundle);
-    await (await openDocument(client, manifest)).untilFindings();
-    const first = performance.now() - spawnedAt;
-    await client.stop();
-    return { initialized, first };
+async function openInOwnServer(bundle: string): Promise<StartedServer> {
+  const { client, pid, initialized, spawnedAt } = await startServer(bundle);
+  await (await openDocument(client, manifest)).untilFindings();
+  return { pid, initialized, first: performance.now() - spawnedAt, stop: () => client.stop() };
+}
+
+async function measureStart(
+  starting: Promise<StartedServer>,
+): Promise<Record<"initialized" | "first" | "memory", number>> {
+  const { pid, initialized, first, stop } = await starting;
+  const memory = residentMiB(pid);
+  await stop();
+  return { initialized, first, memory };
+}
+
+export async function compareWithYamlServer(): Promise<readonly Row[]> {
+  const openers = [() => openInOwnServer(ownBundle), () => openInYamlServer(manifest)];
+  const runs = await takeTurns(openers, startCount, (open) => measureStart(open()));
+  return (
+    [
+      ["initialized", "initialize answered"],
+      ["first", "first diagnostics"],
+      ["memory", "MiB by then"],
+    ] as const
+  ).map(([key, name]) => {
+    const [ours = [], peer = []] = pickTimes(runs, key);
+    return baselineRow(`${name} / yaml-language-server`, percentile(ours, 0.5), percentile(peer, 0.5));
   });
+}
+
+export async function starts(): Promise<readonly Row[]> {
+  const runs = await takeTurns(bundles, startCount, (bundle) => measureStart(openInOwnServer(bundle)));
   return [
     ...compareTimes("initialize answered after spawn", pickTimes(runs, "initialized"), { p50: 250 }),
     ...compareTimes("first diagnostics after spawn", pickTimes(runs, "first"), { p50: 400 }),

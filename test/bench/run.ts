@@ -14,7 +14,7 @@ import { auditRows } from "./auditRows.ts";
 import { chartRows } from "./chartRows.ts";
 import { printTable, type Row, readFlags, writeJson } from "./figures.ts";
 import { fluxRows } from "./fluxRows.ts";
-import { longFile, overlay, previewAndViews, smallFile, starts } from "./offline.ts";
+import { compareWithYamlServer, longFile, overlay, previewAndViews, smallFile, starts } from "./offline.ts";
 import { type Bench, deploymentRows, withBench } from "./plans.ts";
 import { builtPrograms } from "./programs.ts";
 import { remoteChartRows } from "./remoteCharts.ts";
@@ -34,6 +34,7 @@ const requestedNames = only?.split(",");
 const groups: Readonly<Record<string, Group>> = {
   editor: inParts({
     start: starts,
+    peer: compareWithYamlServer,
     keystroke: smallFile,
     long: longFile,
     base: overlay,

@@ -1,11 +1,8 @@
 /** The launches of the editor: which suite runs in which workspace, and what is in it. */
 
-import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { homedir } from "node:os";
 import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
 import { deployment } from "../cluster/scenarios/deployments.ts";
@@ -14,6 +11,7 @@ import type { Actions } from "./bridge.ts";
 import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareDay } from "./dayWorkspace.ts";
 import { commitAll, pretendPushed } from "./git.ts";
+import { installYamlServer } from "./installYamlServer.ts";
 import { findEditPrograms, prepareKubectlEdit } from "./kubectlEditWorkspace.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
 import { prepareSetup } from "./setupWorkspace.ts";
@@ -283,37 +281,15 @@ const start: Launch = {
 const neighbours: Launch = {
   suite: "neighbours",
   trusted: true,
-  installers: [yamlServer],
+  installers: [installYamlServer],
   prepare: async ({ workspace, aside }) => {
     cpSync(path.join(repository, "examples"), workspace, { recursive: true });
     commitAll(workspace);
     const changed = path.join(workspace, "shop/storefront.yaml");
     writeFileSync(changed, readFileSync(changed, "utf8").replace("runAsNonRoot: true", "runAsNonRoot: false"));
-    return { env: { KUBECONFIG: path.join(aside, "none"), EDITOR_TEST_YAML_SERVER: yamlServer() } };
+    return { env: { KUBECONFIG: path.join(aside, "none"), EDITOR_TEST_YAML_SERVER: installYamlServer() } };
   },
 };
-
-/** Installs the server outside the checkout if it is missing, and returns its path. */
-function yamlServer(): string {
-  const source = path.join(import.meta.dirname, "yamlServer");
-  const key = createHash("sha256")
-    .update(readFileSync(path.join(source, "package-lock.json")))
-    .digest("hex")
-    .slice(0, 16);
-  const cache =
-    process.env.EDITOR_CACHE ??
-    path.join(process.env.XDG_CACHE_HOME ?? path.join(homedir(), ".cache"), "kubernetes-field-ownership");
-  const folder = path.join(cache, `yaml-server-${key}`);
-  if (!existsSync(path.join(folder, "complete"))) {
-    cpSync(source, folder, { recursive: true });
-    execFileSync("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], {
-      cwd: folder,
-      stdio: ["ignore", "ignore", "inherit"],
-    });
-    writeFileSync(path.join(folder, "complete"), "");
-  }
-  return path.join(folder, "node_modules/yaml-language-server/out/src/server.js");
-}
 
 /** A workspace of two folders with settings of their own. */
 const folders: Launch = {
