@@ -20,15 +20,18 @@ test("a project config and saved live objects give a report with the same keys a
   expect(code).toBe(1);
 });
 
-test.each(["88e55e2e", "3a1f7d1e"])("a file that %s saved gives its objects, schemas and absences", async (commit) => {
-  const flags = `--field-manager team-cd --server-side --live ${commit}.json -o json`;
-  const { code, stdout } = await cli(`check -f objects.yaml ${flags}`, { cwd: path.join(folder, "save") });
-  expect(JSON.parse(stdout)).toMatchObject({
-    objects: [{ verdict: "conflict" }, { verdict: "undecided" }, { verdict: "creates" }],
-    findings: [{ severity: "error", code: "apply-conflict", path: '.spec.zones[name="north"].size' }],
-  });
-  expect(code).toBe(1);
-});
+test.each(["88e55e2e", "3a1f7d1e", "cd66d442"])(
+  "a file that %s saved gives its objects, schemas and absences",
+  async (commit) => {
+    const flags = `--field-manager team-cd --server-side --live ${commit}.json -o json`;
+    const { code, stdout } = await cli(`check -f objects.yaml ${flags}`, { cwd: path.join(folder, "save") });
+    expect(JSON.parse(stdout)).toMatchObject({
+      objects: [{ verdict: "conflict" }, { verdict: "undecided" }, { verdict: "creates" }],
+      findings: [{ severity: "error", code: "apply-conflict", path: '.spec.zones[name="north"].size' }],
+    });
+    expect(code).toBe(1);
+  },
+);
 
 test("a remembered connection is still connected", () => {
   const remembered = '["prod","28a04b570de62fd030fc20ff686336ec182283d5bcc70183048b3216f711a3b6",""]';

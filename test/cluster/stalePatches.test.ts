@@ -2,7 +2,7 @@
  * What becomes of a post-renderer's patch at the next change. With the real Helm, that change arrives or `check` reports
  * it first, and the patch lands on no other item.
  */
-import { cpSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { applyEdits } from "../../shared/manifest/applyEdits.ts";
@@ -79,6 +79,17 @@ async function installPatchedBefore(text: string, disturbance: string, patches?:
   expect(await release.check()).toMatchObject(clean);
   return release;
 }
+
+test("a patch that 0.6.0 wrote is still applied and understood", { timeout }, async () => {
+  const sample = readFileSync(path.join(import.meta.dirname, "../data/formatV1/patches-cd66d442.yaml"), "utf8");
+  const release = await installPatchedBefore(
+    printRole("configmaps"),
+    grantDeletion,
+    sample.slice(emptyPostRendererPatches.length),
+  );
+  expect(release.read(patchesFile)).toBe(sample);
+  expect(await release.shell(readRules)).toBe("configmaps=get delete;");
+});
 
 describe("a new first item", () => {
   test("of a keyed list does not disturb the patch", { timeout }, async () => {

@@ -1,0 +1,21 @@
+# Kustomize patches that post-render.sh applies to the chart's output.
+patches:
+- target:
+    group: rbac.authorization.k8s.io
+    kind: Role
+    name: queue
+  patch: |-
+    # Keeps a change by kubectl-patch, since 2027-01-02.
+    # Digest of the chart's own value: 4f53cda1
+    - op: test
+      path: /rules/0
+      value:
+        apiGroups:
+          - ""
+        resources:
+          - configmaps
+        verbs:
+          - get
+    - op: add
+      path: /rules/0/verbs/-
+      value: delete
