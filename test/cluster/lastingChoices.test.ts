@@ -208,7 +208,9 @@ test("replicas are not left to an HPA by a switch that starts another autoscaler
   });
   await project.helm("package chart");
   await project.helm("install web web-1.0.0.tgz --create-namespace -f prod.yaml");
-  await project.kubectl('patch deploy web --subresource=scale --field-manager=kube-controller-manager --type=merge -p {"spec":{"replicas":3}}');
+  await project.kubectl(
+    'patch deploy web --subresource=scale --field-manager=kube-controller-manager --type=merge -p {"spec":{"replicas":3}}',
+  );
   const { written } = await project.plan(`${packedInputs} --choose replicas=leave --write`);
   expect(written).toContain("web-post-renderer/patches.yaml");
   expect(written).not.toContain("prod.yaml");

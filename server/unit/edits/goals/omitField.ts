@@ -238,7 +238,9 @@ async function tryDraft(
  */
 function findNewWriter(addedObjects: readonly Value[]): string | undefined {
   const writer = addedObjects.find(
-    (value) => (valueAt(value, "spec", "scaleTargetRef") ?? valueAt(value, "spec", "template", "spec", "containers")) !== undefined,
+    (value) =>
+      (valueAt(value, "spec", "scaleTargetRef") ?? valueAt(value, "spec", "template", "spec", "containers")) !==
+      undefined,
   );
   return writer === undefined ? undefined : `add ${formatKindAndName(writer)}, which then sets it`;
 }
