@@ -165,6 +165,9 @@ test("an object whose Helm label an operator has taken can leave the release", a
   await project.helm("install web chart --create-namespace -f prod.yaml");
   await project.kubectl("label deploy web --field-manager=manager --overwrite app.kubernetes.io/managed-by=tenants");
   expect(findFinding(await project.check(chartInputs), "apply-conflict")?.message).toContain("resource-policy: keep");
+  expect((await project.plan(chartInputs)).fields).toMatchObject([
+    { resolutions: [{ nextApply: "contestedIfRewritten" }] },
+  ]);
   await project.kubectl("annotate deploy web helm.sh/resource-policy=keep");
   project.write("chart/templates/web.yaml", printDeployment("other"));
   await project.helm("upgrade web chart -f prod.yaml");
@@ -214,4 +217,45 @@ test("replicas are not left to an HPA by a switch that starts another autoscaler
   const { written } = await project.plan(`${packedInputs} --choose replicas=leave --write`);
   expect(written).toContain("web-post-renderer/patches.yaml");
   expect(written).not.toContain("prod.yaml");
+});
+
+test("a removed hook of which its creator keeps the empty map has a way through", async () => {
+  const withHook = (command: string) =>
+    `${printDeployment("web")}          lifecycle: {preStop: {exec: {command: [${command}]}}}\n`;
+  const project = createProject({ "web.yaml": withHook("one") });
+  const inputs = "--server-side --force-conflicts --field-manager=ci -f web.yaml";
+  await project.kubectl(`create namespace ${project.namespace}`);
+  await project.kubectl("create --field-manager=web-operator -f web.yaml");
+  project.write("web.yaml", withHook("two"));
+  await project.kubectl(`apply ${inputs}`);
+  project.write("web.yaml", printDeployment("web"));
+  await expect(project.kubectl(`apply ${inputs}`)).rejects.toThrow("preStop");
+  await project.resolve(`${inputs} --choose-all web-operator=keep-mine`);
+  await project.kubectl(`apply ${inputs}`);
+  expect(await project.kubectl("get deploy web -o jsonpath={.spec}")).not.toContain("preStop");
+});
+
+test("a placeholder that has overwritten an ExternalSecret's value is reported, although nothing changes", async () => {
+  const head = "apiVersion: v1\nkind: Secret\nmetadata:\n  name: web\n";
+  const project = createProject({ "web.yaml": `${head}data:\n  token: e30=\n` });
+  const inputs = "--server-side --force-conflicts --field-manager=ci -f web.yaml";
+  const owner = {
+    apiVersion: "external-secrets.io/v1",
+    kind: "ExternalSecret",
+    name: "web",
+    uid: "1",
+    controller: true,
+  };
+  const patch = JSON.stringify({ metadata: { ownerReferences: [owner] }, data: { token: "cmVhbA==" } });
+  const refresh = () =>
+    project.kubectl(`patch secret web --field-manager=externalsecrets.external-secrets.io/web -p ${patch}`);
+  await project.kubectl(`create namespace ${project.namespace}`);
+  await project.kubectl(`apply ${inputs}`);
+  await refresh();
+  await project.kubectl(`apply ${inputs}`);
+  expect((await project.check(inputs)).findings).toEqual(["web.yaml:2 warning controlled-object"]);
+  project.write("web.yaml", head);
+  await project.kubectl(`apply ${inputs}`);
+  await refresh();
+  expect((await project.check(inputs)).findings).toEqual([]);
 });

@@ -13,7 +13,6 @@ import type { Intent } from "../../../shared/intents.ts";
 import { isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
-import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
 import { findExclusiveFieldPair } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
@@ -38,7 +37,7 @@ import { describeContestedField } from "./offers.ts";
 import { explainRefusedProposal, findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { findHarmlessForce, isSpecificToLiveObject, orderIntents, recommendIntent } from "./recommendation.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
-import { looksLikeSingleWrite } from "./simulation.ts";
+import { keepPolicyInstruction } from "./secretPlaceholders.ts";
 import { describeOption, planCommands } from "./steps.ts";
 
 /**
@@ -247,8 +246,6 @@ function describeMerge(speech: Speech, proposal: Proposal): string {
   return `To ${purpose}, ${isPlain ? instruction : `${writing} with the live changes`}${forceStep}`;
 }
 
-const keepPolicyInstruction = 'annotate the live object with "helm.sh/resource-policy: keep"';
-
 function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   const { dispute, isRecommended, removal, leaving } = speech;
   const { snapshot } = dispute;
@@ -299,11 +296,8 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
       ? []
       : ["Force would leave a field that the file's value excludes", pointToGuide("rules/excluded-field")];
   if (advisePlatformOptOut(snapshot, field.managers) !== undefined) return [];
-  if (isHelmReleaseMetadata(snapshot, field.path) && !looksLikeSingleWrite(dispute) && habit !== "deployer")
-    return [
-      `Helm always sets it, so one of the two must give up this ${snapshot.object.kind}`,
-      `To leave it to ${ownerNames}, ${keepPolicyInstruction}, then take it out of the chart`,
-    ];
+  const leavingRefusal = explainRefusedProposal(dispute, "leave");
+  if (leavingRefusal !== undefined) return [leavingRefusal];
   const guide = pointToGuide("field-keeps-changing");
   const reconfiguration = composeAdvice(`It changes back if ${ownerNames} writes it again`, guide);
   // Both intents, copying the live value and leaving the field to the controller, would drop the user's edit. So also

@@ -56,8 +56,8 @@ import { findChangedKey, getItemToKeep } from "../rules/validity/changedKeys.ts"
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
 import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
-import type { ApplyOption, Dispute, Proposal } from "./model.ts";
-import { listFellowPlaceholders } from "./secretPlaceholders.ts";
+import type { ApplyOption, Dispute, Proposal, WriterHabit } from "./model.ts";
+import { keepPolicyInstruction, listFellowPlaceholders } from "./secretPlaceholders.ts";
 import { withApplyOptions } from "./steps.ts";
 import { toWrittenPath } from "./writeLiveValue.ts";
 
@@ -80,7 +80,8 @@ interface JudgedProposals {
 function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
   const { snapshot, kind, field } = dispute;
   return getOrCompute(getProposalCache(dispute), intent, () => {
-    if (editsChartValue(intent) && isHelmReleaseMetadata(snapshot, field.path)) return { proposals: [] };
+    if (editsChartValue(intent) && isHelmReleaseMetadata(snapshot, field.path))
+      return { proposals: [], refusal: intent === "leave" ? explainHelmMetadata(dispute) : undefined };
     if (hasUnpassedPatch(snapshot, field.path))
       return { proposals: intent === "take-theirs" ? [{ intent, options: [{ kind: "post-renderer" }] }] : [] };
     const proposals = (proposersByKind[kind][intent]?.(dispute) ?? [])
@@ -94,6 +95,16 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
     const refusals = proposals.map((proposal) => findProposalRefusal(dispute, proposal));
     return { proposals: proposals.filter((_, index) => refusals[index] === undefined), refusal: refusals[0] };
   });
+}
+
+/** Undefined unless a program has taken the field, since force ends any other conflict over it. */
+function explainHelmMetadata({ snapshot, habit }: Dispute): string | undefined {
+  if (!isProgramHabit(habit)) return undefined;
+  return `Helm always sets it, so one of the two must give up this ${snapshot.object.kind}: ${keepPolicyInstruction}, then take it out of the chart`;
+}
+
+function isProgramHabit(habit: WriterHabit): boolean {
+  return habit === "rewrites" || habit === "controller" || habit === "unknown";
 }
 
 /** Whether a proposal only writes values. What a removal, a command or an option does depends on the tool. */
@@ -271,8 +282,7 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
  */
 function addCreatingOnly({ snapshot, field, habit }: Dispute, others: readonly Steps[]): readonly Steps[] {
   const annotation = snapshot.policy?.advice?.createOnlyAnnotation;
-  if (annotation === undefined || (habit !== "rewrites" && habit !== "controller" && habit !== "unknown"))
-    return others;
+  if (annotation === undefined || !isProgramHabit(habit)) return others;
   // The annotation would stop the user's pending edits of other fields too.
   if (field.managers.length === 0 || listLedgerRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives"))
     return others;

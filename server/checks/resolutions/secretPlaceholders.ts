@@ -29,3 +29,5 @@ export function planKeepingObject(snapshot: Snapshot): AdvisedCommand | undefine
   const purpose = `stop Helm from deleting the ${snapshot.object.kind}`;
   return buildKeepCommand(target, `${resourcePolicyAnnotation}=keep`, purpose, true);
 }
+
+export const keepPolicyInstruction = 'annotate the live object with "helm.sh/resource-policy: keep"';

@@ -27,6 +27,7 @@ import { findIgnoredField } from "../../../shared/ownership/model/ignoredFields.
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringData.ts";
+import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { findConflict } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isCurrentEntry } from "../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -228,7 +229,7 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
   const { type, resetFields } = applied.kind;
   const [writer] = managers;
   const keys = toKeyPath(state.object, path, type);
-  if (readSentValue(applied, path) === undefined) return false;
+  if (readSentValue(applied, path) === undefined) return isHelmReleaseMetadata(applied, path);
   // A write that leaves no owner cannot be simulated, and the next apply undoes it unless it ignores the field.
   if (writer === undefined) return findIgnoredField(applied, path)?.isApplied !== false;
   // The file sends the field but the server did not store it, so the file's value is a Go zero value. Any value that

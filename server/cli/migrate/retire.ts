@@ -89,7 +89,10 @@ function printRetirements(
   { manager }: RetireOptions,
   notCheckedCount: number,
 ): string {
-  const subject = manager === allManagers ? "an old manager" : `an old manager named ${manager}`;
+  const subject =
+    manager === allManagers
+      ? "an old manager"
+      : `an old manager named ${manager}. A controller or an edit by hand counts only with the role deployer in .field-ownership.yaml`;
   const scope = notCheckedCount === 0 ? "no object" : "no object that was checked";
   const sections = [objects.length === 0 ? `Nothing to remove: ${scope} has ${subject}` : formatRetirements(objects)];
   if (notCheckedCount > 0) sections.push(`${notCheckedCount} not checked, and therefore not covered`);

@@ -37,7 +37,7 @@ import type { Rule, RuleFinding } from "../rule.ts";
  * An ExternalSecret with the creation policy `Owner` or `Orphan` deletes every key of its Secret that it does not write
  * itself, so the message names those of your file.
  *
- * Not reported where the apply changes nothing, or where your manifest sets the reference itself.
+ * Otherwise it is not reported where the apply changes nothing, or where your manifest sets the reference itself.
  *
  * What to do: make the change in the object that the message names, or in the configuration of the add-on or operator.
  *

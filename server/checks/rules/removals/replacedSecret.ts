@@ -89,6 +89,15 @@ export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | u
     return valueAt(secret, "data", key) !== undefined && !isOthers;
   };
   const keys = listKeys(mergeStringDataIntoData(object.value)).filter((key) => !isFetched(key));
+  // An ExternalSecret writes at least one key, so if it has none left, an apply has overwritten its values.
+  const liveKeys = listKeys(secret);
+  if (owner !== undefined && liveKeys.length > 0 && liveKeys.every((key) => keys.includes(key)))
+    return {
+      path: fieldPath("kind"),
+      verdict: "reverted",
+      detail: `ExternalSecret ${name} owns this Secret, and replaces ${formatList(liveKeys)} at its next refresh`,
+      advice: "Remove the Secret's keys from your files",
+    };
   const statement =
     owner === undefined
       ? describeClearingWithoutOwning(snapshot, secret, name, keys)

@@ -114,14 +114,18 @@ function reportItemsOfPossiblyPartialManifest(snapshot: Snapshot, report: (findi
  */
 function explainHalfRemovedItem(
   snapshot: Snapshot,
-  { path }: InvalidField,
+  { path, problem }: InvalidField,
 ): Pick<RowFinding, "detail" | "managers" | "rows"> | undefined {
   const item = findHalfRemovedItem(snapshot, path);
   if (item === undefined) return undefined;
   const itemName = formatShortFieldPath(item.path);
   const ownerName = getManagerDisplayName(item.owner, snapshot.names);
+  const loss =
+    problem.kind === "noneOf"
+      ? `leaves ${formatShortFieldPath(path.slice(-1))} without any of ${problem.fields.join(", ")}`
+      : `removes its required ${formatShortFieldPath(path.slice(item.path.length))}`;
   return {
-    detail: `the entry of ${ownerName} keeps ${itemName}, and the apply removes its required ${formatShortFieldPath(path.slice(item.path.length))}`,
+    detail: `the entry of ${ownerName} keeps ${itemName}, and the apply ${loss}`,
     managers: [item.owner],
     rows: findRowsOf(snapshot, [item]),
   };

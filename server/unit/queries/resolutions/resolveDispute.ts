@@ -104,8 +104,10 @@ export async function resolveDispute(
   });
   const choice = chosen && passed.get(chosen)?.choice;
   const allFailures = new Map(failures);
-  const refusal = explainRefusedProposal(dispute, "take-theirs");
-  if (refusal !== undefined) allFailures.set("take-theirs", refusal);
+  for (const intent of ["take-theirs", "leave"] as const) {
+    const refusal = explainRefusedProposal(dispute, intent);
+    if (refusal !== undefined) allFailures.set(intent, refusal);
+  }
   const mergeObstacle = explainMergeObstacle(dispute) ?? explainRefusedProposal(dispute, "merge");
   if (mergeObstacle !== undefined) allFailures.set("merge", mergeObstacle);
   const exclusion = explainUnkeptExclusion(dispute);
