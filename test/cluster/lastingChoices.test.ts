@@ -40,6 +40,18 @@ describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose nu
   });
 });
 
+test("taking a port's live number names the other field that it replaces", async () => {
+  const print = (target: number) =>
+    `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n    - {name: http, port: 80, targetPort: ${target}}\n`;
+  const project = createProject({ "web.yaml": print(8080) });
+  await project.kubectl(`create namespace ${project.namespace}`);
+  await project.kubectl("apply --server-side -f web.yaml");
+  await project.kubectl('patch service web --type=json -p [{"op":"replace","path":"/spec/ports/0/port","value":81}]');
+  project.write("web.yaml", print(9090));
+  const { steps } = await project.plan("--server-side -f web.yaml --choose-all kubectl-patch=take-theirs");
+  expect(steps).toMatchObject([{ description: expect.stringContaining("targetPort") }, { isOptional: true }]);
+});
+
 test("an item that was removed by hand leaves the user's values", async () => {
   const kept = "env:\n  # Where we run.\n  - name: REGION\n    value: south\n";
   const project = createProject({
@@ -168,6 +180,7 @@ test("an object whose Helm label an operator has taken can leave the release", a
   expect((await project.plan(chartInputs)).fields).toMatchObject([
     { resolutions: [{ nextApply: "contestedIfRewritten" }] },
   ]);
+  expect((await project.plan(chartInputs)).consequences).toEqual([]);
   await project.kubectl("annotate deploy web helm.sh/resource-policy=keep");
   project.write("chart/templates/web.yaml", printDeployment("other"));
   await project.helm("upgrade web chart -f prod.yaml");

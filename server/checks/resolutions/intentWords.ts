@@ -3,11 +3,12 @@
  * advice, `resolve` and the review are printed from it. An intent has one row for each action that can carry it out.
  */
 
+import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { hasChildren, isCollection } from "../../../shared/fieldpath/value.ts";
+import { asMap, hasChildren, isCollection, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
-import { pluralize } from "../../../shared/util/text.ts";
+import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
@@ -141,12 +142,12 @@ const wordsByAction = {
         actionDroppingEdit: (name) => `drop your edit of ${name}${values ? ` for ${values.live}` : ""}`,
       },
       long: {
-        effect: `Copies the live ${copied} into your files${mentionKeptItems(lostItems)}${untilNextWrite}`,
+        effect: `Copies the live ${copied} into your files${mentionKeptItems(lostItems)}${mentionReplacedFields(dispute)}${untilNextWrite}`,
         purpose: isPlainHandEdit ? "keep it" : "keep the live value",
         // The advice for an ignore rule already has the words "to keep the live value".
         ...(habit !== "hand" && isLeftByIgnoreRule(dispute) && { purposeBesideLeaving: "take this value once" }),
         instruction: isPlainHandEdit ? "use the live value" : place,
-        edit: describeCopy,
+        edit: (names) => describeCopy(names) + mentionReplacedFields(dispute),
       },
     };
   },
@@ -393,6 +394,17 @@ export function getPronoun({ leftovers }: Dispute): string {
 
 function mentionKeptItems(items: DisputeWords["lostItems"]): string {
   return items === undefined ? "" : `, with ${items.long}`;
+}
+
+/** The finding of a changed merge key shows only that key, and another difference in the item may be the user's edit. */
+function mentionReplacedFields({ kind, field: { path, sent, live } }: Dispute): string {
+  const item = path.at(-1);
+  if (kind !== "changed-key" || item?.kind !== "key") return "";
+  const names = [...asMap(sent)]
+    .filter(([name, value]) => value !== null && !equalValues(value, valueAt(live, name) ?? null))
+    .map(([name]) => name)
+    .filter((name) => !item.keys.some((key) => key.name === name));
+  return names.length === 0 ? "" : `, which also replaces your ${formatList(names)}`;
 }
 
 const maxOwnerLength = 24;

@@ -311,7 +311,12 @@ function tryObject(
   if (choices.length === 0 && causesNewFailure(snapshot, applied))
     return { failure: `the apply of ${formatObjectKey(key)} would fail` };
   const { verdict } = getFinalApplyOutcome(prepared);
-  const consequences = verdict === "refused" && choices.length === 0 ? [] : listConsequencesOfApply(snapshot, applied);
+  // What a tool adds by itself, such as Helm's label, cannot be set aside in the manifest.
+  const isOpen = (path: FieldPath): boolean => openPaths.some((open) => equalPaths(open, path));
+  const consequences =
+    verdict === "refused" && choices.length === 0
+      ? []
+      : listConsequencesOfApply(snapshot, applied).filter(({ path }) => !isOpen(path));
   const destroyedPaths = consequences
     .filter(({ isDestructive, path }) => isDestructive && isHeldByOthers(snapshot, path))
     .map(({ path }) => path);
