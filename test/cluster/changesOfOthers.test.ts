@@ -133,7 +133,7 @@ test.each([
 test("an edit of a list that ends in an empty map is predicted to conflict", async () => {
   const worker = { apiVersion: "example.com/v1", kind: "Worker", spec: { volumes: [data] } };
   const { patch, runJson } = await deploy("later-edit", [worker], "--server-side");
-  await patch("Worker", "merge", { spec: { volumes: [data, logs] } });
+  await patch("Worker", "merge", { spec: { volumes: [data, logs] } }, "--field-manager=log-operator");
   const [{ resolutions }] = (await runJson("resolve --server-side")).fields;
   expect(resolutions).toContainEqual(expect.objectContaining({ intent: "take-theirs", laterEdit: "conflicts" }));
 });
@@ -429,6 +429,14 @@ spec: {path: app, prune: true}
   await patch("Deployment", "merge", { spec: { template: { spec } } }, "--field-manager=node-controller");
 
   const { fields } = await runJson("resolve --yes --write");
-  expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent)).toEqual(["take-theirs", "keep-mine"]);
+  expect(fields[0].resolutions.map(({ intent }: { intent: string }) => intent)).toEqual([
+    "take-theirs",
+    "leave",
+    "keep-mine",
+  ]);
+  expect(fields[0].resolutions[1]).toMatchObject({
+    recommended: false,
+    title: expect.stringContaining("IfNotPresent"),
+  });
   expect(read("flux.yaml")).toBe(kustomization);
 });

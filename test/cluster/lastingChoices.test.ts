@@ -42,7 +42,7 @@ describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose nu
 
 test("taking a port's live number names the other field that it replaces", async () => {
   const print = (target: number) =>
-    `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n    - {name: http, port: 80, targetPort: ${target}}\n`;
+    `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  selector: {app: web}\n  ports:\n    - {name: http, port: 80, targetPort: ${target}}\n`;
   const project = createProject({ "web.yaml": print(8080) });
   await project.kubectl(`create namespace ${project.namespace}`);
   await project.kubectl("apply --server-side -f web.yaml");
@@ -228,7 +228,7 @@ test("replicas are not left to an HPA by a switch that starts another autoscaler
     'patch deploy web --subresource=scale --field-manager=kube-controller-manager --type=merge -p {"spec":{"replicas":3}}',
   );
   const { written } = await project.plan(`${packedInputs} --choose replicas=leave --write`);
-  expect(written).toContain("web-post-renderer/patches.yaml");
+  expect(written).toContain("web-prod-post-renderer/patches.yaml");
   expect(written).not.toContain("prod.yaml");
 });
 

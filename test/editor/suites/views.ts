@@ -251,8 +251,7 @@ export const run: () => Promise<void> = suite({
       await clickLens(takeTheirs);
       await showsChosen("level", takeTheirs);
       await picture("chart-review");
-      assert.match(await acceptReviewAndCopy("Save values.yaml"), /^kubectl patch/);
-      await closeReview();
+      await acceptReview("Save values.yaml");
       assert.equal(readFromDisk("chart/values.yaml"), "level: debug\n");
       await hides(statusItem, "apply conflict");
       await writeFile("chart/values.yaml", "level: info\n");

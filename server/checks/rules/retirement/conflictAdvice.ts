@@ -11,9 +11,9 @@ import {
   getManifestCompleteness,
 } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findLeftovers, type Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
-import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { isRetirable, planRetirement, type Retirement } from "./planRetirement.ts";
@@ -36,12 +36,15 @@ export function planConflictRetirement(snapshot: Snapshot, { path, managers }: F
  * applier's fields are removed, but another manager's fields keep it in the live object.
  */
 export function findHalfRemovedItem(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
+  if (
+    findInvalidFields(snapshot).some((invalid) => invalid.problem.kind === "noneOf" && equalPaths(invalid.path, path))
+  )
+    return findEmptiedMap(snapshot, path);
   const whole = getManifestCompleteness(snapshot) === "unknown" ? assumeCompleteManifest(snapshot) : snapshot;
+  const item = findKeptItemAround(snapshot, whole, path);
   const isMissing = (state: Snapshot): boolean =>
-    findInvalidFields(state).some(
-      (invalid) => ["missing", "noneOf"].includes(invalid.problem.kind) && equalPaths(invalid.path, path),
-    );
-  return isMissing(snapshot) || isMissing(whole) ? findKeptItemAround(snapshot, whole, path) : undefined;
+    findInvalidFields(state).some((invalid) => invalid.problem.kind === "missing" && equalPaths(invalid.path, path));
+  return item !== undefined && (isMissing(snapshot) || isMissing(whole)) ? item : undefined;
 }
 
 function findKeptItemAround(snapshot: Snapshot, whole: Snapshot, path: FieldPath): Leftover | undefined {
@@ -49,15 +52,21 @@ function findKeptItemAround(snapshot: Snapshot, whole: Snapshot, path: FieldPath
     item.path.length < path.length && isAtOrBelow(path, item.path);
   const leftover = findLeftovers(snapshot).find((candidate) => candidate.fate === "stays" && containsPath(candidate));
   if (leftover !== undefined) return leftover;
+  const kept = findDroppedFields(whole).keptByOtherOwners.find(containsPath);
+  const [owner, ...otherHolders] = kept?.remainingOwners ?? [];
+  return kept && owner && { path: kept.path, live: kept.live, role: "co-owner", owner, otherHolders, fate: "stays" };
+}
+
+/** A manager keeps a map even if it owns nothing inside it, so no value shows that the map stays. */
+function findEmptiedMap(snapshot: Snapshot, path: FieldPath): Leftover | undefined {
   const { live, object, kind } = snapshot;
+  if (live.state !== "live" || valueAtPath(object.value, path, kind.type) !== undefined) return undefined;
   const removedPath = path.slice(0, findExistingPathPrefix(object.value, path, kind.type).length + 1);
-  if (live.state !== "live" || valueAtPath(object.value, removedPath, kind.type) !== undefined) return undefined;
   const value = valueAtPath(live.live.object, removedPath, kind.type);
-  // A manager keeps a map even if it owns nothing inside it.
-  const holders = live.live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, removedPath));
-  const [owner, ...otherHolders] = holders.filter((entry) => entry !== findAppliersManagedFieldsEntry(snapshot));
-  const stays = valueAtPath(predictObjectAfterApply(whole), removedPath, kind.type) !== undefined;
-  return stays && value !== undefined && owner !== undefined
-    ? { path: removedPath, live: value, role: "co-owner", owner, otherHolders, fate: "stays" }
-    : undefined;
+  const [owner, ...otherHolders] = live.live.managedFields.filter(
+    (entry) => entry !== findAppliersManagedFieldsEntry(snapshot) && hasAtOrBelow(entry.fields, path),
+  );
+  return value === undefined || owner === undefined
+    ? undefined
+    : { path: removedPath, live: value, role: "co-owner", owner, otherHolders, fate: "stays" };
 }

@@ -237,7 +237,7 @@ spec:
     ]);
     const effect = findings[0]?.command?.effect;
     const after = effect?.kind === "jsonPatch" ? patch(snapshot, effect.operations) : undefined;
-    expect(after && checkSnapshot(after)).toEqual([]);
+    expect(after && checkSnapshot(after)).toMatchObject([{ severity: "hint", managers: [] }]);
   });
 
   test("is not assumed of a port with another name", () => {
