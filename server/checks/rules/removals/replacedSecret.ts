@@ -96,7 +96,8 @@ export function describeDiscardedSecretKeys(snapshot: Snapshot): RuleFinding | u
       path: fieldPath("kind"),
       verdict: "reverted",
       detail: `ExternalSecret ${name} owns this Secret, and replaces ${formatList(liveKeys)} at its next refresh`,
-      advice: "Remove the Secret's keys from your files",
+      advice:
+        "Once it has refreshed, remove the Secret's keys from your files. Before that, the apply would delete them",
     };
   const statement =
     owner === undefined
