@@ -1,6 +1,6 @@
 /**
  * A server-side apply of a kept hotfix shares the field with the manager of that edit, so the user's next edit of it
- * would conflict. These are the steps that end the sharing, at once or at that next edit.
+ * would conflict. This plans the step that ends the sharing along with the choice.
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";

@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { isCollection, isMap, isTruthy } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { hasItemsToKeep, isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
@@ -43,7 +43,6 @@ import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { nameGuide } from "../rules/advice/guides.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
-import { isSecretData } from "../rules/advice/secrets.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
@@ -57,7 +56,7 @@ import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
 import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal, WriterHabit } from "./model.ts";
-import { keepPolicyInstruction, listFellowPlaceholders } from "./secretPlaceholders.ts";
+import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
 import { withApplyOptions } from "./steps.ts";
 import { toWrittenPath } from "./writeLiveValue.ts";
 
@@ -280,16 +279,16 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
  * Adds the arrangement in which the tool only creates the object. It is the last resort, except for a Secret's
  * placeholder: pods may need that key before its program has filled it in.
  */
-function addCreatingOnly({ snapshot, field, habit }: Dispute, others: readonly Steps[]): readonly Steps[] {
+function addCreatingOnly(dispute: Dispute, others: readonly Steps[]): readonly Steps[] {
+  const { snapshot, field, habit } = dispute;
   const annotation = snapshot.policy?.advice?.createOnlyAnnotation;
-  if (annotation === undefined || !isProgramHabit(habit)) return others;
+  if (annotation === undefined || !isProgramHabit(habit) || field.managers.length === 0) return others;
+  const isNeeded = others.length === 0 || (others[0]?.leaving === "removal" && needsSecretKeyInFile(dispute));
+  if (!isNeeded) return others;
   // The annotation would stop the user's pending edits of other fields too.
-  if (field.managers.length === 0 || listLedgerRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives"))
-    return others;
+  if (listLedgerRows(snapshot).some((row) => judgeRow(snapshot, row) === "arrives")) return others;
   const write = { path: fieldPath("metadata", "annotations", annotation.key), value: annotation.value };
-  const steps: Steps = { leaving: "create-only", writes: [write] };
-  const losesPlaceholder = habit !== "rewrites" && isSecretData(snapshot, field.path) && isTruthy(field.sent);
-  return others.length === 0 || (losesPlaceholder && others[0]?.leaving === "removal") ? [steps, ...others] : others;
+  return [{ leaving: "create-only", writes: [write] }, ...others];
 }
 
 /** A Secret's placeholders are left together. If the Secret cannot be created without them, only a chart has a way. */

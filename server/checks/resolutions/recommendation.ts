@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { asMap, hasChildren, isCollection, isMap, isTruthy, valueAt } from "../../../shared/fieldpath/value.ts";
+import { asMap, hasChildren, isCollection, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
@@ -36,6 +36,7 @@ import { mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
 import { failsLedgerUntried } from "./ledgerGate.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
+import { needsSecretKeyInFile } from "./secretPlaceholders.ts";
 
 /** The reasons not to recommend an intent that suits the dispute. The user can still choose it. */
 const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
@@ -87,10 +88,8 @@ function blocksOwnEdit(dispute: Dispute, intent: Intent): boolean {
   return (intent === "leave" || intent === "take-theirs") && excludesOwnEdit(dispute);
 }
 
-/** A new cluster gets a Secret without a key that was left to others, and only one that rewrites it will fill it in. */
-function losesSecretValue({ snapshot, kind, field, habit }: Dispute, intent: Intent): boolean {
-  const isAtStake = intent === "leave" && kind !== "extra" && habit !== "rewrites";
-  return isAtStake && isSecretData(snapshot, field.path) && isTruthy(field.sent);
+function losesSecretValue(dispute: Dispute, intent: Intent): boolean {
+  return intent === "leave" && dispute.kind !== "extra" && needsSecretKeyInFile(dispute);
 }
 
 /**

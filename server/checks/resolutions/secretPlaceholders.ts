@@ -1,6 +1,7 @@
 /** The empty keys of a Secret that an operator fills in, as with a webhook's certificate. They are left together. */
 
 import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { isTruthy } from "../../../shared/fieldpath/value.ts";
 import { resourcePolicyAnnotation } from "../../../shared/manifest/helmMetadata.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -31,3 +32,8 @@ export function planKeepingObject(snapshot: Snapshot): AdvisedCommand | undefine
 }
 
 export const keepPolicyInstruction = 'annotate the live object with "helm.sh/resource-policy: keep"';
+
+/** A new cluster gets a Secret without a key that was left to others, and only one that rewrites it will fill it in. */
+export function needsSecretKeyInFile({ snapshot, field, habit }: Dispute): boolean {
+  return habit !== "rewrites" && isSecretData(snapshot, field.path) && isTruthy(field.sent);
+}

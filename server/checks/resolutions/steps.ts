@@ -19,8 +19,8 @@ import type { ApplyOption, LiveChange } from "./model.ts";
 import { planKeepingObject } from "./secretPlaceholders.ts";
 
 /**
- * Builds the kubectl commands for these changes to the live object. Changes of one kind share a command. Undefined if
- * any command cannot be built.
+ * Builds the kubectl commands for these changes to the live object. Changes of one kind share a command, except
+ * `restore-key`. Undefined if any command cannot be built.
  */
 export function planCommands(
   snapshot: Snapshot,

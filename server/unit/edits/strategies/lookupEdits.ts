@@ -157,9 +157,10 @@ function addFromLiveObject(target: LookupTarget, mapLine: OwnTemplateLine, field
 }
 
 /** Sets `$liveValue` to the field of `$live`, or to nil. The path may lead through one list whose items have names. */
-function printReadStatements({ object, snapshot }: LookupTarget, fieldPath: FieldPath): readonly string[] | undefined {
+function printReadStatements(target: LookupTarget, fieldPath: FieldPath): readonly string[] | undefined {
+  const { object, snapshot } = target;
   const liveObject = getUpToDateLiveObject(snapshot.live) ?? null;
-  const source = toKeyPath(object.value, fieldPath, snapshot.kind.type) === undefined ? liveObject : object.value;
+  const source = isRendered(target, fieldPath) ? object.value : liveObject;
   const keys = toKeyPath(source, fieldPath, snapshot.kind.type) ?? [];
   const quote = (part: typeof keys): string => part.map((key) => JSON.stringify(key)).join(" ");
   const declaration = (code: string): string => `$liveValue := ${code}`;
