@@ -27,7 +27,6 @@ import { softenFindingForUnknownInputs } from "../../../shared/ownership/predict
 import { getDecisiveSnapshot } from "../../../shared/ownership/refusals/decisiveWrite.ts";
 import {
   findDeployerVersionCaveat,
-  findGuessedValuesCaveat,
   findPendingCrdCaveat,
   pendingCrdAdvice,
 } from "../../../shared/ownership/refusals/outcome.ts";
@@ -40,7 +39,7 @@ import { addRowRemarks } from "./ledger/rowRemarks.ts";
 import { raiseToRows } from "./ledger/severity.ts";
 import { describeUncoveredRows, listUncoveredRows } from "./ledger/uncoveredRows.ts";
 import { findDiagnosticRange, isIgnoredAtItem } from "./locateFinding.ts";
-import { belongsToLaterCopy, isOverruledByServer, restsOnWrongValues } from "./overruled.ts";
+import { belongsToLaterCopy, isOverruledByServer } from "./overruled.ts";
 import type { PlainFinding, RowFinding, Rule, RuleFinding, RuleReport, UnitRule } from "./rule.ts";
 import { rules } from "./rules.ts";
 import { selectReports, withoutSilencedRows } from "./selectReports.ts";
@@ -208,11 +207,7 @@ function runRules(snapshot: Snapshot, rulesToRun: readonly Rule[]): readonly Rul
     // A rule that the user has switched off still runs, or its rows would come back under another code.
     if (rule.severity === "off" && (snapshot.levels[rule.code] ?? "off") === "off") continue;
     rule.check(snapshot, prediction, (finding) => {
-      if (
-        !isOverruledByServer(snapshot, rule, finding) &&
-        !restsOnWrongValues(snapshot, finding) &&
-        !belongsToLaterCopy(snapshot, finding)
-      )
+      if (!isOverruledByServer(snapshot, rule, finding) && !belongsToLaterCopy(snapshot, finding))
         reports.push({ rule, finding });
     });
   }
@@ -309,8 +304,6 @@ function downgradeIfVersionDependent(
       advise: () => ({ ...advise?.(), ...crdAdvice }),
     };
   }
-  const valuesCaveat = findGuessedValuesCaveat(snapshot);
-  if (valuesCaveat !== undefined) return { severity: "warning", verdict: "possiblyFails", ...addCaveat(valuesCaveat) };
   const caveat = findDeployerVersionCaveat(snapshot);
   return caveat === undefined ? {} : { severity: "warning", ...addCaveat(caveat) };
 }

@@ -4,7 +4,7 @@ import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts
 import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { isAcceptedByServer } from "../../../shared/ownership/model/serverAnswer.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { contradictsGuessedValues, isLeftToLaterCopy } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { isLeftToLaterCopy } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { excludedField } from "./deployment/excludedField.ts";
 import { annotationTooLarge } from "./ownership/lastAppliedAnnotation.ts";
 import { unreadableOwners } from "./ownership/unreadableOwners.ts";
@@ -48,11 +48,6 @@ export function isOverruledByServer(snapshot: Snapshot, rule: Rule, { verdict }:
   // The client reads the metadata itself.
   if (rule === wrongType && findMetadataTypeError(snapshot.object.value) !== undefined) return false;
   return serverRules.has(rule) && verdictsOfFailures.includes(verdict);
-}
-
-/** Whether the finding only says what a chart's defaults would do to a release that has other values. */
-export function restsOnWrongValues(snapshot: Snapshot, { rows = [] }: RuleFinding): boolean {
-  return rows.length > 0 && rows.every((row) => contradictsGuessedValues(snapshot, row));
 }
 
 /** Whether a later declaration of the object gets this finding. A conflict fails the earlier one too. */

@@ -17,7 +17,6 @@ export { listProvidingFiles } from "./providingFiles.ts";
 export { createRenderCaches, type RenderCaches } from "./renderCaches.ts";
 export {
   type ChartClusterLookup,
-  hasGuessedValues,
   isFullyTraced,
   listKustomizationFiles,
   type OpenFileUnitQueries,

@@ -118,17 +118,6 @@ export interface RenderedUnit {
   readonly chosen?: string;
 }
 
-/**
- * Whether a release that was found only in the cluster was rendered with the chart's defaults, because its stored
- * values were not read.
- */
-export function hasGuessedValues({
-  release,
-  rendering,
-}: Pick<RenderedUnit, "rendering"> & { readonly release?: Release | undefined }): boolean {
-  return release?.isOnlyInCluster === true && rendering.storedValues === "unread";
-}
-
 /** Whether a render with `trace: "fields"` would locate no more. A post-renderer's build says nothing of its chart. */
 export function isFullyTraced({ release, rendering }: RenderedUnit): boolean {
   return release === undefined && rendering.isFullyTraced === true;

@@ -84,9 +84,9 @@ export interface Rendering {
   readonly idleHooks?: readonly IdleHook[];
   /**
    * Set if the values of the last release matter to `helm upgrade`. `read`: the upgrade reuses them, and they were
-   * rendered. `unknown`: it reuses them, and what depends on them is unknown. `unread`: no cluster shows the release, so
-   * the chart's defaults were rendered. `discarded`: they were not read, and the upgrade replaces them with nothing but
-   * flags such as `--set`.
+   * rendered. `unknown`: it reuses them, and what depends on them is unknown. `unread`: neither a cluster nor a saved
+   * object shows the release, so the chart's defaults were rendered. `discarded`: they were not read, and the upgrade
+   * replaces them with nothing but flags such as `--set`.
    */
   readonly storedValues?: "read" | "unknown" | "unread" | "discarded";
   /** For a chart: lists the values that may stop its templates from printing a key, whose field has this source. */

@@ -12,7 +12,7 @@ import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
 import { readStoredValue } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findUnappliedBase, wasInFiles } from "../../../shared/ownership/prediction/history/fieldBase.ts";
-import { contradictsGuessedValues, isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
+import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf, getWrittenObject, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
@@ -57,9 +57,7 @@ function listRowsNeedingHistory(snapshot: Snapshot): readonly LedgerRow[] {
   if (isSimulated(snapshot.live)) return [];
   return listLedgerRows(snapshot).filter(
     (row) =>
-      (row.isChanged ? !isPlainEdit(snapshot, row) : mayBeLostEdit(snapshot, row)) &&
-      // This doubt ends if an earlier version of the chart's defaults gave the live value.
-      (!isRowInDoubt(snapshot, row) || contradictsGuessedValues(snapshot, row)),
+      (row.isChanged ? !isPlainEdit(snapshot, row) : mayBeLostEdit(snapshot, row)) && !isRowInDoubt(snapshot, row),
   );
 }
 

@@ -38,7 +38,6 @@ import {
   findOutdatedCrdCaveat,
   findPendingCrdCaveat,
   getFinalApplyOutcome,
-  guessedValuesCaveat,
   isRecreatedByDeployer,
   listRefusedFields,
   pendingCrdAdvice,
@@ -343,7 +342,6 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
       unknownRemovalCaveat,
       unknownMembershipCaveat,
       unknownMethodCaveat,
-      guessedValuesCaveat,
     ].includes(reason)
   )
     return { cause: "unknown-input", reason, nextStep: adviseOnUnreadRelease(snapshot) };

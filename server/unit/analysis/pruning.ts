@@ -226,12 +226,7 @@ export function createPruneAnalyzer(
       };
       const asRendered =
         successor && summary.objects.find(({ kind, name }) => kind === successor.kind && name === successor.name);
-      // If the release's stored values were not read, they may enable an object that the chart's defaults leave out.
-      const mayBeEnabled = summary.hasGuessedValues && location.successor === undefined;
-      const doubt = mayBeEnabled
-        ? { race: "It stays if the release's own values, which were not read, enable it" }
-        : {};
-      const removal = { ...location, ...doubt, ...(isRehashed && { isRehashed }), key, source: answer.source };
+      const removal = { ...location, ...(isRehashed && { isRehashed }), key, source: answer.source };
       return resolvePrunedObjects(config, [object], { successor: asRendered }).map((pruned) => ({
         ...pruned,
         ...removal,

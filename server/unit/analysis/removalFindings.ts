@@ -17,7 +17,7 @@ import {
   removesObject,
 } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
-import { hasGuessedValues, type RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import {
   findDeployer,
   getToolProfile,
@@ -76,8 +76,6 @@ export interface RenderedUnitSummary {
    * the decrypted text, so that name is unknown here.
    */
   readonly hasEncryptedInput: boolean;
-  /** See `RenderFacts.hasGuessedValues`. */
-  readonly hasGuessedValues: boolean;
   /** Where a finding about the whole unit is shown. */
   readonly defaultLocation: RemovalLocation;
   readonly includedCharts: readonly IncludedChart[];
@@ -152,7 +150,6 @@ export function summarizeUnit(renderedUnit: RenderedUnit): RenderedUnitSummary {
       renderedUnit.deployer !== undefined &&
       getToolProfile(renderedUnit.deployer).folders.decryptsSops === true &&
       [...files].some(([input, text]) => text.includes("ENC[AES256_GCM,") && !encryptedManifests.has(input)),
-    hasGuessedValues: hasGuessedValues(renderedUnit),
     defaultLocation,
     includedCharts: listIncludedCharts(renderedUnit),
     findDisablingHelmValue: release && ((key) => getFinder(release)(key)),

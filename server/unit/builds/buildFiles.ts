@@ -10,7 +10,7 @@ import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
-import { hasGuessedValues, type RenderedUnit } from "../../repository/catalog/public.ts";
+import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getObjectId, hasUntestedPosition } from "../../repository/deployers/public.ts";
 import { installsCrds, type RenderedObject, type Rendering } from "../../repository/render/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -153,7 +153,6 @@ function collectRenderFacts(
       ...(unknownInputs && { unknownInputs }),
       ...(privateInputs && { privateInputs }),
       ...(unsetVariables && { unsetVariables }),
-      ...(hasGuessedValues({ release, rendering }) && { hasGuessedValues: true }),
       ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),
       ...collectPatchFacts(rendering, value),
       ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),

@@ -1,6 +1,6 @@
 /** Says what a plan knows of the last Helm release, and what it lacks: its record, or its stored values. */
 
-import { adviseOnLastManifest, formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
+import { adviseOnLastManifest } from "../../../shared/ownership/model/nextStep.ts";
 import { isHelmManager } from "../../../shared/ownership/owners/managers.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getToolProfile } from "../../repository/deployers/public.ts";
@@ -72,8 +72,8 @@ function reportStoredValues(
     notes: [],
     gaps: [{ cause: "unknown-input", ...gap, ...unit.declaredAt }],
   });
-  const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
   if (storedValues === "discarded") {
+    const isDifferent = objects.some(({ action }) => action === "create" || action === "update");
     if (!isDifferent && !hasDeletions) return emptyReport;
     return reportGap({
       reason: `--set discards the stored values of release ${release.name}, which were not read`,
@@ -91,13 +91,5 @@ function reportStoredValues(
     return reportGap({ reason, nextStep });
   }
   // The rendering has its own gap for unknown values.
-  if (storedValues === "unknown") return emptyReport;
-  const isUnaffected = ({ action, otherWrites }: PlannedObject): boolean =>
-    (action === "unchanged" || action === "notChecked") && otherWrites === undefined;
-  if (!hasDeletions && objects.every(isUnaffected)) return emptyReport;
-  const reason = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
-  // A predicted create or update may come only from rendering without the stored values. A predicted deletion already
-  // has its own warning.
-  if (!isDifferent) return { notes: [`${reason}. ${formatNextStep(nextStep)}`], gaps: [] };
-  return reportGap({ reason, shortReason: "Helm's last release and its values were not read", nextStep });
+  return emptyReport;
 }

@@ -1,7 +1,6 @@
 /** Tests a guessed namespace: if a file's objects are all missing from it, they are looked for in the others. */
 
-import { getStandings, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findGuess } from "../../../shared/ownership/model/standing.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
@@ -49,10 +48,10 @@ export function findMissingObjects(context: QueryContext, file: OpenFile): Missi
   return { file, namespace, keys };
 }
 
-function findGuessedNamespace(snapshot: Snapshot): string | undefined {
-  const { live } = snapshot;
+function findGuessedNamespace({ live }: Snapshot): string | undefined {
   if (!("source" in live) || live.source.from !== "cluster" || live.source.isSimulated) return undefined;
-  return findGuess(getStandings(snapshot).namespace) && live.source.namespace;
+  const { namespace, namespaceAssumed, namespaceFrom } = live.source;
+  return namespaceAssumed && namespaceFrom !== "path" && namespaceFrom !== "setting" ? namespace : undefined;
 }
 
 /** Lists the readable namespaces that have the most of these objects. Empty in a session that does not search. */

@@ -17,11 +17,6 @@ export interface RenderFacts {
   readonly crdOnUpgrade?: "skip" | "create" | "replace";
   /** Set if the chart's first install creates the object's CRD when the cluster lacks it. */
   readonly isCrdInstalledByChart?: true;
-  /**
-   * Set if the chart's values are a guess: the user has named neither the Helm release nor its values, and the values
-   * that Helm stored with the release were not read.
-   */
-  readonly hasGuessedValues?: true;
   /** Set if the user can edit the object's template, and the deployer answers a `lookup` in it. */
   readonly mayUseLookup?: true;
   /**

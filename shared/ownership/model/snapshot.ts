@@ -13,7 +13,7 @@ import type { Severity } from "./finding.ts";
 import type { AppliedRevisions, CommitHistory } from "./history.ts";
 import type { NextStep } from "./nextStep.ts";
 import type { RenderFacts } from "./renderFacts.ts";
-import { type ApplierStandings, findGuess, type Standings } from "./standing.ts";
+import type { ApplierStandings } from "./standing.ts";
 
 /** The immutable input of features, rules and fixes: one manifest object, at one text version and one live version. */
 export interface Snapshot {
@@ -426,26 +426,6 @@ export type Applier =
     };
 
 export type DecidedApplier = Extract<Applier, { readonly decided: true }>;
-
-export function restsOnGuessedValues(snapshot: Snapshot): boolean {
-  return findGuess(getStandings(snapshot).values) !== undefined;
-}
-
-/** The whole record of what is declared, evidenced or guessed. An undecided applier has no deployer and no method. */
-export function getStandings({
-  applier,
-  live,
-  renderFacts,
-}: Snapshot): Partial<ApplierStandings> & Omit<Standings, keyof ApplierStandings> {
-  const source = "source" in live && live.source.from === "cluster" ? live.source : undefined;
-  const isNamespaceGuessed =
-    source?.namespaceAssumed === true && source.namespaceFrom !== "path" && source.namespaceFrom !== "setting";
-  return {
-    ...(applier.decided && applier.standings),
-    namespace: isNamespaceGuessed ? { guess: "context" } : "declared",
-    values: renderFacts?.hasGuessedValues ? { guess: "chart-defaults" } : "declared",
-  };
-}
 
 /** The live object, with or without managedFields; undefined if it is unavailable or may be out of date. */
 export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined {

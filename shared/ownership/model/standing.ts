@@ -1,4 +1,4 @@
-/** How firmly it is known who deploys an object, by which method, into which namespace and with which values. */
+/** How firmly it is known who deploys an object, and by which method. */
 
 /** `declared`: the user has said it. `evidenced`: the cluster or the repository shows it. A guess names its cause. */
 export type Standing<Guess extends string> = "declared" | "evidenced" | { readonly guess: Guess };
@@ -23,17 +23,10 @@ export type MethodGuess =
   /** An Update entry under Helm's name may come from an upgrade by Helm 3, which is assumed, or from a patch. */
   | "mixed-writes";
 
-export interface Standings {
+export interface ApplierStandings {
   readonly deployer: Standing<DeployerGuess>;
   readonly method: Standing<MethodGuess>;
-  /** `context`: it is the default of kubectl's context. */
-  readonly namespace: Standing<"context">;
-  /** `chart-defaults`: the chart was rendered without the release's own values. */
-  readonly values: Standing<"chart-defaults">;
 }
-
-/** The part of the record that is settled together with the applier. */
-export type ApplierStandings = Pick<Standings, "deployer" | "method">;
 
 export const declaredStandings: ApplierStandings = { deployer: "declared", method: "declared" };
 export const evidencedStandings: ApplierStandings = { deployer: "evidenced", method: "evidenced" };

@@ -8,7 +8,7 @@ import { findMetadataTypeError } from "../../manifest/kubectlValues.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
 import { memoize } from "../../util/collections.ts";
 import { getServerAnswer, isAcceptedByServer } from "../model/serverAnswer.ts";
-import { restsOnGuessedValues, type Snapshot } from "../model/snapshot.ts";
+import type { Snapshot } from "../model/snapshot.ts";
 import { findGuess } from "../model/standing.ts";
 import { listSnapshotsPerApplier } from "../owners/appliers/inferApplier.ts";
 import { isEntryAdoptedByApplier } from "../owners/deployers.ts";
@@ -19,8 +19,6 @@ import {
 } from "../owners/releaseOwnership.ts";
 import { mayDifferByAdmission } from "../prediction/admission/changes.ts";
 import { failsOnMissingIgnoredFields, findMissingIgnoredFields } from "../prediction/fields/missingIgnoredFields.ts";
-import { contradictsGuessedValues } from "../prediction/ledger/doubt.ts";
-import { listLedgerRows } from "../prediction/ledger/rows.ts";
 import { type OutcomeGivenInputs, softenOutcomeForUnknownInputs } from "../prediction/outcomeGivenInputs.ts";
 import { maySendLiveValue } from "../prediction/placeholderValues.ts";
 import { listRefusedPaths, type Prediction, predict } from "../prediction/predict.ts";
@@ -61,10 +59,7 @@ function getOutcomeOfDecisiveWrite(snapshot: Snapshot): FinalApplyOutcome {
     return outcome.verdict === "creates" ? { ...outcome, verdict: "changes" } : outcome;
   }
   const caveat =
-    findPendingCrdCaveat(snapshot) ??
-    findGuessedValuesCaveat(snapshot) ??
-    findDeployerVersionCaveat(snapshot) ??
-    findOutdatedCrdCaveat(snapshot);
+    findPendingCrdCaveat(snapshot) ?? findDeployerVersionCaveat(snapshot) ?? findOutdatedCrdCaveat(snapshot);
   return caveat === undefined
     ? getOutcomeGivenUnknownInputs(snapshot)
     : { verdict: "undecided", serverMessage: undefined, uncertain: [caveat] };
@@ -119,22 +114,6 @@ export const findPendingCrdCaveat: (snapshot: Snapshot) => string | undefined = 
   const { verdict } = computeOutcome({ ...snapshot, kind: { ...kind, type: kind.workspaceType } });
   return verdict === "refused" ? undefined : "only the CRD in this workspace accepts it";
 });
-
-/**
- * Returns a caveat if the server refuses an object that was rendered with the chart's default values. Conflicts get no
- * caveat, since they occur with nearly any value.
- */
-export function findGuessedValuesCaveat(snapshot: Snapshot): string | undefined {
-  const isRefused = restsOnGuessedValues(snapshot) && computeOutcome(snapshot).verdict === "refused";
-  return isRefused ? guessedValuesCaveat : undefined;
-}
-
-export const guessedValuesCaveat = "it was rendered without the release's own values";
-
-function hasContradictedValues(snapshot: Snapshot): boolean {
-  if (!restsOnGuessedValues(snapshot)) return false;
-  return listLedgerRows(snapshot).some((row) => contradictsGuessedValues(snapshot, row));
-}
 
 export const pendingCrdAdvice = "Run Check Workspace to see whether that CRD is applied first";
 
@@ -197,7 +176,6 @@ function markUndecidedIfDeployerMayDiffer(snapshot: Snapshot, prediction: Predic
   if (failsIfReleaseIsServerSide(snapshot)) reasons.push(unknownMethodCaveat);
   if (isReleaseMembershipInDoubt(snapshot)) reasons.push(unknownMembershipCaveat);
   if (findExclusiveFieldPairs(snapshot).some(({ mayBeRemoved }) => mayBeRemoved)) reasons.push(unknownRemovalCaveat);
-  if (hasContradictedValues(snapshot)) reasons.push(guessedValuesCaveat);
   if (failsUnlessAdmitted(snapshot)) reasons.push(unknownAdmissionCaveat);
   return reasons.length === 0
     ? prediction

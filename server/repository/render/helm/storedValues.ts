@@ -74,9 +74,10 @@ export async function addStoredValues(
     const isDeclaredEmpty =
       policy === undefined && lastRelease === undefined && userLayers.some(({ text }) => text.trim() === "null");
     if (isDeclaredEmpty || !mayReadValues(inputs)) return { layers };
-    const isInCluster = read && (lastRelease !== undefined || (await hasRelease?.().catch(() => undefined)));
-    if (isInCluster === false) return { layers };
-    if (policy === undefined && read === undefined) return { layers, storedValues: "unread", needsReuseFlag };
+    const exists = readLastRelease && (lastRelease !== undefined || (await hasRelease?.().catch(() => undefined)));
+    if (exists === false) return { layers };
+    const hasLiveState = read !== undefined || exists === true;
+    if (policy === undefined && !hasLiveState) return { layers, storedValues: "unread", needsReuseFlag };
     const isSecretDenied = read?.answer !== undefined && "problem" in read.answer && read.answer.cause === "denied";
     const unknown = { unknown: storedValuesInputName, nextStep: adviseOnStoredValues(release, read), isSecretDenied };
     const unknownLayer = { ...createLayer("stored.yaml", new Map()), unknown };

@@ -13,7 +13,7 @@ import { getOrCompute } from "../../../util/collections.ts";
 import type { AdmissionChange, SuspectedChange } from "../../model/admissionChange.ts";
 import { isGoZeroValue } from "../../model/compareValues.ts";
 import { getServerAnswer, isAdmissionKnown } from "../../model/serverAnswer.ts";
-import { isSimulated, type LiveObject, restsOnGuessedValues, type Snapshot } from "../../model/snapshot.ts";
+import { isSimulated, type LiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { findAppliersManagedFieldsEntry, findAtomicAncestor } from "../../owners/owners.ts";
 import { isPartialManifest } from "../completeness.ts";
 import { isOwnedAsWhole } from "../fields/valueDifferences.ts";
@@ -46,8 +46,6 @@ function weighField(snapshot: Snapshot, live: LiveObject, path: FieldPath): Admi
   if (changes.length === 0 || !isKnownToBeSent(snapshot, path)) return undefined;
   const recurring = changes.find((change) => readDryRun(snapshot, change) ?? hasSecondSign(snapshot, live, change));
   if (recurring !== undefined) return { ...recurring, recurs: true };
-  // The release most likely sent the live value, from values of its own.
-  if (restsOnGuessedValues(snapshot)) return undefined;
   // Without any evidence of the last apply, a difference is most likely the user's own edit.
   const doubtful = changes.findLast(
     (change) => change.evidence !== "assumed" || resemblesAdmission(snapshot, live, change),

@@ -12,11 +12,9 @@ import {
 } from "../../../manifest/placeholders.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
-import { compareLiveValueWithDefault, findDefaultOfLiveField } from "../../model/defaults.ts";
-import { restsOnGuessedValues, type Snapshot } from "../../model/snapshot.ts";
+import { findDefaultOfLiveField } from "../../model/defaults.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
-import { findAppliersManagedFieldsEntry } from "../../owners/owners.ts";
-import { wasInFiles } from "../history/fieldBase.ts";
 import { memoizeByHistory } from "../history/memoizeByHistory.ts";
 import { predictObjectAfterApply, widenMergeKeyToListItem } from "../predict.ts";
 import {
@@ -25,7 +23,6 @@ import {
   getValidationErrorPath,
   listIntendedPathsOfTypos,
 } from "../schemaProblems.ts";
-import { isAddedByDeployer } from "../sentObject.ts";
 import { findUnknownInputAffecting } from "../unknownInputs.ts";
 import type { LedgerRow } from "./rows.ts";
 import { readRowValue } from "./rows.ts";
@@ -41,7 +38,6 @@ function computeDoubt(snapshot: Snapshot, row: LedgerRow): boolean {
   // Without a schema, it is not known how lists merge, or whether status is a subresource.
   if (kind.schemaSource === "deduced" && ([mine, theirs].some(isList) || isAtOrBelow(path, fieldPath("status"))))
     return true;
-  if (contradictsGuessedValues(snapshot, row)) return true;
   return dependsOnUnknownValue(snapshot, row);
 }
 
@@ -50,29 +46,6 @@ export function isLeftToLaterCopy(snapshot: Snapshot, row: LedgerRow): boolean {
   const laterCopy = snapshot.duplicates?.after;
   if (laterCopy === undefined) return false;
   return row.written === undefined || readRowValue(snapshot, mergeStringDataIntoData(laterCopy), row) !== undefined;
-}
-
-/** Whether the row shows that the release has other values than the chart's defaults, with which it was rendered. */
-export function contradictsGuessedValues(snapshot: Snapshot, row: LedgerRow): boolean {
-  return restsOnGuessedValues(snapshot) && contradictsFiles(snapshot, row);
-}
-
-/** Whether the deployer alone set the live value, and no version of the user's files gives it. */
-function contradictsFiles(snapshot: Snapshot, row: LedgerRow): boolean {
-  return changesDeployersValue(snapshot, row) && !wasInFiles(snapshot, row.path, row.theirs ?? null);
-}
-
-/** Whether the apply certainly changes a live value that only the deployer holds, and that it took from its inputs. */
-function changesDeployersValue(snapshot: Snapshot, row: LedgerRow): boolean {
-  const { path, isChanged, theirs, holders } = row;
-  if (!isChanged || theirs === undefined || holders.length !== 1) return false;
-  return (
-    holders[0] === findAppliersManagedFieldsEntry(snapshot) &&
-    // An Update entry also owns the defaults that the server filled in.
-    (holders[0]?.operation === "Apply" || compareLiveValueWithDefault(snapshot, path) === "other") &&
-    !isAddedByDeployer(snapshot, path) &&
-    !dependsOnUnknownValue(snapshot, row)
-  );
 }
 
 /** The fields that the server refuses or drops, and those that a misspelled name was meant to set. */

@@ -6,15 +6,10 @@ import type { DryRunOutcome, DryRunRefusal } from "../../../apply/dryRunOutcome.
 import { withoutLastApplied } from "../../../apply/lastApplied.ts";
 import { equalValues } from "../../../fieldpath/compare.ts";
 import { chartDigestInputName, kubePatchInputName } from "../../model/renderFacts.ts";
-import { restsOnGuessedValues, type Snapshot } from "../../model/snapshot.ts";
+import type { Snapshot } from "../../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../owners/deployers.ts";
 import { predict, predictWithoutDeployerSteps } from "../../prediction/predict.ts";
-import {
-  findDeployerVersionCaveat,
-  findPendingCrdCaveat,
-  getFinalApplyOutcome,
-  guessedValuesCaveat,
-} from "../outcome.ts";
+import { findDeployerVersionCaveat, findPendingCrdCaveat, getFinalApplyOutcome } from "../outcome.ts";
 
 /** Says in a clause why the real apply may get another answer. Undefined if the dry run's answer holds. */
 export function findDoubtAboutAnswer(snapshot: Snapshot, outcome: DryRunOutcome): string | undefined {
@@ -67,7 +62,6 @@ function findDoubtAboutRefusal(snapshot: Snapshot, { code, origin, message }: Dr
 
 function findGuessInRequest(snapshot: Snapshot, { origin }: DryRunRefusal): string | undefined {
   const { renderFacts, policy, applier, released } = snapshot;
-  if (restsOnGuessedValues(snapshot)) return guessedValuesCaveat;
   // These two only complete a version number.
   const input = renderFacts?.unknownInputs?.find(
     ({ name }) => name !== chartDigestInputName && name !== kubePatchInputName,

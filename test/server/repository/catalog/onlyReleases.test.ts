@@ -107,17 +107,16 @@ test("a namespace narrows the choice", async () =>
 
 test("an object that the defaults lack may stay, since the stored values are unknown", async () => {
   const claim = { release: "store", kind: "PersistentVolumeClaim", name: "data", content: {} };
-  expect((await check([store, claim])).said).toMatch(
-    /Data loss: Apply may delete PersistentVolumeClaim prod\/data.*own values/,
-  );
+  expect((await check([store, claim])).said).toContain("only a stored value can keep PersistentVolumeClaim prod/data");
 });
 
 test("what the server refuses with the defaults is no error", async () => {
   const immutable = { ...store, content: { immutable: true, data: { level: "stored" } } };
   const { code, said } = await check([immutable]);
-  expect(said).toMatch(/warning: Upgrade of store may fail: .*without the release's own values/);
-  expect(code).toBe(0);
-  expect((await check([immutable], "--helm shop --release store -n prod")).code).toBe(1);
+  expect(said).toContain("data.level depends on values from the last release");
+  expect(code).toBe(3);
+  expect((await check([immutable], "--helm shop --release store -n prod")).code).toBe(3);
+  expect((await check([immutable], "--helm shop --release store -n prod --reset-values")).code).toBe(1);
 });
 
 test.each<[readonly Member[], string]>([

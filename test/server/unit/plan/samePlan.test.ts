@@ -33,7 +33,8 @@ const live = (name: string, manager: string, operation: string, namespace = "pro
   });
 
 const tree: Record<string, string> = {
-  ".field-ownership.yaml": 'paths:\n- {path: "**", manager: ci}\n- {path: chart/**, release: shop, namespace: prod}\n',
+  ".field-ownership.yaml":
+    'paths:\n- {path: "**", manager: ci}\n- {path: chart/**, release: shop, namespace: prod, values: [chart/values.yaml]}\n',
   "live/a.json": live("a", "kubectl-edit", "Update"),
   "live/b.json": live("b", "ci", "Apply"),
   "live/c.json": live("c", "ci", "Apply"),
@@ -167,7 +168,7 @@ test("the editor migrates a chart as the command line does", async () => {
   });
   const { stdout, stderr } = await cli("migrate -f chart -R --live live", { cwd: folderWith(files).root });
   const [summary] = stdout.split("\n");
-  const gap = "checked with the chart's defaults, but an upgrade without values reuses the stored ones";
+  const gap = "values from the last release are not read, and may change what the chart renders";
   expect(stdout + stderr).toContain(gap);
   expect(summary).toContain("4 objects");
   expect(answer).toMatchObject({
