@@ -82,7 +82,6 @@ export {
   allManagers,
   composeRetireCommand,
   describeRetirement,
-  maxCommandLength,
   previewRetirement,
   type RetirementPreview,
 } from "./retirement/retirementText.ts";

@@ -20,7 +20,6 @@ import {
   findCommandHarm,
   isAnonymous,
   isRetirable,
-  maxCommandLength,
   planRetirement,
   previewRetirement,
   type RetirementPreview,
@@ -130,7 +129,7 @@ export function planObjectRetirement(
   const patch = toPatchCommand(step.target, step.operations, step.undoOperations);
   if (patch === undefined) return withoutCommand(entries, "its name is not safe on a command line");
   const line = buildPatchCommand(step.target, "remove the old manager", step.operations)?.line;
-  return { ...planned, ...(line !== undefined && line.length <= maxCommandLength && { command: line }), patch };
+  return { ...planned, ...(line !== undefined && { command: line }), patch };
 }
 
 function toConsequenceOf(cause: RetirementConsequence["cause"]): (consequence: Consequence) => RetirementConsequence {

@@ -179,8 +179,11 @@ export function buildPatchCommand(
     operations,
     ...(manager && { manager }),
   });
-  return command && { ...command, patch };
+  return command === undefined || command.line.length > maxCommandLength ? undefined : { ...command, patch };
 }
+
+/** The longest command line that is offered. It is below Linux's limit of 128 KiB for one argument. */
+const maxCommandLength = 100_000;
 
 export function getUid({ object }: LiveObject): string | undefined {
   return stringAt(object, "metadata", "uid");

@@ -19,7 +19,6 @@ import { pluralize } from "../../../../shared/util/text.ts";
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { EntryChange } from "./patches.ts";
 import { buildEntryPatch } from "./patches.ts";
-import { maxCommandLength } from "./retirementText.ts";
 
 /**
  * Takes the fields out of the applier's own entry, so that a server-side apply does not remove them. Undefined if that
@@ -41,8 +40,7 @@ export function planDisowning(
   if (patch === undefined) return undefined;
   const after = simulateCommand(snapshot, { kind: "jsonPatch", operations: patch.operations });
   if (after === undefined || !isSettled(after)) return undefined;
-  const command = buildPatchCommand(target, "give up ownership", patch.operations, patch.undoOperations);
-  return command === undefined || command.line.length > maxCommandLength ? undefined : command;
+  return buildPatchCommand(target, "give up ownership", patch.operations, patch.undoOperations);
 }
 
 /**
@@ -60,8 +58,7 @@ export function planFreeing(snapshot: Snapshot, paths: readonly FieldPath[]): Ad
   const leavesNoEntry = changes.filter(({ kind }) => kind === "remove").length === managedFields.length;
   const patch = changes.length === 0 || leavesNoEntry ? undefined : buildEntryPatch(snapshot, target.live, changes);
   const purpose = `make the ${pluralize(paths.length, "field", "fields")} yours again`;
-  const command = patch && buildPatchCommand(target, purpose, patch.operations);
-  return command === undefined || command.line.length > maxCommandLength ? undefined : command;
+  return patch && buildPatchCommand(target, purpose, patch.operations);
 }
 
 function removeFields(before: ManagedFieldsEntry, paths: readonly FieldPath[]): EntryChange {

@@ -10,7 +10,6 @@ import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { planHarmlessStep, planValueRemoval } from "./planRetirement.ts";
 import { describeRemovalHarm } from "./protectedFields.ts";
 import { planReplacingCommand } from "./replacingCommands.ts";
-import { maxCommandLength } from "./retirementText.ts";
 
 /**
  * Plans a patch that removes the leftovers from the live object. Skips the fields whose removal does harm or would be
@@ -33,8 +32,7 @@ export function planLiveRemoval(snapshot: Snapshot, leftovers: readonly Leftover
   // A controller may see no reason to apply again, and no manager can block it.
   if (getsDefault && (policy === undefined || policy.isCommand))
     return planReplacingCommand(snapshot, target, { fields: step.removed, patch: step, purpose });
-  const command = buildPatchCommand(step.target, purpose, step.operations, step.undoOperations);
-  return command === undefined || command.line.length > maxCommandLength ? undefined : command;
+  return buildPatchCommand(step.target, purpose, step.operations, step.undoOperations);
 }
 
 /** Such a field must not go before the manifest's arrives. `planFieldExchange` builds its command. */

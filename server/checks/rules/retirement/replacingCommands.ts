@@ -12,7 +12,6 @@ import { buildPatchCommand } from "../../../../shared/ownership/wording/kubectlC
 import { simulateCommand } from "../commands/simulateCommand.ts";
 import type { ReversiblePatch } from "./patches.ts";
 import { planHarmlessStep, planRemovalByApply } from "./planRetirement.ts";
-import { maxCommandLength } from "./retirementText.ts";
 
 interface ReplacingRequest {
   /** The live fields that must go. */
@@ -39,7 +38,7 @@ export function planReplacingCommand(
     candidate: ReversiblePatch | undefined,
   ): AdvisedCommand | undefined {
     const command = candidate && buildPatchCommand(sender, text, candidate.operations, candidate.undoOperations);
-    if (command?.effect.kind !== "jsonPatch" || command.line.length > maxCommandLength) return undefined;
+    if (command?.effect.kind !== "jsonPatch") return undefined;
     const after = simulateCommand(snapshot, command.effect);
     // The applier's entry may now own more than the file has, which would otherwise suggest a partial manifest.
     return after !== undefined && isSettled(assumeCompleteManifest(after)) ? command : undefined;

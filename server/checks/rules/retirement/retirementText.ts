@@ -83,9 +83,6 @@ function isTrackingField({ object }: Snapshot, path: RemovedField["path"]): bool
   return isDeployerMetadata(path) || (object.kind !== "Secret" && isBookkeepingField(path));
 }
 
-/** The longest command line that is offered. It is below Linux's limit of 128 KiB for one argument. */
-export const maxCommandLength = 100_000;
-
 /**
  * Builds a retirement's patch command. Memoized, so that all conflicts with one managedFields entry share one command
  * object, which is then simulated only once.
@@ -96,7 +93,7 @@ const getCommandBuilder = memoize((snapshot: Snapshot) =>
     const command =
       step &&
       buildPatchCommand(step.target, describePurpose(snapshot, retirement, step), step.operations, step.undoOperations);
-    if (command === undefined || command.line.length > maxCommandLength) return undefined;
+    if (command === undefined) return undefined;
     const preview = previewRetirement(snapshot, retirement);
     const { firstSteps, handOver } = preview;
     const fixedPreview = [...firstSteps];
