@@ -114,8 +114,9 @@ test("what the server refuses with the defaults is no error", async () => {
   const immutable = { ...store, content: { immutable: true, data: { level: "stored" } } };
   const { code, said } = await check([immutable]);
   expect(said).toContain("data.level depends on values from the last release");
-  expect(code).toBe(3);
-  expect((await check([immutable], "--helm shop --release store -n prod")).code).toBe(3);
+  expect(code).toBe(0);
+  expect((await check([immutable], "--helm shop --release store -n prod")).code).toBe(0);
+  expect((await check([immutable], "--helm shop --release store -n prod --strict")).code).toBe(1);
   expect((await check([immutable], "--helm shop --release store -n prod --reset-values")).code).toBe(1);
 });
 
