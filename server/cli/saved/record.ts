@@ -82,6 +82,7 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
     },
     async listObjects(target, resource, listedNamespace, signal) {
       const list = await cluster.listObjects(target, resource, listedNamespace, signal);
+      if (resource.isProbe) return list;
       const id = toListId(resource, listedNamespace);
       if ("problem" in list) saved.listFailures.set(id, list);
       else saved.lists.set(id, list.objects.map(maskWithoutDigest));

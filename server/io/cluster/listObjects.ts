@@ -10,7 +10,7 @@ const maxPages = 50;
 /** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
 export async function listObjects(
   connection: Pick<ApiServerConnection, "get">,
-  { apiVersion, kind, plural, isWhole, keepsManagedFields }: ListableCustomResource,
+  { apiVersion, kind, plural, isWhole, keepsManagedFields, isProbe }: ListableCustomResource,
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<ObjectList> {
@@ -21,13 +21,15 @@ export async function listObjects(
   let continueToken = "";
   for (let page = 0; page < maxPages; page++) {
     const response = await connection.get(
-      `${toGroupVersionPath(apiVersion)}/${namespacePrefix}${plural}?limit=${pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
+      `${toGroupVersionPath(apiVersion)}/${namespacePrefix}${plural}?limit=${isProbe ? 1 : pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
       signal,
     );
-    if (response.state === "notFound" && page === 0) return { objects };
+    if (response.state === "notFound" && page === 0 && !isProbe) return { objects };
     if (response.state === "denied") return { problem: response.message, isDenied: true };
     if (response.state !== "ok") return { problem: signal.aborted ? "it took too long" : response.message };
-    for (const item of listAt(response.body, "items").filter(isMap)) {
+    const items = listAt(response.body, "items").filter(isMap);
+    if (isProbe && items.length > 0) return { objects: [new Map()] };
+    for (const item of items) {
       const fields = isWhole ? item : new Map([["spec", item.get("spec") ?? null], ...listEnforcedBounds(kind, item)]);
       const metadata = asMap(item.get("metadata"));
       objects.push(

@@ -214,6 +214,8 @@ export interface ListableCustomResource {
   /** Asks for whole objects, apart from managedFields, instead of their metadata and spec. */
   readonly isWhole?: true;
   readonly keepsManagedFields?: true;
+  /** Asks only whether an object exists. The list has at most one, without content, and a 404 proves nothing. */
+  readonly isProbe?: true;
 }
 
 /** The complete list of a resource's objects, or why it could not be read. */

@@ -8,7 +8,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listCrdVersions } from "../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../shared/util/collections.ts";
-import type { ClusterTarget, ObjectList } from "../../io/cluster/ports.ts";
+import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 
@@ -19,7 +19,7 @@ export interface ResourcePolicyStore {
   /** Lists the PersistentVolumeClaims of `namespace`, or of all namespaces if it is empty. */
   fetchClaims(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
-  /** Lists the objects of a live CRD in all namespaces. */
+  /** Finds out whether a live CRD has an object in any namespace. */
   fetchCustomObjects(target: ClusterTarget, crd: Value, maxAgeMs: number): Promise<void>;
   /** False also if the list was not read. */
   isCrdUnused(target: ClusterTarget, crdName: string): boolean;
@@ -65,7 +65,12 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
     namespace: string,
     kind: string,
     maxAgeMs: number,
-    resource = { apiVersion: "v1", kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace },
+    resource: ListableCustomResource = {
+      apiVersion: "v1",
+      kind,
+      plural: `${kind.toLowerCase()}s`,
+      usualNamespace: namespace,
+    },
   ): Promise<void> {
     const id = getId(target, namespace, kind);
     const lastRead = readsById.get(id);
@@ -104,6 +109,7 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
         kind,
         plural,
         usualNamespace: "",
+        isProbe: true,
       });
     },
     isCrdUnused: (target, crdName) => listsById.get(getId(target, "", crdName))?.length === 0,

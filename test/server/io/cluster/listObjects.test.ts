@@ -31,3 +31,13 @@ test("an invalid namespace is never sent", async () => {
   expect(await listObjects(connection, resource, "..", new AbortController().signal)).toHaveProperty("problem");
   expect(connection.requests).toEqual([]);
 });
+
+test.each<[string, object | undefined, object]>([
+  ["no object", { items: [] }, { objects: [] }],
+  ["many objects", { ...unfinishedPage, items: [{ spec: { token: "x" } }] }, { objects: [new Map()] }],
+  ["a 404", undefined, { problem: "404 page not found" }],
+])("a probe is empty only if the server lists nothing: %s", async (_, page, expected) => {
+  const connection = fakeConnection(page && { "/apis/a.test/v1/apps?limit=1": page });
+  const probe = { ...resource, isProbe: true } as const;
+  expect(await listObjects(connection, probe, undefined, new AbortController().signal)).toEqual(expected);
+});
