@@ -12,6 +12,7 @@ import {
   findFieldOwners,
   isApplyEntryOf,
 } from "../../../../shared/ownership/owners/owners.ts";
+import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { isNormalizedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
@@ -84,7 +85,7 @@ export const nullValue: Rule = {
           managers: otherOwners,
         });
       }
-      if (otherOwners.length === 0 || !hasChildren(predictedValue)) continue;
+      if (otherOwners.length === 0 || !hasChildren(predictedValue) || isAlreadyEmptied(snapshot, path)) continue;
       reportField(
         "keeps",
         `empty ${fieldName}: what ${withVerbSet(formatOwnerNames(snapshot, otherOwners))} in it stays`,
@@ -146,6 +147,15 @@ function isAlreadyDefaulted({ live, applier, kind, object }: Snapshot, path: Fie
       (entry) => (entry === applierEntry || isApplyEntryOf(applier.manager, entry)) && has(entry.fields, path),
     )
   );
+}
+
+/** Whether the last apply sent the empty list or map too, so that it is no edit that fails to arrive. */
+function isAlreadyEmptied(snapshot: Snapshot, path: FieldPath): boolean {
+  const entry = findAppliersManagedFieldsEntry(snapshot);
+  // An Apply entry lists a granular map itself only if it was sent empty.
+  if (entry?.operation === "Apply" && has(entry.fields, path)) return true;
+  const base = findFieldBase(snapshot, path);
+  return base.kind === "proven" && isCollection(base.value) && !hasChildren(base.value);
 }
 
 function listOtherOwnersOfSubfields(

@@ -57,6 +57,10 @@ describe("no finding", () => {
       "applied before: nothing changes",
       `kind: Deployment\nspec:\n  replicas: null\n${live("  replicas: 1   # @ci\n")}`,
     ],
+    [
+      "a map that was applied empty, and that a program fills",
+      "kind: ConfigMap\ndata: {}\n//- live\ndata:   # .@ci\n  a: x   # @web-operator=Update\n",
+    ],
     ["a kind without schema", "apiVersion: example.dev/v1\nkind: Widget\nspec: {a: null}\n"],
     ["denied", "kind: Deployment\nspec: {replicas: null}\n//- live state=denied\n"],
     ["text that does not parse", "kind: Deployment\nspec: {replicas: null\n"],
