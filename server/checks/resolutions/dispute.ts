@@ -164,6 +164,12 @@ export function dropsOwnEdit(
   return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));
 }
 
+/** Whether a choice lets the live value win, while no base shows whether the file has an edit there. */
+export function mayDropOwnEdit({ snapshot, field }: Dispute, intent: Intent): boolean {
+  const keepsTheirs = intent === "take-theirs" || intent === "leave" || intent === "merge";
+  return keepsTheirs && findFieldBase(snapshot, field.path).kind === "unproven";
+}
+
 /** Whether the live value has all of the user's items, and the user has removed none that it would bring back. */
 function keepsOwnItems(snapshot: Snapshot, { path, sent, live }: Dispute["field"]): boolean {
   if (!onlyAddsTo(sent, live)) return false;

@@ -8,10 +8,10 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import type { DisputeChoice, LiveChange } from "./model.ts";
-import { planCommands } from "./steps.ts";
+import { findHarmOfCommands, planCommands, withCommands } from "./steps.ts";
 
 /** The fields that a choice copies from an edit by hand. A forced apply takes a changed field from its managers anyway. */
-export function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath[] {
+function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath[] {
   const { snapshot, kind, field, habit, isApplierOpen } = dispute;
   const { applier } = snapshot;
   if (habit !== "hand" || isApplierOpen || proposal.intent === "keep-mine" || proposal.writes === undefined) return [];
@@ -23,17 +23,25 @@ export function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly Fi
 
 /**
  * Plans the commands of one object's choices, with the one that frees their kept fields. That one is optional unless
- * others are planned on top of it. Undefined if no field is kept, or if it cannot be built.
+ * others are planned on top of it. Undefined if no field is kept, or if a command cannot be built or would do harm.
+ * `edited` is the snapshot with the choices' edits, and `after` is that one after the commands.
  */
 export function planCommandsWithFreeing(
   snapshot: Snapshot,
+  edited: Snapshot,
   choices: readonly DisputeChoice[],
-): readonly AdvisedCommand[] | undefined {
+): { readonly commands: readonly AdvisedCommand[]; readonly after: Snapshot } | undefined {
   const freeings = choices.flatMap(listKeptPaths).map((path): LiveChange => ({ kind: "free", path }));
   if (freeings.length === 0) return undefined;
   const changes = choices.flatMap(({ proposal }) => proposal.liveChange ?? []);
   // A removal from a Secret tests `resourceVersion`, which any earlier patch changes.
   if (snapshot.object.kind === "Secret" && changes.length > 0) return undefined;
   const commands = planCommands(snapshot, [...freeings, ...changes]);
-  return changes.length > 0 ? commands : commands?.map((command) => ({ ...command, isOptional: true }));
+  const after = commands && withCommands(edited, commands);
+  if (commands === undefined || after === undefined || findHarmOfCommands(edited, commands) !== undefined)
+    return undefined;
+  return {
+    commands: changes.length > 0 ? commands : commands.map((command) => ({ ...command, isOptional: true })),
+    after,
+  };
 }

@@ -43,12 +43,12 @@ export {
   selectIncidentalConsequences,
 } from "./applyConsequences.ts";
 export { checkSnapshot } from "./checkSnapshot.ts";
-export { dropsOwnEdit, findDispute, onlyAddsTo } from "./dispute.ts";
+export { dropsOwnEdit, findDispute, mayDropOwnEdit, onlyAddsTo } from "./dispute.ts";
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";
 export { describeOptionStep, describeRemovalForOwner, droppedEditWords, getIntentWords } from "./intentWords.ts";
-export { listKeptPaths, planCommandsWithFreeing } from "./keptHotfix.ts";
+export { planCommandsWithFreeing } from "./keptHotfix.ts";
 export {
   type FieldToLeave,
   findResetPrevention,
@@ -70,7 +70,7 @@ export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simul
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
 export type { OptionText } from "./steps.ts";
-export { describeOption, planCommands, withApplyOptions, withCommands } from "./steps.ts";
+export { describeOption, findHarmOfCommands, planCommands, withApplyOptions, withCommands } from "./steps.ts";
 export { computeTextEdits } from "./textEdits.ts";
 export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { chooseForUnowned, explainNotLeaving } from "./unasked.ts";

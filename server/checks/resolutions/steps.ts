@@ -8,6 +8,7 @@ import { assumeCompleteManifest, isPartialManifest } from "../../../shared/owner
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
+import { findCommandHarm } from "../rules/commands/harm.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
 import { planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
@@ -71,6 +72,15 @@ export function withCommands(edited: Snapshot, commands: readonly AdvisedCommand
     snapshot = isPartialManifest(edited) ? after : assumeCompleteManifest(after);
   }
   return snapshot;
+}
+
+/** Describes the first harm that the commands would do, each to the object as the earlier ones leave it. */
+export function findHarmOfCommands(snapshot: Snapshot, commands: readonly AdvisedCommand[]): string | undefined {
+  const [first, ...later] = commands;
+  if (first === undefined) return undefined;
+  const harm = findCommandHarm(first.effect, snapshot);
+  if (harm !== undefined || later.length === 0) return harm;
+  return findHarmOfCommands(withCommands(snapshot, [first]) ?? snapshot, later);
 }
 
 const getSnapshotsByOptions = memoize((_snapshot: Snapshot) => new Map<string, Snapshot>());

@@ -219,7 +219,7 @@ function describeConflictBriefly(snapshot: Snapshot, conflict: FieldConflict): s
 }
 
 function describeEditOfKeptHotfix(fieldName: string, ownerNames: string): string {
-  return `you changed ${fieldName}, which is still shared with ${ownerNames} since you kept that edit`;
+  return `you changed ${fieldName}, which is still shared with ${ownerNames}, whose value you also applied`;
 }
 
 /** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */

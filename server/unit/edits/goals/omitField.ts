@@ -242,7 +242,7 @@ function findNewWriter(addedObjects: readonly Value[]): string | undefined {
       (valueAt(value, "spec", "scaleTargetRef") ?? valueAt(value, "spec", "template", "spec", "containers")) !==
       undefined,
   );
-  return writer === undefined ? undefined : `add ${formatKindAndName(writer)}, which then sets it`;
+  return writer === undefined ? undefined : `add ${formatKindAndName(writer)}, which may then set it`;
 }
 
 export function findRenderedField(

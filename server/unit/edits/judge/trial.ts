@@ -24,9 +24,9 @@ import type { ApplyOption, Dispute, Outcome, SimulationFailure } from "../../../
 import {
   causesNewFailure,
   describeOption,
+  findHarmOfCommands,
   hasError,
   listConsequencesOfApply,
-  listKeptPaths,
   listPossibleConsequences,
   planCommands,
   planCommandsWithFreeing,
@@ -37,7 +37,6 @@ import {
   withCommands,
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
-import { findCommandHarm } from "../../../checks/rules/public.ts";
 import { adjustApplierForDeployer } from "../../../repository/deployers/public.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
@@ -282,27 +281,31 @@ function tryObject(
   }
   const commands = ownCommands && [...(earlier.commands.get(object.located.summary.id) ?? []), ...ownCommands];
   const likelyReleased = getPatchOriginal(snapshot);
-  const commanded =
-    commands && withCommands(editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased }, commands);
+  const uncommanded = editedSnapshot === snapshot ? snapshot : { ...editedSnapshot, likelyReleased };
+  const commanded = commands && withCommands(uncommanded, commands);
   if (ownCommands === undefined || commands === undefined || commanded === undefined)
     return { failure: "no command was found that the API server accepts" };
   const isChosen = (path: FieldPath): boolean => choices.some(({ dispute }) => equalPaths(dispute.field.path, path));
   const conflictPaths = keepsConflictsOpen ? predict(commanded).conflicts.map(({ path }) => path) : [];
   const openPaths = conflictPaths.filter((path) => !isChosen(path));
-  const prepared = withApplyOptions(withLiveValues(commanded, openPaths), options);
-  const [harm] = ownCommands.flatMap(({ effect }) => findCommandHarm(effect, snapshot) ?? []);
+  const prepare = (start: Snapshot): Snapshot => withApplyOptions(withLiveValues(start, openPaths), options);
+  const prepared = prepare(commanded);
+  const harm = findHarmOfCommands(snapshot, ownCommands);
   if (harm !== undefined) return { failure: `its command would ${harm}` };
-  // The apply has been tried without freeing the kept fields, since the user may skip that.
+  // The apply is tried with and without freeing the kept fields, since the user may skip that.
   const mayFree = commands.length === ownCommands.length && choices.every(({ policy }) => policy === "chosen");
-  const commandsWithFreeing = mayFree ? planCommandsWithFreeing(snapshot, choices) : undefined;
+  const freeing = mayFree ? planCommandsWithFreeing(snapshot, uncommanded, choices) : undefined;
+  const freed = freeing && prepare(freeing.after);
   const triedChoices: TriedChoice[] = [];
   for (const choice of choices) {
     const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
     if ("failure" in outcome) return outcome;
+    const outcomeIfFreed = freed && simulateResolution(choice.dispute, choice.proposal, freed);
+    if (outcomeIfFreed !== undefined && "failure" in outcomeIfFreed) return outcomeIfFreed;
     triedChoices.push({
       ...choice,
       ...outcome,
-      ...(commandsWithFreeing && listKeptPaths(choice).length > 0 && { laterEdit: "arrives" }),
+      ...(outcomeIfFreed && { laterEdit: outcomeIfFreed.laterEdit }),
       ...(hasHazard(choice.effects, "pinsValue") && { laterEdit: "ignored" }),
     });
   }
@@ -324,7 +327,7 @@ function tryObject(
     choices: triedChoices,
     object,
     snapshots: { before: snapshot, after: prepared },
-    commands: commandsWithFreeing ?? commands,
+    commands: freeing?.commands ?? commands,
     effects: {
       object: key,
       consequences,
