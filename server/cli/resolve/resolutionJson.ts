@@ -68,7 +68,8 @@ export function toJsonResolution(resolution: Resolution, getFileName: FileNamer)
     title,
     recommended: isRecommended,
     ...toJsonPreview(resolution, getFileName),
-    dropsEdit,
+    // A script takes `false` for a promise, and does not see the two values as a person does.
+    dropsEdit: dropsEdit || resolution.mayDropEdit,
     ...(coupledPaths.length > 0 && { alsoDecides: coupledPaths.map((path) => printPath(path)) }),
     ...(resolution.chartCaveat !== undefined && { overridesChart: true }),
     nextApply,

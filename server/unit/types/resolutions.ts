@@ -60,6 +60,8 @@ export interface Resolution extends Preview {
   readonly isRecommended: boolean;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
+  /** Whether it would discard such an edit, which cannot be ruled out without the last applied value. */
+  readonly mayDropEdit: boolean;
   /** Whether a patch overrides the chart's value from then on. */
   readonly pinsValue: boolean;
   /** Says that the field stops following the chart, if it does. */

@@ -159,6 +159,18 @@ describe("what a choice costs", () => {
     );
   });
 
+  test("without a base, no script is told that an edit is safe from a choice that keeps their value", async () => {
+    const { fields } = JSON.parse((await setUp(manifest, live).run("resolve -o json")).stdout);
+    expect(fields[0]).toMatchObject({
+      changedBy: "unknown",
+      resolutions: [
+        { intent: "leave", dropsEdit: true },
+        { intent: "take-theirs", dropsEdit: true },
+        { intent: "keep-mine", dropsEdit: false },
+      ],
+    });
+  });
+
   describe("an edit of the user's", () => {
     const liveText = printLastApplied({ spec: { replicas: 1 } }) + live;
     const asKubectl = "-f web.yaml --live live.json --field-manager kubectl --server-side";
