@@ -1,6 +1,6 @@
 /** What a check without flags takes from the record of a real Helm release, and what it says without that record. */
 import { expect, test } from "vitest";
-import { clean, installPackedRelease } from "./packedRelease.ts";
+import { clean, commit, installPackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { chart, hotfix } from "./workerChart.ts";
 
@@ -42,6 +42,18 @@ test("the chart's defaults cause no finding for a release that has other values"
   expect(code).toBe(0);
   expect(await release.run(`check --read-release --strict -- ${upgrade}`)).toMatchObject(clean);
   await release.shell(upgrade);
+});
+
+test("a value that the user removes from a file is no warning, unlike one that only a flag has set", async () => {
+  const values = "team: books\nlevel: debug\n";
+  const installedWith = "-f prod.yaml --set tag=7";
+  const release = await installPackedRelease(cluster, "helm4", { ...chart, values, installedWith });
+  release.write("prod.yaml", "team: books\n");
+  for (const step of ["true", commit]) {
+    await release.shell(step);
+    expect((await release.run(`check -- ${upgrade} -f prod.yaml`)).stdout).toContain("drop the stored value tag:");
+    expect(await release.run(`check -- ${upgrade} ${installedWith}`)).toMatchObject(clean);
+  }
 });
 
 test("an unread release leaves open what --set discards", async () => {

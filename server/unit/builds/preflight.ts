@@ -46,6 +46,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     source,
     revisions: sources.releases.getRevisions(file.target, release),
     unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
+    wasValueInFiles: (keyPath) => sources.commits.hasCommittedValue(file, keyPath),
     listLiveObjects: () => listLiveReleaseObjects(build, sources),
     installedCrds: listInstalledCrds(sources, build),
     skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({

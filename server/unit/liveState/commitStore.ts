@@ -33,6 +33,8 @@ export interface CommitStore {
    * The same instance is returned until more history has been read.
    */
   getHistory(file: OpenFile, id: VersionedId): CommitHistory | undefined;
+  /** Whether the same upgrade would still set this stored value with the files of a commit that has been read. */
+  hasCommittedValue(file: OpenFile, keyPath: string): boolean;
   /** Whether some of the requested history has not been read yet. */
   lacks(file: OpenFile, request: HistoryRequest): boolean;
   /** Reads the requested history from Git. If `file` holds rendered output, `build` is the unit that was rendered. */
@@ -198,6 +200,12 @@ export function createCommitStore({
       const reading = getEntry(file).published.get();
       return reading && getOrCompute(getHistoriesById(reading), id, () => toHistory(reading, id));
     },
+    hasCommittedValue(file, keyPath) {
+      const overlaps = (other: string): boolean =>
+        `${keyPath}.`.startsWith(`${other}.`) || other.startsWith(`${keyPath}.`);
+      const versions = [...(getEntry(file).published.get()?.objectsByCommit.values() ?? [])];
+      return versions.some(({ droppedValues }) => droppedValues !== undefined && !droppedValues.some(overlaps));
+    },
     async read(file, request, build) {
       if (!lacks(file, request)) return;
       const entry = getEntry(file);
@@ -279,7 +287,7 @@ function toHistory(
     ...timeline,
     isComplete: git.isComplete,
     isPinned: source.isPinned,
-    findVersion: (commitId) => getOrCompute(versionsByCommit, commitId, () => objectsByCommit.get(commitId)?.(id)),
+    findVersion: (commitId) => getOrCompute(versionsByCommit, commitId, () => objectsByCommit.get(commitId)?.find(id)),
     removesLines: (commitId) => removesLinesByCommit.get(commitId),
   };
 }

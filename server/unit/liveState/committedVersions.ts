@@ -13,13 +13,16 @@ import { decodeText, findRepositoryRoot, findStats, isWithin, readRegularFile } 
 import { isVersionRange, normalizeVersion } from "../../io/remoteSources/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
+import type { Rendering } from "../../repository/render/public.ts";
 import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
 import { type OpenFile, splitIntoDocuments } from "../openFiles/openFile.ts";
 
 /** The objects of one commit. */
-export type CommittedObjects = (id: VersionedId) => CommittedVersion;
+export interface CommittedObjects extends Pick<Rendering, "droppedValues"> {
+  find(id: VersionedId): CommittedVersion;
+}
 
-export const unreadableObjects: CommittedObjects = () => ({ manifest: undefined, isExact: false });
+export const unreadableObjects: CommittedObjects = { find: () => ({ manifest: undefined, isExact: false }) };
 
 /** A plain file or a unit whose earlier versions can be read from Git. */
 export interface VersionSource {
@@ -58,12 +61,13 @@ export function createFileSource(documentCache: DocumentCache, file: OpenFile): 
         if (!documentsByText.has(document.text)) parsedLength += document.text.length;
       if (parsedLength > maxParsedLength) return unreadableObjects;
       const documents = ownDocuments.map((document) => getOrCompute(documentsByText, document.text, () => document));
-      return (id) => {
+      const find = (id: VersionedId): CommittedVersion => {
         const manifest = documentCache.findObjectValues(documents, id).at(-1);
         if (manifest !== undefined) return { manifest, isExact: true };
         const isBroken = documents.some((document) => documentCache.summary(document).kind === "broken");
-        return isBroken ? unreadableObjects(id) : { manifest: null, isExact: true };
+        return isBroken ? unreadableObjects.find(id) : { manifest: null, isExact: true };
       };
+      return { find };
     },
   };
 }
@@ -182,5 +186,8 @@ function indexObjects({ rendering }: RenderedUnit, isExact: boolean): CommittedO
       getVersionedId(withoutUnusedNamespace(readObjectKey(value))),
       maskSecret(value, hashWithProcessKey),
     );
-  return (id) => ({ manifest: manifestsById.get(id) ?? (isWhole ? null : undefined), isExact });
+  return {
+    find: (id) => ({ manifest: manifestsById.get(id) ?? (isWhole ? null : undefined), isExact }),
+    ...(rendering.droppedValues && { droppedValues: rendering.droppedValues }),
+  };
 }

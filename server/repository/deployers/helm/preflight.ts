@@ -156,7 +156,9 @@ export function findOversizedRecord({ rendering: { oversizedRelease } }: Preflig
   ];
 }
 
-function findDroppedValues({ rendering: { droppedValues = [] } }: PreflightRequest): readonly UnitRuleFinding[] {
+/** A value that the user has removed from the files is their own change, whose rows show what it does. */
+function findDroppedValues({ rendering, wasValueInFiles }: PreflightRequest): readonly UnitRuleFinding[] {
+  const droppedValues = (rendering.droppedValues ?? []).filter((keyPath) => !wasValueInFiles(keyPath));
   if (droppedValues.length === 0) return [];
   const noun = pluralize(droppedValues.length, "value", "values");
   const pronoun = pluralize(droppedValues.length, "it", "them");
