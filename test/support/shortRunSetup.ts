@@ -7,21 +7,31 @@ import { isAboutSafety, isInSample, isShortRun } from "./shortRun.ts";
  * of data safety, Secret values and hostile input are never listed.
  */
 const filesByStride: Readonly<Record<number, string>> = {
-  2: `cluster/advice cluster/chartLocations cluster/chartLocks cluster/charts cluster/clientSideAdvice
-      cluster/commandLine cluster/credentials cluster/flux cluster/helmRecorded cluster/languageServer cluster/recipes
-      cluster/refusals cluster/remoteCharts cluster/renderErrors`,
-  3: `cluster/chartResolutions cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields cluster/helmLimits cluster/kustomize cluster/outcomes
-      cluster/admission cluster/removeUnowned server/commit/causes/causes server/commit/changes/changedSince server/commit/changes/reviews
-      server/commit/ordering/references server/commit/simulation/base server/commit/simulation/brokenBase
-      server/checks/fixes/sequences.property server/cli/refusals server/editor/lsp/oneAnswer server/unit/plan/samePlan`,
-  4: `cluster/editHazards cluster/lastingChoices
-      cluster/chartLookups cluster/formerDeployers cluster/keepLive cluster/kustomizeDifferential cluster/migration cluster/randomWrites
-      cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits cluster/rulePages
-      server/cli/argoSync server/commit/changes/changedFiles server/editor/lsp/changes`,
-  5: `cluster/chartCrds cluster/helmfileServerSide cluster/stalePatches cluster/valueCures
-      server/checks/fixes/fixes.property`,
-  8: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
-  10: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
+  3: `server/checks/fixes/sequences.property server/cli/refusals server/commit/causes/causes
+      server/commit/changes/changedSince server/commit/changes/reviews server/commit/ordering/references
+      server/commit/simulation/base server/commit/simulation/brokenBase server/editor/lsp/oneAnswer
+      server/unit/plan/samePlan`,
+  4: `cases/oneVerdict cluster/advice cluster/blameWatch cluster/changeFields cluster/chartLocations
+      cluster/chartLocks cluster/charts cluster/clientSideAdvice cluster/commandLine cluster/credentials
+      cluster/deployCommand cluster/fieldExchange cluster/flux cluster/helmRecorded cluster/hotfixFate
+      cluster/keptHotfixes cluster/languageServer cluster/lastRelease cluster/lostVersions cluster/namedProgram
+      cluster/passedValues cluster/recipes cluster/refusals cluster/releaseMembership cluster/remoteCharts
+      cluster/renderErrors cluster/reviewDifferential server/cli/argoSync server/cli/generatedFiles
+      server/cli/oneMechanism server/cli/overlayEdits server/commit/changes/changedFiles
+      server/commit/changes/inputSets server/commit/changes/phantoms server/commit/changes/unitUse
+      server/commit/changes/unknownCharts server/commit/placement/otherClusters server/editor/lsp/changes
+      server/editor/lsp/changesFallback server/editor/lsp/noStaleVerdict server/editor/lsp/oneState
+      server/editor/session/charts server/unit/analysis/authorship`,
+  5: "server/checks/fixes/fixes.property",
+  8: `cluster/admission cluster/changesOfOthers cluster/chartCrds cluster/chartLookups cluster/completion
+      cluster/editHazards cluster/exports cluster/faults cluster/fluxReleases cluster/formerDeployers
+      cluster/hardCodedFields cluster/helmLimits cluster/helmfileServerSide cluster/keepLive cluster/kustomize
+      cluster/kustomizeDifferential cluster/lastingChoices cluster/migration cluster/outcomes cluster/postRenderer
+      cluster/randomWrites cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits
+      cluster/removeUnowned cluster/removeUnownedInUnits cluster/rulePages cluster/setupQuestions
+      cluster/stalePatches cluster/valueCures`,
+  16: `cluster/chartRelease cluster/chartRendering cluster/chartResolutions cluster/helmUpgrades cluster/leaveToOwner
+      cluster/overlays cluster/overrideFixes cluster/requiredFields cluster/verdicts`,
 };
 
 const strides = new Map(
