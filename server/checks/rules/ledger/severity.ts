@@ -74,6 +74,7 @@ const severityTable: readonly SeverityLine[] = [
     when: (_, { written, theirs }) => (written ?? theirs) === undefined,
     severity: "information",
   },
+  { outcomes: ["undone"], when: mayUndoOwnApply, severity: "information" },
   { outcomes: ["undone"], severity: "warning" },
   { outcomes: ["unattributed"], when: mayEditRemovedItem, severity: "information" },
   { outcomes: ["unattributed"], when: losesOthersValue, severity: "warning" },
@@ -233,6 +234,13 @@ function losesSecretValue(snapshot: Snapshot, { path, theirs, result }: LedgerRo
 function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
   const paths = row.theirs === undefined ? [row.path] : listAddedKeys(row);
   return !isSimulated(snapshot.live) && paths.some((path) => wasInFilesAtLastWrite(snapshot, path));
+}
+
+/** Whether only Git speaks for another writer. A Secret's value may have no other copy, whoever applied it. */
+function mayUndoOwnApply(snapshot: Snapshot, row: LedgerRow): boolean {
+  const base = findFieldBase(snapshot, row.path);
+  if (base.kind !== "proven" || !base.mayBeUnapplied || isSecretData(snapshot, row.path)) return false;
+  return listOtherHolders(snapshot, row).length === 0 && replacesUncommittedValue(snapshot, row);
 }
 
 /** The user's own apply of an uncommitted edit looks the same as a colleague's apply under the same name. */

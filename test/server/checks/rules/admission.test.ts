@@ -105,7 +105,7 @@ describe("without a second sign", () => {
     ["an added argument", { args: "[serve, --debug]", priority: "tenant" }],
   ])("%s has a finding with both possibilities, and no certain restart", (_, live) => {
     const snapshot = read("Deployment", live);
-    expect(judge(snapshot)).toEqual(["changes", "warning takes-over"]);
+    expect(judge(snapshot)).toEqual(["changes", "information takes-over"]);
     expect(checkSnapshot(snapshot)[0]?.message).toMatch(
       /admission, or from a write under your field manager's .*--verify/,
     );
