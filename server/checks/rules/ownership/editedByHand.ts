@@ -10,7 +10,7 @@ import {
   isNewerThanLastApply,
   type Leftover,
 } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
-import { wasInFilesAtLastWrite } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
+import { wasInFilesAtWriteOf } from "../../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findRemoval } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -107,7 +107,7 @@ export function groupAddedFields(snapshot: Snapshot): readonly NonEmptyArray<Lef
 function isLeftToEditor(snapshot: Snapshot, leftover: Leftover): boolean {
   const { path, owner } = leftover;
   // An apply that only stops sending a field leaves the time of its entry alone, so that time may precede the removal.
-  const isSetAgain = isNewerThanLastApply(snapshot, owner) && !wasInFilesAtLastWrite(snapshot, path);
+  const isSetAgain = isNewerThanLastApply(snapshot, owner) && !wasInFilesAtWriteOf(snapshot, path, owner);
   if (isSetAgain && findRemoval(snapshot, path) === "applied") return false;
   const rows = findRowsOf(snapshot, [leftover]);
   return rows.length > 0 && rows.every((row) => rateRow(snapshot, row) === "hint");

@@ -49,6 +49,8 @@ export interface AppliedVersions {
   readonly unreadRecent: readonly string[];
   /** The last commit before an entry's write, unless it has been read. */
   readonly listUnreadBefore: (entry: ManagedFieldsEntry) => readonly string[];
+  /** The version of that commit, once it has been read. */
+  readonly findVersionBefore: (entry: ManagedFieldsEntry) => Value | undefined;
 }
 
 /** The state of a search through one object's Git history. It collects the commits that are needed but not read yet. */
@@ -72,6 +74,7 @@ export const nothingFound: Omit<AppliedVersions, "request"> = {
   showsRecentEdits: false,
   unreadRecent: [],
   listUnreadBefore: () => [],
+  findVersionBefore: () => undefined,
 };
 
 const recentCommitCount = 4;
@@ -86,6 +89,8 @@ export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): 
   });
   const listUnread = (commits: readonly HistoryCommit[]): readonly string[] =>
     commits.map(({ id }) => id).filter((id) => history.findVersion(id) === undefined);
+  const selectLastBefore = (entry: ManagedFieldsEntry): readonly HistoryCommit[] =>
+    history.commits.filter((commit) => getCreationTime(commit) < (readEntryTime(entry) ?? 0)).slice(0, 1);
   const recentCommits = selectSinceCreation(history, history.commits.slice(0, recentCommitCount));
   const reachesBack = recentCommits.length > 1 || (history.isComplete && found.evidence !== undefined);
   return {
@@ -97,8 +102,8 @@ export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): 
     unreadSinceLastWrite: listUnread(laterCommits),
     showsRecentEdits: reachesBack && listManifests(history, recentCommits).length === recentCommits.length,
     unreadRecent: listUnread(recentCommits),
-    listUnreadBefore: (entry) =>
-      listUnread(history.commits.filter((commit) => getCreationTime(commit) < (readEntryTime(entry) ?? 0)).slice(0, 1)),
+    listUnreadBefore: (entry) => listUnread(selectLastBefore(entry)),
+    findVersionBefore: (entry) => listManifests(history, selectLastBefore(entry))[0],
   };
 }
 

@@ -3,6 +3,7 @@
  * applied.
  */
 
+import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
@@ -33,4 +34,12 @@ export function listValuesAtLastWrite(snapshot: Snapshot, path: FieldPath): read
 export function wasInFilesAtLastWrite(snapshot: Snapshot, path: FieldPath): boolean {
   const values = listValuesAtLastWrite(snapshot, path);
   return values.length > 0 && !values.includes(null);
+}
+
+/** Whether the files had the field when an entry was written. Without that commit, the deployer's last write counts. */
+export function wasInFilesAtWriteOf(snapshot: Snapshot, path: FieldPath, entry: ManagedFieldsEntry): boolean {
+  const manifest = findBase(snapshot).files.findVersionBefore(entry);
+  return manifest === undefined
+    ? wasInFilesAtLastWrite(snapshot, path)
+    : readStoredValue(snapshot, manifest, path) !== null;
 }

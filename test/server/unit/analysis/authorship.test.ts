@@ -311,6 +311,16 @@ describe("somebody has revoked the rule for secrets", () => {
     expect(await judge(repository)).toMatchObject({ changedBy: "them", evidence: "every commit" });
   });
 
+  test("undoing an apply of uncommitted changes is information, since it may have been the user's own", async () => {
+    const entry = createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules });
+    const repository = createRepository(printLiveRole("pods", [entry], { team: "b" }));
+    repository.commit(-minute, roleFile("pods"));
+    const { stdout } = await cli("check -f role.yaml --live live -o json", { cwd: repository.root });
+    expect(JSON.parse(stdout).findings).toMatchObject([
+      { severity: "information", message: expect.stringContaining("may overwrite") },
+    ]);
+  });
+
   test("the history of a moved file does not start with the move", async () => {
     const repository = revoked();
     repository.commit(-minute, { "old.yaml": printRole("pods secrets") });
@@ -683,4 +693,25 @@ test("a field that was left to a person is quiet, although the apply that left i
     cwd: repository.root,
   });
   expect(stdout).toContain("no findings");
+});
+
+test.each([
+  ["before", 10 * minute, []],
+  ["after", 30 * minute, ["edited-by-hand"]],
+])("a person's field is an addition only if it was set after it left the overlay: %s", async (_, seconds, codes) => {
+  const role = createRole("pods");
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(role) };
+  const managedFields = [
+    createEntry("kubectl-client-side-apply", "Update", 0, { ...ownedLabel, ...ownedRules }),
+    createEntry("kubectl-edit", "Update", seconds, { "f:metadata": { "f:labels": { "f:tier": {} } } }),
+  ];
+  const printWithTier = (tier: string, metadata = {}) =>
+    stringify({ ...role, metadata: { ...role.metadata, labels: { team: "a", tier }, ...metadata } });
+  const repository = createRepository(printWithTier("theirs", { uid: "1", annotations, managedFields }));
+  repository.commit(-day, { "kustomization.yaml": "resources: [role.yaml]\n", "role.yaml": printWithTier("old") });
+  repository.commit(minute, { "role.yaml": printWithTier("mine") });
+  repository.commit(20 * minute, roleFile("pods"));
+  const { stdout } = await cli("check -k . --live live", { cwd: repository.root });
+  expect(stdout.match(/(?<=\[)[a-z-]+(?=\]$)/gm) ?? []).toEqual(codes);
+  expect(stdout).toContain("1 unchanged");
 });
