@@ -165,7 +165,7 @@ export function dropsOwnEdit(
 }
 
 /** Whether a choice lets the live value win, while no base shows whether the file has an edit there. */
-export function mayDropOwnEdit({ snapshot, field }: Dispute, intent: Intent): boolean {
+export function mayDropUnknownEdit({ snapshot, field }: Dispute, intent: Intent): boolean {
   const keepsTheirs = intent === "take-theirs" || intent === "leave" || intent === "merge";
   return keepsTheirs && findFieldBase(snapshot, field.path).kind === "unproven";
 }
