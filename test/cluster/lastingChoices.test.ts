@@ -1,8 +1,10 @@
 /** Choices that are carried out with the real tools, after which the apply succeeds without force. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import { printDeployment } from "../support/replicatedChart.ts";
 import { chartInputs, createProject } from "./choosingProject.ts";
 import { findFinding } from "./helmProject.ts";
+import { programsIn } from "./repositories/programs.ts";
+import { sharedServer } from "./sharedServer.ts";
 
 describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose number has changed, with %s", (tool) => {
   const file = tool.startsWith("helm") ? "chart/templates/web.yaml" : "web.yaml";
@@ -156,6 +158,16 @@ test("Flux only creates a Secret whose placeholders an operator fills in", async
     "web.yaml": `${head}  annotations:\n    kustomize.toolkit.fluxcd.io/ssa: IfNotPresent\n${data}`,
   });
   expect((await project.check(inputs)).findings).toEqual([]);
+
+  const programs = programsIn(project.root, sharedServer(), inject("deployers"));
+  const input = project.read("web.yaml").replace("name: web", `name: web\n  namespace: ${project.namespace}`);
+  async function reconcile() {
+    await programs.must("flux", ["apps", "flux-system"], { input });
+    return atob(await project.kubectl("get secret web -o jsonpath={.data.token}"));
+  }
+  expect(await reconcile()).toBe("one");
+  await project.kubectl("delete secret web");
+  expect(await reconcile()).toBe("{}");
 });
 
 test("one finding names all fields on which two tools disagree", async () => {

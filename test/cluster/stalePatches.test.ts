@@ -179,7 +179,12 @@ test("a patch says whose change it keeps, and is never chosen unasked", { timeou
 });
 
 test("forgotten flags are answered with the flags", { timeout }, async () => {
-  const { runOnChart, followSteps } = await installPatched(printSettings("web"), editLevel, "app.yaml");
+  const { runOnChart, followSteps, shell } = await installPatched(printSettings("web"), editLevel, "app.yaml");
+  expect((await runOnChart("check --read-release")).stdout).toContain(
+    `are not applied [stale-patch]\n  help: Pass ${flags}`,
+  );
+  // With another owner of the kept value, the upgrade also conflicts.
+  await shell(`${editLevel.replace("debug", "trace")} && ${editLevel}`);
   const report = (await runOnChart("check --read-release")).stdout;
   expect(report).toContain(`A patch keeps the live value. Pass ${flags}`);
   const { code, stdout } = await runOnChart("resolve --read-release --yes");
