@@ -71,7 +71,7 @@ function startEditor(tree: Readonly<Record<string, string>>, apply = {}) {
     disk: { roots: [root], liveGlobs: [] },
     catalog: { env, sources: createLoopbackResolver(env) },
     cluster: async () => createCluster(),
-    ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+    ...{ trusted: true, readsReleases: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
   });
   onTestFinished(() => session.dispose());
   async function getFindings(name: string) {

@@ -313,13 +313,17 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
 
   test.each<[fixture: string, flags: string, expected: Partial<CheckResult>]>([
     ["packed-subchart", "", { code: 1, findings: ["chart/Chart.yaml:2 error apply-conflict"] }],
-    ["loop-count", "", { code: 1, findings: ["chart/values.yaml:1 error apply-conflict"] }],
+    ["loop-count", " --reset-values", { code: 1, findings: ["chart/values.yaml:1 error apply-conflict"] }],
     [
       "capabilities",
       "",
       { code: 0, gaps: expect.arrayContaining([expect.stringContaining("objects may be left out")]) },
     ],
-    ["capabilities", " -a apps/v1/Deployment", { code: 1, findings: ["chart/values.yaml:1 error apply-conflict"] }],
+    [
+      "capabilities",
+      " -a apps/v1/Deployment --reset-values",
+      { code: 1, findings: ["chart/values.yaml:1 error apply-conflict"] },
+    ],
     [
       "kube-version",
       "",
@@ -337,7 +341,7 @@ describe("with saved live objects", { timeout: 120_000 }, () => {
 
   test("a finding is located at the empty tag", async () => {
     const { findings } = await createHelmProject(cluster, "helm4", "helm-empty-tag").check(
-      "-f chart -R -n dev --live live.yaml",
+      "--helm chart --release tiny --reset-values -n dev --live live.yaml",
     );
     expect(findings).toEqual(["chart/values.yaml:3 error apply-conflict"]);
   });

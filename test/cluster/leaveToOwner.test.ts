@@ -307,7 +307,7 @@ async function findFirstResolution(root: string, name: string, namespace: string
     disk: { roots: [root], liveGlobs: [] },
     catalog: { env: createEnvironment() },
     cluster: async () => createCluster(),
-    ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+    ...{ trusted: true, readsReleases: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
   });
   onTestFinished(() => session.dispose());
   const file = path.join(root, name);

@@ -51,7 +51,7 @@ async function fixErrors(root: string, name: string, apply = {}, mirrors = {}): 
       disk: { roots: [root], liveGlobs: [] },
       catalog: { env, sources: createLoopbackResolver(env, { mirrors }) },
       cluster: async () => createCluster(),
-      ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+      ...{ trusted: true, readsReleases: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
     });
     onTestFinished(() => session.dispose());
     session.open({ uri: file, path: file, text: readFileSync(file, "utf8"), version: 1 });

@@ -19,7 +19,8 @@ export const dependencyFiles: Readonly<Record<string, string>> = {
 
 export function createUmbrellaFiles(repository: string): Readonly<Record<string, string>> {
   return {
-    ".field-ownership.yaml": "paths:\n- path: shop/**\n  release: shop\n  namespace: shop\n",
+    ".field-ownership.yaml":
+      "paths:\n- path: shop/**\n  release: shop\n  namespace: shop\n  values: shop/values.yaml\n",
     "shop/Chart.yaml": `apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n- {name: web, version: 1.0.0, repository: "${repository}"}\n`,
     "shop/values.yaml": "web:\n  color: blue\n",
     "live/web.yaml": live,

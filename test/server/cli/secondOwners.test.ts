@@ -2,7 +2,6 @@
  * A second owner that only another object shows: an ExternalSecret and its Secret, two Helm releases, a release and its
  * HelmRelease.
  */
-import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
@@ -13,6 +12,7 @@ import { liveCluster } from "../../support/cluster.ts";
 import { folderWith } from "../../support/folder.ts";
 import { pathWithHelm } from "../../support/helm.ts";
 import type { Json } from "../../support/modelCluster.ts";
+import { printReleaseSecret } from "../../support/releaseSecret.ts";
 import { startSession } from "../../support/session.ts";
 
 const plantedValue = Buffer.from("planted").toString("base64");
@@ -147,6 +147,14 @@ const secretManifest = {
   metadata: { name: "portal", namespace: "shop" },
   stringData: { extra: "planted" },
 };
+
+test("the keys of an overwritten Secret leave the files only after its ExternalSecret has refreshed", async () => {
+  const overwritten = createSecret("ci", "extra", { ownerReferences });
+  expect(await checkManifest(secretManifest, createCluster([overwritten]).cluster)).toEqual([
+    expect.stringContaining("Once it has refreshed, remove the Secret's keys"),
+  ]);
+});
+
 const situations: readonly [string, Json, Json, string][] = [
   ["an ExternalSecret", createExternalSecret(), generatedSecret, loss],
   [
@@ -238,16 +246,6 @@ function createMembers(release: string, labels: Json = {}, manager = "helm"): re
   }));
 }
 
-function createReleaseSecret(name: string, manifest: string, status = "deployed"): Json {
-  const release = Buffer.from(gzipSync(JSON.stringify({ name, manifest })).toString("base64")).toString("base64");
-  const metadata = {
-    name: `sh.helm.release.v1.${name}.v1`,
-    namespace: "shop",
-    labels: { owner: "helm", name, status, version: "1" },
-  };
-  return { apiVersion: "v1", kind: "Secret", type: "helm.sh/release.v1", metadata, data: { release } };
-}
-
 const checkChart = "check --helm shop --release shop -n shop";
 
 test.each([
@@ -261,8 +259,8 @@ test.each([
     const items = [
       createMembers(owner)[0],
       createMembers("shop")[1],
-      createReleaseSecret("shop", templates.join("---\n")),
-      createReleaseSecret("other", sharedManifest, status),
+      JSON.parse(printReleaseSecret("shop", templates.join("---\n"))),
+      JSON.parse(printReleaseSecret("other", sharedManifest, status)),
     ];
     const { root: cwd } = folderWith({
       ...chart,

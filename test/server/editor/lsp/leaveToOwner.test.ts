@@ -14,6 +14,7 @@ import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
 import { leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
+import { printReleaseSecret } from "../../../support/releaseSecret.ts";
 import { clickResolution, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
 
@@ -182,7 +183,7 @@ const chartFiles = (template: string, applyWith: string) => ({
   "shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n",
   "shop/values.yaml": '{"count": 2, "dns": "None"}\n',
   "shop/templates/web.yaml": template,
-  "live/web.yaml": printLive("helm", "Apply", releaseMetadata),
+  "live/web.yaml": `${printLive("helm", "Apply", releaseMetadata)}\n---\n${printReleaseSecret("web", manifest)}`,
 });
 const template = manifest.replace("replicas: 2", "replicas: {{ .Values.count }}");
 

@@ -14,6 +14,7 @@ import { kubeconfigOf, startApiServer } from "../../../support/apiServer.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
 import { createPicker } from "../../../support/picker.ts";
+import { printReleaseSecret } from "../../../support/releaseSecret.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 
@@ -314,6 +315,7 @@ function startClaimChart(moreSettings: object = {}): Promise<EditedRepository> {
     [claimTemplate]: claimText,
     "app/templates/empty.yaml": "",
     "live/claim.json": JSON.stringify(liveClaim),
+    "live/release.json": printReleaseSecret("app", claimText.replace("{{ .Values.claim }}", "data\n  namespace: shop")),
   });
   return editRepository(repository, {
     settings: { live: { files: ["live/**"] }, cluster: { connect: "off" }, ...moreSettings },

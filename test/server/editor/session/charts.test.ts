@@ -158,7 +158,7 @@ test("diagnostics refresh when a release is configured or removed", async () => 
   it.open(".field-ownership.yaml", "paths: []\n");
   expect(await listMessages(it, web, template)).toEqual([]);
   const named = asksAgain();
-  write("paths:\n- {path: shop/**, release: store}\n");
+  write("paths:\n- {path: shop/**, release: store, values: shop/values.yaml}\n");
   await named;
   expect(await listMessages(it, web, template)).toHaveLength(2);
   const unnamed = asksAgain();
