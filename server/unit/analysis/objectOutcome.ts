@@ -336,14 +336,7 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
       reason,
       nextStep: `Check again once "kubectl explain ${object.kind} --api-version ${object.apiVersion}" works`,
     };
-  if (
-    [
-      unknownLastReleaseCaveat,
-      unknownRemovalCaveat,
-      unknownMembershipCaveat,
-      unknownMethodCaveat,
-    ].includes(reason)
-  )
+  if ([unknownLastReleaseCaveat, unknownRemovalCaveat, unknownMembershipCaveat, unknownMethodCaveat].includes(reason))
     return { cause: "unknown-input", reason, nextStep: adviseOnUnreadRelease(snapshot) };
   if (reason === unknownAdmissionCaveat)
     return { cause: "unknown-input", reason, nextStep: "Run a dry run (--verify)" };
