@@ -1,4 +1,4 @@
-/** Decides which findings are overruled: by an accepted dry run, the values of a release, or a later declaration. */
+/** Decides which findings are overruled: by an accepted dry run, or by a later declaration. */
 
 import { findMetadataTypeError } from "../../../shared/manifest/kubectlValues.ts";
 import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";

@@ -68,7 +68,7 @@ function reportStoredValues(
   if (storedValues === "read")
     return { notes: [`checked with the stored values of release ${release.name}`], gaps: [] };
   if (!hasDeletions && !objects.some(({ readableRelease }) => readableRelease !== undefined)) return emptyReport;
-  const reportGap = (gap: Pick<Gap, "reason" | "shortReason" | "nextStep">): ReleaseReport => ({
+  const reportGap = (gap: Pick<Gap, "reason" | "nextStep">): ReleaseReport => ({
     notes: [],
     gaps: [{ cause: "unknown-input", ...gap, ...unit.declaredAt }],
   });
@@ -80,7 +80,6 @@ function reportStoredValues(
       nextStep: "To keep them, pass --reset-then-reuse-values. To confirm, pass --reset-values",
     });
   }
-  const nextStep = adviseOnStoredValues(release);
   // Another field manager owns a field that Helm sends, and its value matches the chart's default. The release's stored
   // values may set a different value, so only they can tell whether Helm will conflict with that manager.
   const takenOverObject = objects.find(
@@ -88,7 +87,7 @@ function reportStoredValues(
   );
   if (takenOverObject !== undefined) {
     const reason = `the values of release ${release.name} were not read, and an upgrade without values reuses the stored ones, which may conflict with a change to ${formatObjectKey(takenOverObject.object)}`;
-    return reportGap({ reason, nextStep });
+    return reportGap({ reason, nextStep: adviseOnStoredValues(release) });
   }
   // The rendering has its own gap for unknown values.
   return emptyReport;
