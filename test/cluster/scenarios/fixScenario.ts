@@ -23,7 +23,7 @@ export interface FixScenario extends Pick<Scenario, "title" | "definitions" | "h
    * that is safe".
    */
   readonly fix: string;
-  /** If the fix is a command: the only fields of the live object that it changes. Absent if the fix is an edit. */
+  /** If the fix has a command: the only fields of the live object that it changes. Absent for a mere edit. */
   readonly changes?: readonly Holds[];
   /** Live values after the fixed manifest was applied. */
   readonly holds: readonly Holds[];

@@ -185,8 +185,9 @@ export const liveFixes: readonly FixScenario[] = [
     manager: "ci",
     code: "edited-by-hand",
     fix: "take-theirs",
+    changes: [],
     holds: [[["data", "HOTFIX"], "on"]],
-    records: ["ci", "kubectl-edit"],
+    records: ["ci"],
   },
   {
     title: "a field left by a former manager name is added to the file",
