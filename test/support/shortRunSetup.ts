@@ -23,15 +23,16 @@ const filesByStride: Readonly<Record<number, string>> = {
       server/editor/lsp/changesFallback server/editor/lsp/noStaleVerdict server/editor/lsp/oneState
       server/editor/session/charts server/unit/analysis/authorship`,
   5: "server/checks/fixes/fixes.property",
-  8: `cluster/admission cluster/changesOfOthers cluster/chartCrds cluster/chartLookups cluster/completion
-      cluster/editHazards cluster/exports cluster/faults cluster/fluxReleases cluster/formerDeployers
-      cluster/hardCodedFields cluster/helmLimits cluster/helmfileServerSide cluster/keepLive cluster/kustomize
-      cluster/kustomizeDifferential cluster/lastingChoices cluster/migration cluster/outcomes cluster/postRenderer
+  6: `cluster/admission cluster/exports cluster/faults cluster/fluxReleases cluster/hardCodedFields
+      cluster/helmLimits cluster/kustomize cluster/outcomes cluster/removeUnowned`,
+  8: `cluster/changesOfOthers cluster/chartLookups cluster/completion cluster/editHazards cluster/formerDeployers
+      cluster/keepLive cluster/kustomizeDifferential cluster/lastingChoices cluster/migration cluster/postRenderer
       cluster/randomWrites cluster/references cluster/releaseState cluster/remoteBases cluster/remoteUnits
-      cluster/removeUnowned cluster/removeUnownedInUnits cluster/rulePages cluster/setupQuestions
-      cluster/stalePatches cluster/valueCures`,
-  16: `cluster/chartRelease cluster/chartRendering cluster/chartResolutions cluster/helmUpgrades cluster/leaveToOwner
-      cluster/overlays cluster/overrideFixes cluster/requiredFields cluster/verdicts`,
+      cluster/removeUnownedInUnits cluster/rulePages cluster/setupQuestions`,
+  10: "cluster/chartCrds cluster/helmfileServerSide cluster/stalePatches cluster/valueCures",
+  16: "cluster/chartRelease cluster/helmUpgrades cluster/leaveToOwner cluster/verdicts",
+  18: "cluster/chartResolutions",
+  20: "cluster/chartRendering cluster/overlays cluster/overrideFixes cluster/requiredFields",
 };
 
 const strides = new Map(
