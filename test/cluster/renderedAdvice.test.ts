@@ -10,7 +10,12 @@ import { sharedServer } from "./sharedServer.ts";
 const cluster = sharedServer();
 
 test.each([
-  ["grown-claim", "--helm pantry -n r42 --reset-values", 1, /help: To keep it, use the live value\. .* even with force/],
+  [
+    "grown-claim",
+    "--helm pantry -n r42 --reset-values",
+    1,
+    /help: To keep it, use the live value\. .* even with force/,
+  ],
   ["flux-job", "-f clusters -f apps -R --crds crds.yaml", 1, /help: .*kustomize.toolkit.fluxcd.io\/force: enabled/],
   ["common-labels", "-k prod", 1, /^prod\/kustomization.yaml:7:3: error.*help: If commonLabels adds crew/s],
   ["adopted-release-custom-resource", "-f release.yaml", 0, /1 to update/],
