@@ -68,7 +68,7 @@ export function toJsonResolution(resolution: Resolution, getFileName: FileNamer)
     title,
     recommended: isRecommended,
     ...toJsonPreview(resolution, getFileName),
-    // A script takes `false` for a promise, and does not see the two values as a person does.
+    // Scripts treat `false` as safe, so an edit that cannot be ruled out counts too.
     dropsEdit: dropsEdit || resolution.mayDropEdit,
     ...(coupledPaths.length > 0 && { alsoDecides: coupledPaths.map((path) => printPath(path)) }),
     ...(resolution.chartCaveat !== undefined && { overridesChart: true }),

@@ -236,7 +236,10 @@ function mayHaveBeenRemoved(snapshot: Snapshot, row: LedgerRow): boolean {
   return !isSimulated(snapshot.live) && paths.some((path) => wasInFilesAtLastWrite(snapshot, path));
 }
 
-/** Whether only Git speaks for another writer. A Secret's value may have no other copy, whoever applied it. */
+/**
+ * Whether the live value may come from the user's own uncommitted apply. A Secret's value never counts, since it may
+ * have no other copy.
+ */
 function mayUndoOwnApply(snapshot: Snapshot, row: LedgerRow): boolean {
   const base = findFieldBase(snapshot, row.path);
   if (base.kind !== "proven" || !base.mayBeUnapplied || isSecretData(snapshot, row.path)) return false;
