@@ -148,7 +148,7 @@ const topics = {
       fields.map((field) => ({
         ...locateGroup([field]),
         verdict: "changes",
-        detail: `add an item to ${formatShortFieldPath(field.path)} that resembles one that was removed in the cluster`,
+        detail: `add an item to ${formatShortFieldPath(field.path)} that may have been removed in the cluster`,
       })),
   },
   overwritten: {

@@ -40,17 +40,14 @@ export const judgeRow: (snapshot: Snapshot, row: LedgerRow) => RowOutcome = memo
 });
 
 /**
- * Whether the result of an atomic list or map has a value of the base that the live one lacks. Which list items
+ * Whether the result of an atomic list or map has a value of a possible base that the live one lacks. Which list items
  * correspond is a guess, so what counts as the user's new item may be their edit of one that was removed in the cluster.
  */
 export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result }: LedgerRow): boolean {
   if (!isCollection(theirs) || !isCollection(result)) return false;
-  const bases = listPossibleBases(snapshot, path).map((value) => new Set(listLeaves(value)));
+  const baseLeaves = new Set(listPossibleBases(snapshot, path).flatMap((value) => listLeaves(value)));
   const liveLeaves = new Set(listLeaves(theirs));
-  return (
-    bases.length > 0 &&
-    listLeaves(result).some((leaf) => !liveLeaves.has(leaf) && bases.every((baseLeaves) => baseLeaves.has(leaf)))
-  );
+  return listLeaves(result).some((leaf) => baseLeaves.has(leaf) && !liveLeaves.has(leaf));
 }
 
 function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {

@@ -114,7 +114,7 @@ describe("an item that was removed in the cluster", () => {
   test.each(["kubectl-edit", "ci", "unheard-of"])("by %s is reported if the user edits what identifies it", (owner) => {
     const findings = checkWith(rule("c", 90), owner);
     expect(summarize(findings)).toEqual(["information takes-over .spec.ingress"]);
-    expect(findings[0]?.message).toContain("resembles one that was removed in the cluster");
+    expect(findings[0]?.message).toContain("may have been removed in the cluster");
   });
 
   test("is no reason to report an item that shares nothing with it", () =>

@@ -321,6 +321,18 @@ describe("somebody has revoked the rule for secrets", () => {
     ]);
   });
 
+  test("a forced apply that puts back a rule is reported, although it was committed only after its apply", async () => {
+    const entries = [createEntry("ci", "Apply", 0, ownedLabel), createEntry("operator", "Update", minute, ownedRules)];
+    const repository = createRepository(printLiveRole("pods", entries));
+    repository.commit(-minute, roleFile("pods"));
+    repository.commit(1, applied);
+    repository.commit(2 * minute, edited);
+    const line = "check -f role.yaml --live live --field-manager ci --server-side --force-conflicts -o json";
+    expect(JSON.parse((await cli(line, { cwd: repository.root })).stdout).findings).toMatchObject([
+      { severity: "information", message: expect.stringContaining("may have been removed") },
+    ]);
+  });
+
   test("the history of a moved file does not start with the move", async () => {
     const repository = revoked();
     repository.commit(-minute, { "old.yaml": printRole("pods secrets") });
