@@ -56,6 +56,15 @@ test("a value that the user removes from a file is no warning, unlike one that o
   }
 });
 
+test("a value that has moved from a file to a flag is a warning once the flag is forgotten", async () => {
+  const values = "team: books\nlevel: debug\n";
+  const release = await installPackedRelease(cluster, "helm4", { ...chart, values, installedWith: "-f prod.yaml" });
+  release.write("prod.yaml", "team: books\n");
+  await release.shell(`export GIT_COMMITTER_DATE=2020-01-01T00:00:00Z && ${commit}`);
+  await release.shell(`${upgrade} -f prod.yaml --set level=debug`);
+  expect((await release.run(`check -- ${upgrade} -f prod.yaml`)).stdout).toContain("drop the stored value level:");
+});
+
 test("an unread release leaves open what --set discards", async () => {
   const release = await installPackedRelease(cluster, "helm4", { ...chart, installedWith: "--set level=debug" });
   expect((await release.run(`check -- ${upgrade} --set tag=2`)).stdout).toContain("drop the stored value level");

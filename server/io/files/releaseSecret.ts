@@ -14,6 +14,8 @@ export interface StoredRelease {
   readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
   /** Present if `values` are, and as private as they. */
   readonly chart?: StoredChart;
+  /** When the revision was deployed, in milliseconds since the epoch. Present only with `values`. */
+  readonly deployedAt?: number | undefined;
 }
 
 /**
@@ -51,6 +53,7 @@ export async function decodeReleaseSecret(
     ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
     ...(withValues && {
       chart: readStoredChart(release),
+      deployedAt: Date.parse(stringAt(release, "info", "last_deployed") ?? "") || undefined,
       values: {
         supplied: asMap(valueAt(release, "config")),
         chartDefaults: asMap(valueAt(release, "chart", "values")),

@@ -38,8 +38,8 @@ export interface PreflightRequest {
   readonly installedCrds: readonly InstalledCrd[];
   /** Lists the live objects that the chart renders or has dropped. Lazy, because only a blocked release needs them. */
   listLiveObjects(): readonly LiveReleaseObject[];
-  /** Whether an earlier version of the user's files is known to set this Helm value, given as a dotted path. */
-  readonly wasValueInFiles: (keyPath: string) => boolean;
+  /** Lists the same upgrade's renderings with the commits that the files have been at since a time. */
+  readonly listCommittedRenderings: (since: number) => readonly Pick<Rendering, "droppedValues">[];
 }
 
 export interface LiveReleaseObject {

@@ -99,8 +99,8 @@ export interface Rendering {
   readonly renderDraft?: (values: Value, wantedKind: string | undefined) => Promise<readonly Value[] | undefined>;
   /** For a chart: creates a probe that lists the user's values, and tests their effect by rendering again on demand. */
   readonly probeValues?: () => ValuesProbe;
-  /** The key paths of the last release's values that the upgrade discards. */
-  readonly droppedValues?: readonly string[];
+  /** The last release's values that the upgrade discards. */
+  readonly droppedValues?: DroppedValues;
   /** Set if the release does not fit into the Secret in which Helm stores it. */
   readonly oversizedRelease?: OversizedRelease;
   readonly postRenderer?: PostRenderer;
@@ -449,4 +449,10 @@ export interface ChartIdentity {
   readonly valuesDigest: string | undefined;
   /** Whether the chart is in this repository. */
   readonly isLocal: boolean;
+}
+
+export interface DroppedValues {
+  readonly keyPaths: readonly (readonly string[])[];
+  /** When the revision that stores them was deployed, in milliseconds since the epoch. */
+  readonly storedAt: number | undefined;
 }

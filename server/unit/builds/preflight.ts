@@ -46,7 +46,7 @@ export function runPreflight(build: UnitBuild, sources: SnapshotDependencies): r
     source,
     revisions: sources.releases.getRevisions(file.target, release),
     unservedObjects: listFormerKinds(build, sources).filter(isUnserved),
-    wasValueInFiles: (keyPath) => sources.commits.hasCommittedValue(file, keyPath),
+    listCommittedRenderings: (since) => sources.commits.listVersionsSince(file, since),
     listLiveObjects: () => listLiveReleaseObjects(build, sources),
     installedCrds: listInstalledCrds(sources, build),
     skippedCrds: listSkippedChartCrds(sources, build).map((crd) => ({

@@ -33,8 +33,8 @@ export interface CommitStore {
    * The same instance is returned until more history has been read.
    */
   getHistory(file: OpenFile, id: VersionedId): CommitHistory | undefined;
-  /** Whether the same upgrade would still set this stored value with the files of a commit that has been read. */
-  hasCommittedValue(file: OpenFile, keyPath: string): boolean;
+  /** Lists the commits that the files have been at since a time. One that is unread counts as unreadable. */
+  listVersionsSince(file: OpenFile, time: number): readonly CommittedObjects[];
   /** Whether some of the requested history has not been read yet. */
   lacks(file: OpenFile, request: HistoryRequest): boolean;
   /** Reads the requested history from Git. If `file` holds rendered output, `build` is the unit that was rendered. */
@@ -200,11 +200,14 @@ export function createCommitStore({
       const reading = getEntry(file).published.get();
       return reading && getOrCompute(getHistoriesById(reading), id, () => toHistory(reading, id));
     },
-    hasCommittedValue(file, keyPath) {
-      const overlaps = (other: string): boolean =>
-        `${keyPath}.`.startsWith(`${other}.`) || other.startsWith(`${keyPath}.`);
-      const versions = [...(getEntry(file).published.get()?.objectsByCommit.values() ?? [])];
-      return versions.some(({ droppedValues }) => droppedValues !== undefined && !droppedValues.some(overlaps));
+    listVersionsSince(file, time) {
+      const reading = getEntry(file).published.get();
+      if (reading === undefined) return [];
+      const { commits } = reading.timeline;
+      // Git rounds its times down to seconds.
+      const index = commits.findIndex(({ committedAt }) => committedAt + 1_000 <= time);
+      const currentSince = index < 0 ? commits : commits.slice(0, index + 1);
+      return currentSince.map(({ id }) => reading.objectsByCommit.get(id) ?? unreadableObjects);
     },
     async read(file, request, build) {
       if (!lacks(file, request)) return;

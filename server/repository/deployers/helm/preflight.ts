@@ -9,6 +9,7 @@ import { type AdvisedCommand, composeAdvice } from "../../../../shared/ownership
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
+import { startsWithKeys } from "../../render/public.ts";
 import { isSameTrackingOwner } from "../deployer.ts";
 import type { PreflightRequest } from "../preflight.ts";
 import type { UnitRuleFinding } from "../unitRuleFinding.ts";
@@ -157,8 +158,15 @@ export function findOversizedRecord({ rendering: { oversizedRelease } }: Preflig
 }
 
 /** A value that the user has removed from the files is their own change, whose rows show what it does. */
-function findDroppedValues({ rendering, wasValueInFiles }: PreflightRequest): readonly UnitRuleFinding[] {
-  const droppedValues = (rendering.droppedValues ?? []).filter((keyPath) => !wasValueInFiles(keyPath));
+function findDroppedValues({ rendering, listCommittedRenderings }: PreflightRequest): readonly UnitRuleFinding[] {
+  const { keyPaths = [], storedAt } = rendering.droppedValues ?? {};
+  // A value that the files have set since it was stored is the user's own removal.
+  const committed = storedAt === undefined || keyPaths.length === 0 ? [] : listCommittedRenderings(storedAt);
+  const wasInFiles = (keys: readonly string[]): boolean =>
+    committed.some((earlier) =>
+      earlier.droppedValues?.keyPaths.every((other) => !startsWithKeys(keys, other) && !startsWithKeys(other, keys)),
+    );
+  const droppedValues = keyPaths.filter((keys) => !wasInFiles(keys)).map((keys) => keys.join("."));
   if (droppedValues.length === 0) return [];
   const noun = pluralize(droppedValues.length, "value", "values");
   const pronoun = pluralize(droppedValues.length, "it", "them");

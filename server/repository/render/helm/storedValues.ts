@@ -11,7 +11,7 @@ import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
-import type { Rendering } from "../model.ts";
+import type { DroppedValues, Rendering } from "../model.ts";
 import type { LastReleaseRead, RenderContext } from "../renderer.ts";
 import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -66,7 +66,8 @@ export async function addStoredValues(
   if (needsReuseFlag && !keepsStoredValues) {
     if (lastRelease?.values === undefined)
       return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
-    return { layers, droppedValues: listDroppedValues(lastRelease.values.supplied, release, layers) };
+    const keyPaths = listDroppedValues(lastRelease.values.supplied, release, layers);
+    return { layers, droppedValues: { keyPaths, storedAt: lastRelease.deployedAt } };
   }
   if (policy !== "reuse" && lastRelease?.values?.supplied.size === 0) return { layers };
   if (lastRelease?.values === undefined || !read?.mayRenderValues) {
@@ -134,10 +135,14 @@ export function maskSecretStoredValues(
 }
 
 /**
- * Lists the stored values that an upgrade with other values discards, as dotted key paths and never with their values.
+ * Lists the stored values that an upgrade with other values discards, as key paths and never with their values.
  * A value that equals the chart's default is no loss.
  */
-function listDroppedValues(storedValues: Value, { flags }: Release, layers: readonly ValuesLayer[]): readonly string[] {
+function listDroppedValues(
+  storedValues: Value,
+  { flags }: Release,
+  layers: readonly ValuesLayer[],
+): DroppedValues["keyPaths"] {
   const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
   const unknownPaths = userLayers.flatMap(({ name, unknown }) =>
     unknown === undefined || name === unknownDefaultsLayerName ? [] : (unknown.paths ?? [[]]),
@@ -157,5 +162,5 @@ function listDroppedValues(storedValues: Value, { flags }: Release, layers: read
     // stored values, which must not be shown.
     return droppedPaths.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet ? [keys] : droppedPaths;
   }
-  return visit(storedValues, []).map((keys) => keys.join("."));
+  return visit(storedValues, []);
 }

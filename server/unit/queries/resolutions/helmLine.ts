@@ -25,7 +25,7 @@ export function composeHelmLine(
   const valuesFiles = release.values.filter((source) => typeof source === "string");
   const hasFlags = release.flags.length > 0 || release.rules?.helmFlags !== undefined;
   const isKnown = valuesFiles.length === release.values.length && !hasFlags;
-  if (chart === undefined || !isKnown || (rendering.droppedValues?.length ?? 0) > 0) return undefined;
+  if (chart === undefined || !isKnown || (rendering.droppedValues?.keyPaths.length ?? 0) > 0) return undefined;
   if (options.some((option) => option.arguments.length === 0)) return undefined;
   const [live] = listObjectsOfFile(context.analysis, file).flatMap((object) => {
     const candidate = context.analysis.getSnapshot(object)?.live;
