@@ -1,3 +1,4 @@
+# demo.yaml
 apiVersion: apps/v1
 kind: Deployment
 metadata:

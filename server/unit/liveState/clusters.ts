@@ -131,7 +131,7 @@ function describeConnection(
   ];
   if (proxy !== undefined) lines.push(`All of it goes through the proxy ${truncate(proxy)}.`);
   if (commandLine !== undefined) lines.push(`To sign in this is run: ${truncate(commandLine)}${envNote}`);
-  if (reads.length > 0) lines.push(`To connect these files are read: ${truncate(reads.join(", "))}`);
+  if (reads.length > 0) lines.push(`To connect, these files are read: ${truncate(reads.join(", "))}`);
   lines.push(`Kubeconfig: ${truncate(kubeconfigs.join(", "))}`);
   return lines;
 }

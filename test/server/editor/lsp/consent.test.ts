@@ -129,7 +129,7 @@ test("a repository's kubeconfig that imitates a context of the user's gets nothi
       "Helm releases are read from their Secrets. A chart gets their stored values where Helm would reuse them.",
       `All of it goes through the proxy ${proxy.url}.`,
       `To sign in this is run: ${command} -m tool, with PYTHONPATH set`,
-      `To connect these files are read: ${stolen}`,
+      `To connect, these files are read: ${stolen}`,
       `Kubeconfig: ${kubeconfig}`,
     ]);
   }
