@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
+import { FileSequencer } from "./test/support/fileSequencer.ts";
 import { nativeSources } from "./test/support/nativeSources.ts";
 import { createProgressReporter } from "./test/support/progress.ts";
-import { SlowFirstSequencer } from "./test/support/slowFirst.ts";
 
 /** Left out on Windows, because they run shell scripts or make pipes and devices. */
 const unixOnly = [
@@ -105,7 +105,7 @@ export default defineConfig(({ mode }) => {
   return {
     test: {
       globalSetup: globalSetup.map((name) => `test/support/${name}.ts`),
-      sequence: { sequencer: SlowFirstSequencer },
+      sequence: { sequencer: FileSequencer },
       reporters: ["minimal", createProgressReporter({ isSampled: TEST_SHORT === "1", omitsExtended: isNpmTest })],
       projects: [
         { extends: false, test: { ...common, name: "spying", include: spying, exclude } },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isAboutSafety, isInSample } from "./support/shortRun.ts";
+import { isAboutSafety, isInSample, isInShard } from "./support/shortRun.ts";
 
 test.each([
   { count: 1, stride: 5 },
@@ -20,3 +20,11 @@ test.each([
   ["a Secret's value stays hidden", true],
   ["a closed file keeps its metadata", false],
 ])('"%s" is about safety: %s', (title, expected) => expect(isAboutSafety(title)).toBe(expected));
+
+test.each([
+  ["/test/cluster/blame.test.ts", 1],
+  ["/test/cluster/dataSafety.test.ts", 4],
+  ["/test/server/plantedPassword.test.ts", 4],
+])("%s is in %i of four shards", (file, expected) => {
+  expect([1, 2, 3, 4].filter((index) => isInShard(file, { index, count: 4 }))).toHaveLength(expected);
+});

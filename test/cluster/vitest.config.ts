@@ -1,8 +1,8 @@
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { FileSequencer } from "../support/fileSequencer.ts";
 import { nativeSources } from "../support/nativeSources.ts";
-import { SlowFirstSequencer } from "../support/slowFirst.ts";
 
 const all = ["test/cluster/**/*.test.ts"];
 
@@ -41,7 +41,7 @@ const common = {
 const config: ViteUserConfig = defineConfig({
   test: {
     globalSetup: ["test/support/temporaryRoot.ts", "test/support/noKuberc.ts", "test/cluster/globalSetup.ts"],
-    sequence: { sequencer: SlowFirstSequencer },
+    sequence: { sequencer: FileSequencer },
     projects: [
       {
         extends: false,
