@@ -32,7 +32,8 @@ export const removedApi: UnitRule = { code: "removed-api", severity: "error" };
 /**
  * The last release has values that this upgrade does not pass. As soon as `helm upgrade` gets any `--values` or
  * `--set`, it discards the stored values, and those fields return to the chart's defaults. The finding names the keys,
- * never their values. It leaves out a value that Git shows you have removed from your files.
+ * never their values. It leaves out a value that Git shows you have removed from your files since the last
+ * upgrade.
  *
  * This needs the permission to read the release's Secret.
  *
