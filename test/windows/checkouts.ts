@@ -87,6 +87,9 @@ export function runLinuxNode(args: readonly string[], folder: string): Promise<P
 
 /** What rightly differs between two runs, and what stands for it. */
 const differences: readonly (readonly [string | RegExp, string])[] = [
+  // A command with JSON is wrapped and escaped for PowerShell. powerShell.test.ts runs that form.
+  [/^& \{ \$PSNativeCommandArgumentPassing = 'Legacy'; \$input \| (.*) \}$/g, "$1"],
+  [/(?<=^kubectl patch .*)\\"/g, '"'],
   // A hover names the file of saved objects in Markdown, which escapes the separator.
   ["live\\\\", "live/"],
   ["\\", "/"],
