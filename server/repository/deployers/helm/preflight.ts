@@ -160,7 +160,7 @@ export function findOversizedRecord({ rendering: { oversizedRelease } }: Preflig
 /** A value that the user has removed from the files is their own change, whose rows show what it does. */
 function findDroppedValues({ rendering, listCommittedRenderings }: PreflightRequest): readonly UnitRuleFinding[] {
   const { keyPaths = [], storedAt } = rendering.droppedValues ?? {};
-  // A value that the files have set since it was stored is the user's own removal.
+  // Older commits prove nothing, since the value may have moved to a flag before the last upgrade.
   const committed = storedAt === undefined || keyPaths.length === 0 ? [] : listCommittedRenderings(storedAt);
   const wasInFiles = (keys: readonly string[]): boolean =>
     committed.some((earlier) =>
