@@ -93,7 +93,8 @@ async function install(names: readonly string[], version: string | undefined): P
   const possible = launches.filter(({ needsCodeServer }) => version === undefined || !needsCodeServer);
   for (const launch of launches)
     if (!possible.includes(launch)) console.log(`${launch.suite} runs only in code-server`);
-  const wanted = names.length === 0 ? sampleInShortRun("editor suites", possible, 10) : names.map(findLaunch);
+  const wanted =
+    names.length === 0 ? sampleInShortRun("editor suites", possible, possible.length) : names.map(findLaunch);
   for (const installProgram of new Set(wanted.flatMap(({ installers = [] }) => installers))) installProgram();
   const harness = setUp(version === undefined ? "code-server" : "desktop");
   const installed = { suites: wanted.map(({ suite }) => suite), harness, vsix: packageExtension() };
