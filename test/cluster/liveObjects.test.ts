@@ -22,7 +22,7 @@ const uri = "untitled:many";
 const configMap = (name: string, namespace: string, value = "file"): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: ${namespace}}\ndata: {key: ${value}}\n`;
 
-async function open(server: ClusterClient, context: string, text: string): Promise<Session> {
+async function open(server: ClusterClient, context: string, text: string, now = Date.now): Promise<Session> {
   const session = createSession({
     settings: readSettings({
       cluster: { connect: "auto", kubeconfig: server.kubeconfig, context },
@@ -31,7 +31,7 @@ async function open(server: ClusterClient, context: string, text: string): Promi
     trusted: true,
     files: createWorkspaceFiles({ roots: [], liveGlobs: [] }),
     cluster: async () => createCluster(),
-    now: Date.now,
+    now,
     debounceMs: 0,
     objectsPerFile: Number.POSITIVE_INFINITY,
     keepsFresh: true,
@@ -98,7 +98,9 @@ describe("500 objects in one file", () => {
       await Promise.all(names.slice(at, at + 20).map((name) => put(shared, name, "many")));
     const before = await countRequests(shared);
     const start = performance.now();
-    const session = await open(shared, "reader", text);
+    // The clock stands still, because objects are read again once they are five seconds old.
+    const openedAt = Date.now();
+    const session = await open(shared, "reader", text, () => openedAt);
     console.info(`500 objects were read in ${Math.round(performance.now() - start)} ms`);
     expect(await states(session)).toEqual(["live"]);
     expect(await session.getDiagnostics(uri)).toHaveLength(500);
