@@ -23,6 +23,11 @@ export interface AppliedVersions {
    * It must agree with the candidates too.
    */
   readonly successor?: Value;
+  /**
+   * The newer versions that may have been applied too, each with another manager's write after it. A server-side apply
+   * that changes no value, as after Take theirs, keeps the time of its managedFields entry.
+   */
+  readonly untimed: readonly { readonly manifest: Value; readonly laterWrite: ManagedFieldsEntry }[];
   /** Names the candidate commits for a message. Undefined if the last applied version may be none of them. */
   readonly evidence: string | undefined;
   /**
@@ -41,7 +46,7 @@ export interface AppliedVersions {
   readonly sinceLastWrite: readonly { readonly name: string; readonly manifest: Value }[];
   /** What must still be read for `candidates`. */
   readonly request: HistoryRequest;
-  /** The commits that must still be read for `sinceLastWrite`. */
+  /** The commits since the last write, as far as they have not been read. */
   readonly unreadSinceLastWrite: readonly string[];
   /** Whether the last few commits have been read, and reach far enough back to show a recent edit. */
   readonly showsRecentEdits: boolean;
@@ -62,10 +67,11 @@ interface Search {
 }
 
 type Candidates = Pick<AppliedVersions, "candidates" | "evidence"> &
-  Partial<Pick<AppliedVersions, "successor" | "isDated" | "isContradicted" | "listAllVersions">>;
+  Partial<Pick<AppliedVersions, "successor" | "untimed" | "isDated" | "isContradicted" | "listAllVersions">>;
 
 export const nothingFound: Omit<AppliedVersions, "request"> = {
   candidates: [],
+  untimed: [],
   evidence: undefined,
   isDated: false,
   listAllVersions: () => undefined,
@@ -81,30 +87,46 @@ const recentCommitCount = 4;
 
 export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): AppliedVersions {
   const search: Search = { snapshot, history, unreadVersions: new Set(), unreadOrigins: new Set() };
-  const found = findByRevision(search) ?? findByTime(search);
-  const laterCommits = listCommitsSinceLastWrite(search);
+  const found = findByRevision(search) ?? { ...findByTime(search), untimed: listUntimedVersions(search) };
+  const { laterCommits, precedesLastWrite } = listCommitsSinceLastWrite(search);
   const laterVersions = laterCommits.flatMap(({ id }) => {
     const { manifest, isExact } = history.findVersion(id) ?? {};
     return isExact && isManifest(manifest) ? { name: nameCommit(id), manifest } : [];
   });
   const listUnread = (commits: readonly HistoryCommit[]): readonly string[] =>
     commits.map(({ id }) => id).filter((id) => history.findVersion(id) === undefined);
-  const selectLastBefore = (entry: ManagedFieldsEntry): readonly HistoryCommit[] =>
-    history.commits.filter((commit) => getCreationTime(commit) < (readEntryTime(entry) ?? 0)).slice(0, 1);
   const recentCommits = selectSinceCreation(history, history.commits.slice(0, recentCommitCount));
   const reachesBack = recentCommits.length > 1 || (history.isComplete && found.evidence !== undefined);
   return {
     ...nothingFound,
     isDated: found.evidence !== undefined,
     ...found,
-    sinceLastWrite: laterVersions.length === laterCommits.length ? laterVersions : [],
+    sinceLastWrite: precedesLastWrite && laterVersions.length === laterCommits.length ? laterVersions : [],
     request: { versions: [...search.unreadVersions], origins: [...search.unreadOrigins] },
     unreadSinceLastWrite: listUnread(laterCommits),
     showsRecentEdits: reachesBack && listManifests(history, recentCommits).length === recentCommits.length,
     unreadRecent: listUnread(recentCommits),
-    listUnreadBefore: (entry) => listUnread(selectLastBefore(entry)),
-    findVersionBefore: (entry) => listManifests(history, selectLastBefore(entry))[0],
+    listUnreadBefore: (entry) => listUnread(selectLastBefore(history, entry)),
+    findVersionBefore: (entry) => listManifests(history, selectLastBefore(history, entry))[0],
   };
+}
+
+function selectLastBefore({ commits }: CommitHistory, entry: ManagedFieldsEntry): readonly HistoryCommit[] {
+  return commits.filter((commit) => getCreationTime(commit) < (readEntryTime(entry) ?? 0)).slice(0, 1);
+}
+
+function listUntimedVersions(search: Search): AppliedVersions["untimed"] {
+  const { snapshot, history } = search;
+  const write = findLastWrite(snapshot);
+  if (write?.entry?.operation !== "Apply") return [];
+  return listWrites(snapshot).flatMap((laterWrite) => {
+    const time = readEntryTime(laterWrite) ?? 0;
+    if (time <= write.latest || laterWrite.subresource !== "") return [];
+    const [commit] = selectLastBefore(history, laterWrite);
+    const wasSavedBefore = history.savedAt !== undefined && history.savedAt < time;
+    const manifest = wasSavedBefore ? snapshot.object.value : commit && readManifest(search, commit.id);
+    return isManifest(manifest) && fitsLastWrite(snapshot, manifest) ? { manifest, laterWrite } : [];
+  });
 }
 
 /** Null if the commit lacks the object, and undefined if its version is not known for certain. */
@@ -146,12 +168,19 @@ function selectFittingVersions(
   return fitting;
 }
 
-/** The commits down to the newest one before the deployer's last write. Empty if the history has no such commit. */
-function listCommitsSinceLastWrite({ snapshot, history }: Search): readonly HistoryCommit[] {
+/**
+ * The commits down to the newest one before the deployer's last write. A complete history without such a commit counts
+ * as a whole, since users often apply before their first commit.
+ */
+function listCommitsSinceLastWrite({ snapshot, history }: Search): {
+  readonly laterCommits: readonly HistoryCommit[];
+  readonly precedesLastWrite: boolean;
+} {
   const write = findLastWrite(snapshot);
-  if (write === undefined || history.isPinned) return [];
+  if (write === undefined || history.isPinned) return { laterCommits: [], precedesLastWrite: false };
   const anchorIndex = history.commits.findIndex((commit) => precedesWrite(commit, write));
-  return history.commits.slice(0, anchorIndex + 1);
+  if (anchorIndex < 0) return { laterCommits: history.isComplete ? history.commits : [], precedesLastWrite: false };
+  return { laterCommits: history.commits.slice(0, anchorIndex + 1), precedesLastWrite: true };
 }
 
 function nameCommit(id: string): string {

@@ -5,9 +5,10 @@
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { type FieldPath, field } from "../../../fieldpath/pathElement.ts";
+import { emptySet, iteratePaths, subsetAt } from "../../../fieldpath/set.ts";
 import type { Value } from "../../../fieldpath/value.ts";
-import { valueAtPath } from "../../../typed/atPath.ts";
-import type { Snapshot } from "../../model/snapshot.ts";
+import { findExistingPathPrefix, valueAtPath } from "../../../typed/atPath.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { findBase } from "./base.ts";
 
@@ -30,10 +31,10 @@ export function listValuesAtLastWrite(snapshot: Snapshot, path: FieldPath): read
   return isDated ? candidates.map((manifest) => readStoredValue(snapshot, manifest, path)) : [];
 }
 
-/** Whether the files had the field at the last write already, so that it is no pending addition. */
+/** Whether the files had the field at the last write already, so that it may be no pending addition. */
 export function wasInFilesAtLastWrite(snapshot: Snapshot, path: FieldPath): boolean {
   const values = listValuesAtLastWrite(snapshot, path);
-  return values.length > 0 && !values.includes(null);
+  return (values.length > 0 && !values.includes(null)) || listReplacedValues(snapshot, path).length > 0;
 }
 
 /** Whether the files had the field when an entry was written. Without that commit, the deployer's last write counts. */
@@ -42,4 +43,22 @@ export function wasInFilesAtWriteOf(snapshot: Snapshot, path: FieldPath, entry: 
   return manifest === undefined
     ? wasInFilesAtLastWrite(snapshot, path)
     : readStoredValue(snapshot, manifest, path) !== null;
+}
+
+/**
+ * The values of a missing field that an apply may have sent without leaving its time. One counts only if a later write
+ * has put something new in the field's place: otherwise each pending addition would be in doubt.
+ */
+export function listReplacedValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {
+  const { untimed, isDated } = findBase(snapshot).files;
+  if (untimed.length === 0 || !isDated) return [];
+  const parent = findExistingPathPrefix(getUpToDateLiveObject(snapshot.live) ?? null, path, snapshot.kind.type);
+  if (parent.length === path.length) return [];
+  return untimed.flatMap(({ manifest, laterWrite }) => {
+    const value = readStoredValue(snapshot, manifest, path);
+    if (value === null) return [];
+    for (const written of iteratePaths(subsetAt(laterWrite.fields, parent) ?? emptySet))
+      if (readStoredValue(snapshot, manifest, [...parent, ...written.slice(0, 1)]) === null) return [value];
+    return [];
+  });
 }

@@ -28,7 +28,7 @@ import {
   isAtomicCollection,
 } from "../../owners/owners.ts";
 import { findBase } from "./base.ts";
-import { listKnownValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
+import { listKnownValues, listReplacedValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
 import { findLastWrite, hasNeverApplied, isSentAsWritten } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
@@ -222,7 +222,10 @@ function listValueOwners(snapshot: Snapshot, path: FieldPath): readonly ManagedF
 
 function findCommittedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const { candidates: manifests, successor, evidence, listAllVersions } = findBase(snapshot).files;
-  const candidates = manifests.map((manifest) => readStoredValue(snapshot, manifest, path));
+  const candidates = [
+    ...manifests.map((manifest) => readStoredValue(snapshot, manifest, path)),
+    ...listReplacedValues(snapshot, path),
+  ];
   const [value = null] = candidates;
   const isAgreed =
     evidence !== undefined &&

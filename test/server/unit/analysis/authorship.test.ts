@@ -651,6 +651,44 @@ describe("a label that the first apply adds", () => {
   });
 });
 
+describe.each(["-f role.yaml", "-k ."])("a label that is newer than the last write of %s", (input) => {
+  const withTier = { "role.yaml": printRole("pods").replace("team: a", "team: a\n    tier: front") };
+  const ownedZone = { "f:metadata": { "f:labels": { "f:zone": {} } } };
+
+  /** Returns the messages about the label, which must be the same before and after it is committed. */
+  async function check(savedAt: number, fieldsOfOther: object) {
+    const entries = [
+      createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules }),
+      createEntry("operator", "Update", 10 * minute, fieldsOfOther),
+    ];
+    const repository = createRepository(printLiveRole("pods", entries, { zone: "east" }));
+    repository.commit(-minute, { ...roleFile("pods"), "kustomization.yaml": "resources: [role.yaml]\n" });
+    repository.commit(minute, { "role.yaml": `# Reviewed\n${printRole("pods")}` });
+    repository.save(withTier);
+    const time = new Date(toTimestamp(savedAt));
+    for (const name of ["role.yaml", "kustomization.yaml"]) utimesSync(path.join(repository.root, name), time, time);
+    const listLines = async () => {
+      const line = `check ${input} --live live --field-manager ci --server-side`;
+      const { stdout } = await cli(line, { cwd: repository.root });
+      expect(stdout).toContain("1 to update");
+      return stdout.match(/(information|warning): .*tier.*/g) ?? [];
+    };
+    const lines = await listLines();
+    repository.commit(day, {});
+    expect(await listLines()).toEqual(lines);
+    return lines;
+  }
+
+  test("may have been applied without a change, and then replaced", async () =>
+    expect(await check(5 * minute, ownedZone)).toEqual([expect.stringMatching(/^information.*may have been removed/)]));
+
+  test("is the user's addition if the other label is older", async () =>
+    expect(await check(20 * minute, ownedZone)).toEqual([]));
+
+  test("is the user's addition if the later write was elsewhere", async () =>
+    expect(await check(5 * minute, ownedRules)).toEqual([]));
+});
+
 test("a shallow clone's only commit makes no claim about an edit that nobody contests", async () => {
   const ownEntry = createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules });
   const repository = createRepository("");
