@@ -44,25 +44,42 @@ test("the chart's defaults cause no finding for a release that has other values"
   await release.shell(upgrade);
 });
 
-test("a value that the user removes from a file is no warning, unlike one that only a flag has set", async () => {
+test.each([
+  ["before", "2020-01-01T00:00:00Z"],
+  ["after", "2090-01-01T00:00:00Z"],
+])("removing a value that was committed %s the install is a hint, unlike dropping a flag's", async (_, date) => {
   const values = "team: books\nlevel: debug\n";
   const installedWith = "-f prod.yaml --set tag=7";
   const release = await installPackedRelease(cluster, "helm4", { ...chart, values, installedWith });
+  await release.shell(`export GIT_COMMITTER_DATE=${date} && ${commit} --amend`);
   release.write("prod.yaml", "team: books\n");
   for (const step of ["true", commit]) {
     await release.shell(step);
     expect((await release.run(`check -- ${upgrade} -f prod.yaml`)).stdout).toContain("drop the stored value tag:");
     expect(await release.run(`check -- ${upgrade} ${installedWith}`)).toMatchObject(clean);
   }
+  release.write(".field-ownership.yaml", 'paths:\n- {path: "**", severities: {drops-values: warning}}\n');
+  const { stdout } = await release.run(`check -- ${upgrade} ${installedWith}`);
+  expect(stdout).toMatch(/warning: .*drop the stored value level: you removed it/);
 });
 
-test("a value that has moved from a file to a flag is a warning once the flag is forgotten", async () => {
+test.each([
+  [
+    "committed before its upgrade",
+    `export GIT_COMMITTER_DATE=2020-01-01T00:00:00Z && ${commit}`,
+    "debug",
+    "touch prod.yaml",
+  ],
+  ["not committed", "true", "debug", "true"],
+  ["committed after its upgrade", "true", "debug", commit],
+  ["given another value", "true", "trace", "touch prod.yaml"],
+])("a move from a file to a flag, %s, is a warning once the flag is forgotten", async (_, before, level, after) => {
   const values = "team: books\nlevel: debug\n";
   const release = await installPackedRelease(cluster, "helm4", { ...chart, values, installedWith: "-f prod.yaml" });
   release.write("prod.yaml", "team: books\n");
-  await release.shell(`export GIT_COMMITTER_DATE=2020-01-01T00:00:00Z && ${commit}`);
-  await release.shell(`${upgrade} -f prod.yaml --set level=debug`);
-  expect((await release.run(`check -- ${upgrade} -f prod.yaml`)).stdout).toContain("drop the stored value level:");
+  await release.shell(`${before} && ${upgrade} -f prod.yaml --set level=${level} && ${after}`);
+  const { stdout } = await release.run(`check -- ${upgrade} -f prod.yaml`);
+  expect(stdout).toMatch(/warning: .*drop the stored value level:/);
 });
 
 test("an unread release leaves open what --set discards", async () => {

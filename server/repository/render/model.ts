@@ -453,6 +453,8 @@ export interface ChartIdentity {
 
 export interface DroppedValues {
   readonly keyPaths: readonly (readonly string[])[];
+  /** The dropped values, and those that the values files replace with another. */
+  readonly changedKeyPaths: readonly (readonly string[])[];
   /** When the revision that stores them was deployed, in milliseconds since the epoch. */
   readonly storedAt: number | undefined;
 }

@@ -203,11 +203,9 @@ export function createCommitStore({
     listVersionsSince(file, time) {
       const reading = getEntry(file).published.get();
       if (reading === undefined) return [];
-      const { commits } = reading.timeline;
-      // Git rounds its times down to seconds.
-      const index = commits.findIndex(({ committedAt }) => committedAt + 1_000 <= time);
-      const currentSince = index < 0 ? commits : commits.slice(0, index + 1);
-      return currentSince.map(({ id }) => reading.objectsByCommit.get(id) ?? unreadableObjects);
+      return listCommitsCurrentSince(reading.timeline, time).map(
+        ({ id }) => reading.objectsByCommit.get(id) ?? unreadableObjects,
+      );
     },
     async read(file, request, build) {
       if (!lacks(file, request)) return;
@@ -293,4 +291,15 @@ function toHistory(
     findVersion: (commitId) => getOrCompute(versionsByCommit, commitId, () => objectsByCommit.get(commitId)?.find(id)),
     removesLines: (commitId) => removesLinesByCommit.get(commitId),
   };
+}
+
+/** Empty if the files have had their present texts since then, whenever those were committed. */
+function listCommitsCurrentSince(
+  { commits, savedAt = commits[0]?.savedAt }: Timeline,
+  time: number,
+): Timeline["commits"] {
+  if (savedAt !== undefined && savedAt < time) return [];
+  // Git rounds its times down to seconds.
+  const index = commits.findIndex(({ committedAt }) => committedAt + 1_000 <= time);
+  return index < 0 ? commits : commits.slice(0, index + 1);
 }

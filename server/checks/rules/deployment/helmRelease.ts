@@ -32,8 +32,9 @@ export const removedApi: UnitRule = { code: "removed-api", severity: "error" };
 /**
  * The last release has values that this upgrade does not pass. As soon as `helm upgrade` gets any `--values` or
  * `--set`, it discards the stored values, and those fields return to the chart's defaults. The finding names the keys,
- * never their values. It leaves out a value that Git shows you have removed from your files since the last
- * upgrade.
+ * never their values. It is only a hint if Git shows that your files had that very value, and that you have removed it
+ * since the last upgrade. A fresh clone cannot tell that from moving the value to `--set`, deploying, and committing
+ * afterwards. To be warned of both, set this rule to `warning`.
  *
  * This needs the permission to read the release's Secret.
  *

@@ -7,6 +7,7 @@ import { readReleaseAnnotations } from "../../../../shared/manifest/helmMetadata
 import type { CommandEffect } from "../../../../shared/ownership/model/commandEffect.ts";
 import { type AdvisedCommand, composeAdvice } from "../../../../shared/ownership/model/finding.ts";
 import { composeCommandLine, getCommandContext } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { dropsValues, releaseBlocked, releaseTooLarge, removedApi } from "../../../checks/rules/public.ts";
 import { startsWithKeys } from "../../render/public.ts";
@@ -157,28 +158,31 @@ export function findOversizedRecord({ rendering: { oversizedRelease } }: Preflig
   ];
 }
 
-/** A value that the user has removed from the files is their own change, whose rows show what it does. */
+/** A stored value that the user has removed from the files is their own change, whose rows show what it does. */
 function findDroppedValues({ rendering, listCommittedRenderings }: PreflightRequest): readonly UnitRuleFinding[] {
   const { keyPaths = [], storedAt } = rendering.droppedValues ?? {};
   // Older commits prove nothing, since the value may have moved to a flag before the last upgrade.
   const committed = storedAt === undefined || keyPaths.length === 0 ? [] : listCommittedRenderings(storedAt);
   const wasInFiles = (keys: readonly string[]): boolean =>
     committed.some((earlier) =>
-      earlier.droppedValues?.keyPaths.every((other) => !startsWithKeys(keys, other) && !startsWithKeys(other, keys)),
+      earlier.droppedValues?.changedKeyPaths.every(
+        (other) => !startsWithKeys(keys, other) && !startsWithKeys(other, keys),
+      ),
     );
-  const droppedValues = keyPaths.filter((keys) => !wasInFiles(keys)).map((keys) => keys.join("."));
-  if (droppedValues.length === 0) return [];
-  const noun = pluralize(droppedValues.length, "value", "values");
-  const pronoun = pluralize(droppedValues.length, "it", "them");
-  return [
-    {
+  return [...groupBy(keyPaths, wasInFiles)].map(([isOwnRemoval, group]) => {
+    const noun = pluralize(group.length, "value", "values");
+    const pronoun = pluralize(group.length, "it", "them");
+    const names = group.map((keys) => keys.join("."));
+    const reason = isOwnRemoval ? `you removed ${pronoun} from your files` : "Helm keeps only the values that you pass";
+    return {
       rule: dropsValues,
+      ...(isOwnRemoval && { severity: "hint" }),
       verdict: "changes",
       operation: "Upgrade",
-      detail: `drop the stored ${noun} ${formatList(droppedValues, 5)}: Helm keeps only the values that you pass`,
+      detail: `drop the stored ${noun} ${formatList(names, 5)}: ${reason}`,
       advice: `To keep ${pronoun}, pass --reset-then-reuse-values or add ${pronoun} to your values. To confirm, pass --reset-values`,
-    },
-  ];
+    };
+  });
 }
 
 function buildHelmCommand(

@@ -11,7 +11,7 @@ import { parseDocumentTrees } from "../../../../shared/manifest/documents.ts";
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import type { NextStep } from "../../../../shared/ownership/model/nextStep.ts";
 import { storedValuesInputName } from "../../../../shared/ownership/model/renderFacts.ts";
-import type { DroppedValues, Rendering } from "../model.ts";
+import type { Rendering } from "../model.ts";
 import type { LastReleaseRead, RenderContext } from "../renderer.ts";
 import { isInChartFile } from "./chartFiles.ts";
 import type { HelmInputs } from "./model.ts";
@@ -66,8 +66,10 @@ export async function addStoredValues(
   if (needsReuseFlag && !keepsStoredValues) {
     if (lastRelease?.values === undefined)
       return userLayers.every(isEmpty) ? { layers, storedValues: "discarded" } : { layers };
-    const keyPaths = listDroppedValues(lastRelease.values.supplied, release, layers);
-    return { layers, droppedValues: { keyPaths, storedAt: lastRelease.deployedAt } };
+    const changes = listChangedValues(lastRelease.values.supplied, release, layers);
+    const keyPaths = changes.filter(({ isDropped }) => isDropped).map(({ keys }) => keys);
+    const changedKeyPaths = changes.map(({ keys }) => keys);
+    return { layers, droppedValues: { keyPaths, changedKeyPaths, storedAt: lastRelease.deployedAt } };
   }
   if (policy !== "reuse" && lastRelease?.values?.supplied.size === 0) return { layers };
   if (lastRelease?.values === undefined || !read?.mayRenderValues) {
@@ -134,33 +136,43 @@ export function maskSecretStoredValues(
   });
 }
 
+interface ChangedValue {
+  readonly keys: readonly string[];
+  /** False if a values file has another value in its place. */
+  readonly isDropped: boolean;
+}
+
 /**
  * Lists the stored values that an upgrade with other values discards, as key paths and never with their values.
  * A value that equals the chart's default is no loss.
  */
-function listDroppedValues(
+function listChangedValues(
   storedValues: Value,
   { flags }: Release,
   layers: readonly ValuesLayer[],
-): DroppedValues["keyPaths"] {
+): readonly ChangedValue[] {
   const userLayers = layers.filter(({ name }) => !name.startsWith("chart/"));
   const unknownPaths = userLayers.flatMap(({ name, unknown }) =>
     unknown === undefined || name === unknownDefaultsLayerName ? [] : (unknown.paths ?? [[]]),
   );
   const flagPaths = [...listFlagAssignments(flags).map(({ keys }) => keys), ...unknownPaths];
 
-  function visit(storedValue: Value, keys: readonly string[]): readonly (readonly string[])[] {
+  function visit(storedValue: Value, keys: readonly string[]): readonly ChangedValue[] {
     const givenValue = findEffectiveChartValue(userLayers, keys)?.locatedValue.value;
     const isMerged = isMap(storedValue) && (givenValue === undefined || isMap(givenValue) || keys.length === 0);
-    if ((givenValue !== undefined && !isMerged) || flagPaths.some((flagPath) => startsWithKeys(keys, flagPath)))
-      return [];
+    if (flagPaths.some((flagPath) => startsWithKeys(keys, flagPath))) return [];
     const newValue = findEffectiveChartValue(layers, keys)?.locatedValue.value;
     const isPartlySet = flagPaths.some((flagPath) => startsWithKeys(flagPath, keys));
-    if (!isMerged) return isPartlySet || equalValues(newValue ?? null, storedValue) ? [] : [keys];
-    const droppedPaths = [...storedValue].flatMap(([key, child]) => visit(child, [...keys, key]));
+    if (!isMerged)
+      return isPartlySet || equalValues(newValue ?? null, storedValue)
+        ? []
+        : [{ keys, isDropped: givenValue === undefined }];
+    const changes = [...storedValue].flatMap(([key, child]) => visit(child, [...keys, key]));
     // If neither the chart nor the user's values have this map, report only its key. The keys inside it come from the
     // stored values, which must not be shown.
-    return droppedPaths.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet ? [keys] : droppedPaths;
+    return changes.length > 0 && keys.length > 0 && newValue === undefined && !isPartlySet
+      ? [{ keys, isDropped: true }]
+      : changes;
   }
   return visit(storedValues, []);
 }
