@@ -774,6 +774,20 @@ spec:
       expect([await readPodName("web-writer"), await readPodName("other-writer")]).toEqual(["web-2", "other-0"]);
     });
 
+    test("is never chosen unasked in place of the user's own value, and names its cost", async () => {
+      const service =
+        "apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  clusterIP: None\n  selector:\n    app: web\n    pod: a\n";
+      const chart = { ...createChart("", {}), "templates/service.yaml": service };
+      const { kubectl, run } = await installProject({ chart, isPacked: false, helm });
+      await kubectl("set image deploy/web app=example.test/app:1.1 --field-manager=web-operator");
+      await kubectl('patch service/web --field-manager=web-operator -p {"spec":{"selector":{"pod":"b"}}}');
+      expect((await run("check")).stdout).toMatch(/help: .*lookup.*your later edits of it are not applied/);
+      const result = JSON.parse((await run("resolve --yes -o json")).stdout);
+      expect(result).toMatchObject({ open: 2, steps: [] });
+      for (const { resolutions } of result.fields)
+        expect(resolutions).toContainEqual(expect.objectContaining({ intent: "leave", laterEdit: "ignored" }));
+    });
+
     test("keeps the image that an updater sets", async () => {
       const { kubectl, run, upgrade } = await installProject({ chart: createChart("", {}), isPacked: false, helm });
       const update = (tag: string): Promise<string> =>

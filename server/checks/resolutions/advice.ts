@@ -251,14 +251,14 @@ function adviseLeaving(speech: Speech, proposal: Proposal): Advice {
   const { snapshot } = dispute;
   const { path } = dispute.field;
   const words = getIntentWords(dispute, proposal).long;
-  const { purpose, instruction: plainInstruction = "" } = words;
+  const { purpose, instruction: plainInstruction = "", cost = "" } = words;
   const remark = remarkOnDroppedEdit(speech, proposal.intent);
   if (proposal.leaving === "object") {
     const command = proposal.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0];
     return { advice: `To ${purpose}, ${keepPolicyInstruction}, then ${leaving ?? plainInstruction}`, command };
   }
   if (leaving !== undefined || (proposal.leaving !== "removal" && proposal.leaving !== "ignore-rule"))
-    return { advice: `To ${purpose}, ${leaving ?? plainInstruction}${remark}` };
+    return { advice: `To ${purpose}, ${leaving ?? plainInstruction}${cost}${remark}` };
   if (proposal.leaving === "ignore-rule") {
     return composeAdvice(adviseNarrowingIgnoreRule(snapshot, path) ?? adviseOnIgnoreRule(snapshot, path));
   }

@@ -194,3 +194,8 @@ export function onlyAddsTo(sent: Value | undefined, value: Value | undefined): b
   for (const item of value) if (matchedCount < sent.length && onlyAddsTo(sent[matchedCount], item)) matchedCount++;
   return matchedCount === sent.length;
 }
+
+/** Whether a `lookup` of the field would replace a value of the user's, so that their later edits of it do nothing. */
+export function replacesOwnValueByLookup({ field }: Dispute): boolean {
+  return !onlyAddsTo(field.sent, field.live);
+}

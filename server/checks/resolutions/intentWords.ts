@@ -14,7 +14,7 @@ import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { countLiveCopies } from "../rules/lists/lostItem.ts";
-import { isRuntimePlaceholder, mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
+import { isRuntimePlaceholder, mergesOnlyNotation, onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
@@ -45,6 +45,8 @@ export interface IntentWords {
     readonly goal?: string;
     /** Follows the instruction: ", after one reset to the default". */
     readonly conditions?: string;
+    /** Follows any instruction, also that of a tried edit: ", so your later edits of it are not applied". */
+    readonly cost?: string;
     /** The whole advice, where it is not made of the parts above. `option` names the proposal's options. */
     readonly advice?: ((option: string) => string) | undefined;
     /** The finished edit of the named fields: "write the live value of replicas". */
@@ -222,17 +224,22 @@ const wordsByAction = {
       purpose: describePurposeOfLeaving(words, dispute),
     },
   }),
-  "leave: lookup": (words, dispute) => ({
-    short: {
-      action: (name) => `look up ${name}`,
-      actionDroppingEdit: (name) => `drop your edit, look up ${name}`,
-    },
-    long: {
-      effect: `Your template reads it from the cluster, and leaves it ${nameKeeper(words, dispute)}`,
-      purpose: describePurposeOfLeaving(words, dispute),
-      instruction: "read it with lookup in the template",
-    },
-  }),
+  "leave: lookup": (words, dispute) => {
+    const ignoresEdits = replacesOwnValueByLookup(dispute);
+    const cost = ignoresEdits ? ", so your later edits of it are not applied" : "";
+    return {
+      short: {
+        action: (name) => (ignoresEdits ? `stop updating ${name}` : `look up ${name}`),
+        actionDroppingEdit: (name) => `drop your edits of ${name}`,
+      },
+      long: {
+        effect: `Your template reads it from the cluster, and leaves it ${nameKeeper(words, dispute)}${cost}`,
+        purpose: describePurposeOfLeaving(words, dispute),
+        instruction: "read it with lookup in the template",
+        cost,
+      },
+    };
+  },
   "leave: install only": (words, dispute) => ({
     short: { action: (name) => `set ${name} on install only` },
     long: {

@@ -6,7 +6,7 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { asMap, hasChildren, isCollection, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isCollection, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
@@ -93,15 +93,13 @@ function losesSecretValue(dispute: Dispute, intent: Intent): boolean {
 }
 
 /**
- * Whether the tool would stop managing the object, or the chart would print keys that only the cluster has. Only the user
- * knows whether that suits their other clusters.
+ * Whether the tool would stop managing the object, or the chart would print the cluster's value. Only the user knows
+ * whether that suits their later edits and their other clusters. Nobody edits the placeholder of a certificate.
  */
 function changesArrangement(dispute: Dispute, intent: Intent): boolean {
-  const { sent, live } = dispute.field;
   const leaving = intent === "leave" ? listProposals(dispute, intent)[0]?.leaving : undefined;
-  return (
-    leaving === "object" || leaving === "create-only" || (leaving === "lookup" && asMap(live).size > asMap(sent).size)
-  );
+  if (leaving === "lookup") return !isInjectedCertificate(dispute.snapshot, dispute.field.path);
+  return leaving === "object" || leaving === "create-only";
 }
 
 /** A webhook that keeps `Fail` while the apply resets its certificate refuses all requests until that is injected again. */
@@ -231,7 +229,9 @@ function listIntentsForTheirChange(dispute: Dispute): readonly Intent[] {
   if (habit === "unknown" && kind === "overwrite") return [];
   if (!holdsOwnItems(dispute) || isSpecificToLiveObject(dispute)) return habit === "unknown" ? [] : ["leave"];
   if (onlyAddsTo(field.sent, field.live)) return ["take-theirs"];
-  return habit === "unknown" ? [] : ["leave", "take-theirs"];
+  if (habit === "unknown") return [];
+  // A copy would not last as the `lookup` does, so it must not win only because that is the user's to choose.
+  return listProposals(dispute, "leave")[0]?.leaving === "lookup" ? [] : ["leave", "take-theirs"];
 }
 
 /**

@@ -41,7 +41,7 @@ import { memoize } from "../../../shared/util/collections.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { isSecondDeployer } from "../rules/ledger/rowRemarks.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
-import { onlyAddsTo } from "./dispute.ts";
+import { onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { passesLedger } from "./ledgerGate.ts";
 import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
@@ -91,7 +91,7 @@ export function simulateResolution(
         : playNextApply(dispute, applied, state);
     },
     get laterEdit() {
-      const readsOwnValue = proposal.leaving === "lookup" && !onlyAddsTo(field.sent, field.live);
+      const readsOwnValue = proposal.leaving === "lookup" && replacesOwnValueByLookup(dispute);
       return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, applied, state);
     },
   };
