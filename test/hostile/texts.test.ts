@@ -5,6 +5,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { sampleInShortRun } from "../support/shortRun.ts";
 import { sandboxWith } from "./sandbox.ts";
 import { startVictim, type Victim } from "./victim.ts";
 
@@ -243,7 +244,7 @@ const inputs: Readonly<Record<string, Input>> = {
 
 const usual = { live: { files: ["*/live.yaml"] }, apply: { manager: "ci", with: "server-side" } };
 
-test.concurrent.each(Object.entries(inputs))(
+test.concurrent.each(sampleInShortRun("kinds of input", Object.entries(inputs), 4))(
   "%s of any content",
   async (_, { worst, open = () => plain, live = () => "", beside, settings }) => {
     const troubles: string[] = [];
