@@ -41,6 +41,8 @@ export interface CommitStore {
   read(file: OpenFile, request: HistoryRequest, build: RenderedUnit | undefined): Promise<void>;
   /** Makes the next `read` ask Git again. The old answers stay until then. */
   expire(): void;
+  /** Forgets when the file was saved, so that a new edit does not count as older than a write in the cluster. */
+  onEdit(file: OpenFile): void;
   onFileClosed(): void;
 }
 
@@ -217,6 +219,13 @@ export function createCommitStore({
       expiryCount++;
       ownReaders.clear();
     },
+    onEdit(file) {
+      for (const { published } of [getFileEntry(file), ...entriesByUnit.values()]) {
+        const reading = published.get();
+        if (reading?.timeline.savedAt !== undefined && reading.source.texts.has(file.path ?? ""))
+          published.set({ ...reading, timeline: { ...reading.timeline, savedAt: undefined } });
+      }
+    },
     onFileClosed() {
       const openUnitIds = new Set(openFiles.listAll().map(getUnitId));
       for (const unitId of entriesByUnit.keys()) if (!openUnitIds.has(unitId)) entriesByUnit.delete(unitId);
@@ -293,13 +302,10 @@ function toHistory(
   };
 }
 
-/** Empty if the files have had their present texts since then, whenever those were committed. */
-function listCommitsCurrentSince(
-  { commits, savedAt = commits[0]?.savedAt }: Timeline,
-  time: number,
-): Timeline["commits"] {
-  if (savedAt !== undefined && savedAt < time) return [];
+/** A version counts from when it was saved, whenever it was committed. */
+function listCommitsCurrentSince(timeline: Timeline, time: number): Timeline["commits"] {
+  if (timeline.savedAt !== undefined && timeline.savedAt < time) return [];
   // Git rounds its times down to seconds.
-  const index = commits.findIndex(({ committedAt }) => committedAt + 1_000 <= time);
-  return index < 0 ? commits : commits.slice(0, index + 1);
+  const index = timeline.commits.findIndex(({ committedAt, savedAt = committedAt + 1_000 }) => savedAt <= time);
+  return index < 0 ? timeline.commits : timeline.commits.slice(0, index + 1);
 }

@@ -170,6 +170,7 @@ function createFileHandlers(parts: SessionParts): Pick<SessionHost, "open" | "ch
       file.updateText(text, version);
       documentCache.onEdit(file);
       builds.onEdit(file);
+      sources.commits.onEdit(file);
       pruning.invalidate();
       if (builds.isBuildSource(file)) refresher.scheduleRender();
       changeEvents.onFileEdited(file);

@@ -689,6 +689,20 @@ describe.each(["-f role.yaml", "-k ."])("a label that is newer than the last wri
     expect(await check(5 * minute, ownedRules)).toEqual([]));
 });
 
+test("an edit that is being typed is newer than the save before it", async () => {
+  const repository = createRepository(printLiveRole("pods"));
+  repository.commit(-day, roleFile("pods secrets"));
+  const savedText = `# Reviewed\n${printRole("pods secrets")}`;
+  repository.save({ "role.yaml": savedText });
+  const time = new Date(toTimestamp(-minute));
+  utimesSync(path.join(repository.root, "role.yaml"), time, time);
+  const { session, readAuthorship } = openFile(repository.root);
+  await session.waitForLiveReads("role.yaml");
+  session.change("role.yaml", printRole("pods secrets services"), 2);
+  await session.waitForLiveReads("role.yaml");
+  expect(readAuthorship()).toMatchObject({ changedBy: "both-apart", merged: "pods services" });
+});
+
 test("a shallow clone's only commit makes no claim about an edit that nobody contests", async () => {
   const ownEntry = createEntry("ci", "Apply", 0, { ...ownedLabel, ...ownedRules });
   const repository = createRepository("");
