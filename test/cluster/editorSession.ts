@@ -17,6 +17,8 @@ export interface OpenedFile {
   readonly status: StatusBarState | undefined;
   readonly lensTitles: readonly string[];
   readonly units: readonly OwnershipTreeNode[];
+  /** Tells the session that files have changed on disk, and returns the findings after that. */
+  recheck(): Promise<readonly FileFinding[]>;
 }
 
 export async function openInSession(
@@ -24,13 +26,14 @@ export async function openInSession(
   name: string,
   kubeconfig: string,
   env: NodeJS.ProcessEnv,
+  { readsReleases = false }: { readonly readsReleases?: boolean } = {},
 ): Promise<OpenedFile> {
   const session = openSession({
     settings: readSettings({ cluster: { connect: "auto", kubeconfig } }),
     disk: { roots: [root], liveGlobs: [] },
     catalog: { env },
     cluster: async () => createCluster(),
-    ...{ trusted: true, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
+    ...{ trusted: true, readsReleases, now: Date.now, debounceMs: 0, diskTimeoutMs: 60_000 },
   });
   onTestFinished(() => session.dispose());
   const file = path.join(root, name);
@@ -43,5 +46,10 @@ export async function openInSession(
   const lensTitles = (await session.getLenses(file)).map(({ title }) => title);
   const plans = await session.getPlans(file);
   const units = buildUnitTree(plans.map((plan) => ({ unit: plan.unit, sourcedPlans: [{ plan }] })));
-  return { findings, fixes: fixes.flat(), status: await session.getStatus(file), lensTitles, units };
+  async function recheck(): Promise<readonly FileFinding[]> {
+    session.filesChanged();
+    await session.waitForLiveReads(file);
+    return session.getDiagnostics(file);
+  }
+  return { recheck, findings, fixes: fixes.flat(), status: await session.getStatus(file), lensTitles, units };
 }

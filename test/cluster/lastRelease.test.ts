@@ -1,5 +1,6 @@
 /** What a check without flags takes from the record of a real Helm release, and what it says without that record. */
 import { expect, test } from "vitest";
+import { openInSession } from "./editorSession.ts";
 import { clean, commit, installPackedRelease } from "./packedRelease.ts";
 import { sharedServer } from "./sharedServer.ts";
 import { chart, hotfix } from "./workerChart.ts";
@@ -80,6 +81,24 @@ test.each([
   await release.shell(`${before} && ${upgrade} -f prod.yaml --set level=${level} && ${after}`);
   const { stdout } = await release.run(`check -- ${upgrade} -f prod.yaml`);
   expect(stdout).toMatch(/warning: .*drop the stored value level:/);
+});
+
+test("the editor renders the commits again when the release's configuration changes", async () => {
+  const release = await installPackedRelease(cluster, "helm4", { ...chart, values: "team: books\nlevel: debug\n" });
+  const configure = (keys: string) =>
+    release.write(
+      ".field-ownership.yaml",
+      `paths:\n- {path: queue/**, values: [prod.yaml], release: queue, namespace: ${release.namespace}${keys}}\n`,
+    );
+  await release.shell(`tar xf queue-1.0.0.tgz && ${commit} --amend`);
+  await release.shell(`helm upgrade queue queue -f prod.yaml --set level=trace && ${hotfix}`);
+  release.write("prod.yaml", "team: books\n");
+  configure(", helmFlags: [--set=level=trace]");
+  const { recheck } = await openInSession(release.root, "queue/Chart.yaml", release.kubeconfig, release.variables, {
+    readsReleases: true,
+  });
+  configure("");
+  expect(await recheck()).toContainEqual(expect.objectContaining({ code: "drops-values", severity: "warning" }));
 });
 
 test("an unread release leaves open what --set discards", async () => {

@@ -117,8 +117,9 @@ export function createUnitSource(
       // Give empty texts to the files that were added after this commit. The renderer would otherwise read them from
       // disk.
       const texts = new Map([...[...trackedFiles].map((file): [string, string] => [file, ""]), ...committedTexts]);
+      // The same texts render differently after a change of the release's configuration, or of its stored values.
       const key = createHash("sha256")
-        .update(JSON.stringify([...texts]))
+        .update(JSON.stringify([build.release?.rules, build.rendering.droppedValues?.storedAt, ...texts]))
         .digest("hex");
       const known = objectsByTexts.get(key);
       if (known !== undefined) return known;

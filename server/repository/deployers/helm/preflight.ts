@@ -164,10 +164,10 @@ function findDroppedValues({ rendering, listCommittedRenderings }: PreflightRequ
   // Older commits prove nothing, since the value may have moved to a flag before the last upgrade.
   const committed = storedAt === undefined || keyPaths.length === 0 ? [] : listCommittedRenderings(storedAt);
   const wasInFiles = (keys: readonly string[]): boolean =>
-    committed.some((earlier) =>
-      earlier.droppedValues?.changedKeyPaths.every(
-        (other) => !startsWithKeys(keys, other) && !startsWithKeys(other, keys),
-      ),
+    committed.some(
+      ({ droppedValues: earlier }) =>
+        earlier?.storedAt === storedAt &&
+        earlier?.changedKeyPaths.every((other) => !startsWithKeys(keys, other) && !startsWithKeys(other, keys)),
     );
   return [...groupBy(keyPaths, wasInFiles)].map(([isOwnRemoval, group]) => {
     const noun = pluralize(group.length, "value", "values");
