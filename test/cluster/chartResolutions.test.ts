@@ -5,11 +5,12 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, inject, test } from "vitest";
+import { describe, expect, inject, test, vi } from "vitest";
 import { createCluster } from "../../server/io/cluster/cluster.ts";
 import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
+import { repositoryIn } from "../support/repository.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -57,6 +58,13 @@ async function installProject({ chart, values = "team: books\n", isPacked = true
     installPlugin: (): Promise<string> =>
       must(helm, ["plugin", "install", "web-prod-post-renderer/sh-plugin"], withPlugins),
     write,
+    /** Commits the files with a date before the install. */
+    commitEarlier() {
+      vi.stubEnv("GIT_AUTHOR_DATE", "2020-01-01T00:00:00Z");
+      vi.stubEnv("GIT_COMMITTER_DATE", "2020-01-01T00:00:00Z");
+      repositoryIn({ root, write });
+      vi.unstubAllEnvs();
+    },
     read: (file: string): string => readFileSync(path.join(root, file), "utf8"),
     countStarts: (): number => readFileSync(startLog, "utf8").length,
     kubectl: (line: string, target = namespace): Promise<string> => must("kubectl", [...line.split(" "), "-n", target]),
@@ -801,6 +809,56 @@ spec:
       await kubectl("delete deploy/web");
       await upgrade();
       expect(await kubectl(readPod)).toContain("app:1.0");
+    });
+
+    const taggedChart = createChart(splitImageDefaults, { image: splitImage });
+    const updateImage = (tag: string): string =>
+      `set image deploy/web app=example.test/shop/app:${tag} --field-manager=updater`;
+    const newTag = 'team: books\nimage:\n  tag: "2.0"\n';
+
+    async function leaveImage() {
+      const project = await installProject({ chart: taggedChart, isPacked: false, helm });
+      await project.kubectl(updateImage("1.1"));
+      expect(await project.run("resolve --choose image=leave --write")).toMatchObject({ code: 0 });
+      await project.upgrade();
+      await project.kubectl(updateImage("1.2"));
+      const listFindings = async (flags = "") =>
+        JSON.parse((await project.run(`check -o json${flags}`)).stdout).findings;
+      return { ...project, listFindings };
+    }
+
+    const lostEdit = (severity: string) => ({
+      code: "ignored-field",
+      severity,
+      message: expect.stringMatching(/won't change .*image .*1\.2.*2\.0.*lookup/),
+    });
+
+    test("is quiet until the user edits their own value, and again once the cluster has it", async () => {
+      const { commitEarlier, listFindings, write, kubectl, upgrade } = await leaveImage();
+      commitEarlier();
+      expect(await listFindings()).toEqual([]);
+      expect(await listFindings(" --set-string image.tag=2.0")).toMatchObject([lostEdit("information")]);
+      write("prod.yaml", newTag);
+      expect(await listFindings()).toMatchObject([lostEdit("warning")]);
+      await upgrade();
+      expect(await kubectl(readPod)).toContain("app:1.2");
+      await kubectl("set image deploy/web app=example.test/shop/app:2.0");
+      expect(await listFindings()).toEqual([]);
+    });
+
+    test("names a value that does not arrive without Git too", async () => {
+      const { listFindings, write } = await leaveImage();
+      write("prod.yaml", newTag);
+      expect(await listFindings()).toMatchObject([lostEdit("information")]);
+    });
+
+    test("says that it drops a pending edit", async () => {
+      const project = await installProject({ chart: taggedChart, isPacked: false, helm });
+      project.commitEarlier();
+      await project.kubectl(updateImage("1.1"));
+      project.write("prod.yaml", newTag);
+      const [{ resolutions }] = JSON.parse((await project.run("resolve -o json")).stdout).fields;
+      expect(resolutions).toContainEqual(expect.objectContaining({ intent: "leave", dropsEdit: true }));
     });
   });
 });

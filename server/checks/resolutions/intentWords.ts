@@ -226,7 +226,7 @@ const wordsByAction = {
   }),
   "leave: lookup": (words, dispute) => {
     const ignoresEdits = replacesOwnValueByLookup(dispute);
-    const cost = ignoresEdits ? ", so your later edits of it are not applied" : "";
+    const cost = ignoresEdits ? `, so ${ignoredLaterEditWords}` : "";
     return {
       short: {
         action: (name) => (ignoresEdits ? `stop updating ${name}` : `look up ${name}`),
@@ -431,6 +431,8 @@ function describeCopy(names: string): string {
 function describeRemoval(names: string): string {
   return `remove ${names}`;
 }
+
+export const ignoredLaterEditWords = "your later edits of it are not applied";
 
 /** The words for a resolution that discards the user's edit. `remark` stands beside its steps. */
 export const droppedEditWords = {

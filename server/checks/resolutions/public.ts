@@ -47,7 +47,13 @@ export { dropsOwnEdit, findDispute, mayDropUnknownEdit, onlyAddsTo } from "./dis
 export { buildDisputeDiff, listDisputeHunks } from "./disputeHunks.ts";
 export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";
-export { describeOptionStep, describeRemovalForOwner, droppedEditWords, getIntentWords } from "./intentWords.ts";
+export {
+  describeOptionStep,
+  describeRemovalForOwner,
+  droppedEditWords,
+  getIntentWords,
+  ignoredLaterEditWords,
+} from "./intentWords.ts";
 export { planCommandsWithFreeing } from "./keptHotfix.ts";
 export {
   type FieldToLeave,

@@ -23,7 +23,7 @@ import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath, withValueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ObjectState } from "../../../shared/ownership/consequences/stateAfter.ts";
 import { predictSettledState } from "../../../shared/ownership/consequences/stateAfter.ts";
-import { findIgnoredField } from "../../../shared/ownership/model/ignoredFields.ts";
+import { findIgnoredField, withLookedUpValues } from "../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../../shared/ownership/model/stringData.ts";
@@ -187,12 +187,12 @@ function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | und
  * other options.
  */
 function toNextSnapshot({ snapshot }: Dispute, applied: Snapshot, state: ObjectState): Snapshot {
-  const { applier, object } = applied;
+  const { applier } = applied;
   const wasForced = snapshot.applier.decided && snapshot.applier.force === true;
   return {
     ...replaceLiveObject(applied, state),
     applier: applier.decided && applier.force === true ? { ...applier, force: wasForced } : applier,
-    ...(applied.policy?.release !== undefined && { released: object.value, isInLastRelease: true }),
+    ...(applied.policy?.release !== undefined && { released: withLookedUpValues(applied), isInLastRelease: true }),
   };
 }
 

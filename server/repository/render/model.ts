@@ -8,6 +8,7 @@ import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { PrivateInput } from "../../../shared/masking/privateInputs.ts";
+import type { FieldSelector } from "../../../shared/ownership/model/fieldSelector.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type {
   DeployerRejection,
@@ -248,6 +249,8 @@ export interface RenderedObject {
   readonly unterminatedText?: KeyPath;
   /** The scalars that change if the upgrade has a post-renderer. */
   readonly rereadScalars?: readonly RereadScalar[];
+  /** The user's values in whose place the template prints the result of a `lookup`; see `restoreOwnValues`. */
+  readonly overriddenValues?: readonly OverriddenValue[];
   /**
    * The variables that have no value. Present, even if empty, whenever the deployer substitutes variables in the
    * object.
@@ -260,6 +263,12 @@ export interface RenderedObject {
    * make up most of all fields.
    */
   readonly locateInSchema?: (pointer: string) => FieldSource | undefined;
+}
+
+export interface OverriddenValue {
+  readonly selector: FieldSelector;
+  readonly ownValue: Value;
+  readonly sentValue: Value;
 }
 
 export interface FieldSource {

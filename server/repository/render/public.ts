@@ -14,6 +14,7 @@
 export { type DeclaredRelease, toDeclaredRelease } from "./declaredRelease.ts";
 export { createDisablingValueFinder, type DisablingChartValue } from "./helm/disablingValue.ts";
 export { plansHooks } from "./helm/hooks.ts";
+export { ownLineCondition, restoreOwnValues } from "./helm/lookedUpFields.ts";
 export { unservedApiAnswer } from "./helm/lookups.ts";
 export type { LookupRequest } from "./helm/model.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
@@ -52,6 +53,6 @@ export {
   type RequiredObject,
   type ValuesProbe,
 } from "./model.ts";
-export { addRenderOmissions, describeUnexpectedError, withoutCertainty } from "./refusals.ts";
+export { addRenderOmissions, describeUnexpectedError, ignoreRefusal, withoutCertainty } from "./refusals.ts";
 export { flagValuesName, type LastReleaseRead, type RenderContext } from "./renderer.ts";
 export { applyEditToRendering, mapRangeThroughEdit } from "./typing.ts";

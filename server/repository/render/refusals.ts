@@ -108,3 +108,11 @@ export function readVersionField(field: LocatedValue | undefined): string | unde
     ? field.value
     : throwRenderErrorAt(field, "the version is not a string", "Put it in quotes");
 }
+
+/** Resolves to undefined if the rendering is refused. */
+export function ignoreRefusal<T>(rendered: Promise<T>): Promise<T | undefined> {
+  return rendered.catch((error: unknown) => {
+    if (error instanceof RenderError) return undefined;
+    throw error;
+  });
+}

@@ -12,6 +12,7 @@ import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
 import { readStoredValue } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
 import { findUnappliedBase, wasInFiles } from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import { hasLookedUpPart } from "../../../shared/ownership/prediction/history/ignoredEdits.ts";
 import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
@@ -95,7 +96,7 @@ function mayBeLostEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   const { live } = snapshot;
   const { path, written, holders } = row;
   const hasRecord = findBase(snapshot).record !== undefined;
-  if (written !== undefined) return !hasRecord;
+  if (written !== undefined) return !hasRecord || hasLookedUpPart(snapshot, path);
   if (isLeftToItsWriter(snapshot, row)) return false;
   const tracksOwners = live.state === "live" && live.live.managedFields.length > 0;
   if (holders.length === 0)
@@ -125,7 +126,8 @@ export function requestHistory(snapshots: readonly Snapshot[]): HistoryRequest |
 
 function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
   const { record, files } = findBase(snapshot);
-  const request = record === undefined ? files.request : { versions: [], origins: [] };
+  const hasWholeRecord = record !== undefined && !hasLookedUpPart(snapshot, []);
+  const request = hasWholeRecord ? { versions: [], origins: [] } : files.request;
   // The recent commits are read after the search for the base. They show what was removed before the last apply.
   if (request.versions.length > 0) return request;
   const rows = listLedgerRows(snapshot).filter((row) => !isRowInDoubt(snapshot, row));

@@ -10,9 +10,10 @@ import type { RenderFacts } from "../../../shared/ownership/model/renderFacts.ts
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { type IncrementalGraph, isSameJson } from "../../io/caching/graph.ts";
 import type { DeployerObject } from "../../io/files/public.ts";
+import { sha256 } from "../../io/remoteSources/public.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getObjectId, hasUntestedPosition } from "../../repository/deployers/public.ts";
-import { installsCrds, type RenderedObject, type Rendering } from "../../repository/render/public.ts";
+import { installsCrds, type RenderedObject, type Rendering, restoreOwnValues } from "../../repository/render/public.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileApplyContext, OpenFiles } from "../openFiles/openFiles.ts";
 
@@ -82,9 +83,9 @@ export function showRendering(
   text: string = serializeRendering(rendering),
 ): void {
   if (file.text !== text) file.updateText(text, file.version + 1);
-  if (file.parts.length === rendering.objects.length)
-    for (const [index, yamlDocument] of file.parts.entries())
-      yamlDocument.printedValue = rendering.objects[index]?.value;
+  if (file.parts.length !== rendering.objects.length) return;
+  const values = rendering.objects.map((object) => restoreOwnValues(object).value);
+  for (const [index, yamlDocument] of file.parts.entries()) yamlDocument.printedValue = values[index];
 }
 
 function isSameDeployer(before: DeployerObject | undefined, after: DeployerObject | undefined): boolean {
@@ -101,8 +102,12 @@ function isSameDeployer(before: DeployerObject | undefined, after: DeployerObjec
 
 /** Serializes a rendering. Text is cached per object, since a keystroke leaves most objects unchanged. */
 export function serializeRendering(rendering: Rendering): string {
-  const serialize = (object: RenderedObject): string =>
-    `${recoverDirectiveComments(object, rendering)}${printLine(object.value)}`;
+  const serialize = (object: RenderedObject): string => {
+    const { value, lookedUpFields } = restoreOwnValues(object);
+    // Equal texts count as equal objects, so the text must change with what a `lookup` sends.
+    const lookupComment = lookedUpFields.length === 0 ? "" : `# lookup: ${sha256(JSON.stringify(lookedUpFields))}\n`;
+    return recoverDirectiveComments(object, rendering) + lookupComment + printLine(value);
+  };
   return rendering.objects
     .map((object) => getOrCompute(serializedTextByObject, object, () => serialize(object)))
     .join("---\n");
@@ -148,12 +153,15 @@ function collectRenderFacts(
     crds.flatMap((text) => [...text.matchAll(/[ {,]"?(?:kind|group)"?: ?["']?([\w.-]+)/g)].map(([, name]) => name)),
   );
   const answersLookups = release !== undefined && release.operation !== "template";
-  const entries = objects.flatMap(({ value, sources, unknownInputs, unsetVariables }, index) => {
+  const entries = objects.flatMap((object, index) => {
+    const { value, sources, unknownInputs, unsetVariables } = object;
+    const { lookedUpFields } = restoreOwnValues(object);
     const facts: RenderFacts = {
       ...(unknownInputs && { unknownInputs }),
       ...(privateInputs && { privateInputs }),
       ...(unsetVariables && { unsetVariables }),
       ...(answersLookups && !sources.get("")?.isDeclaration && { mayUseLookup: true }),
+      ...(lookedUpFields.length > 0 && { lookedUpFields }),
       ...collectPatchFacts(rendering, value),
       ...(index === 0 && errors && { rejections: errors.map(({ keys, message }) => ({ keys, message })) }),
       ...(crdKindsAndGroups.has(stringAt(value, "kind")) &&

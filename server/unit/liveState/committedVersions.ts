@@ -14,6 +14,7 @@ import { isVersionRange, normalizeVersion } from "../../io/remoteSources/public.
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
 import { getVersionedId, type VersionedId } from "../../repository/deployers/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
+import { restoreOwnValues } from "../../repository/render/public.ts";
 import { type DocumentCache, withoutUnusedNamespace } from "../openFiles/documentCache.ts";
 import { type OpenFile, splitIntoDocuments } from "../openFiles/openFile.ts";
 
@@ -182,7 +183,7 @@ async function isSameOnDisk(file: string, committedText: string | undefined): Pr
 function indexObjects({ rendering }: RenderedUnit, isExact: boolean): CommittedObjects {
   const isWhole = rendering.refusal === undefined && !rendering.leftOut?.length && !rendering.mayBeIncomplete;
   const manifestsById = new Map<VersionedId, Value>();
-  for (const { value } of rendering.objects)
+  for (const { value } of rendering.objects.map(restoreOwnValues))
     manifestsById.set(
       getVersionedId(withoutUnusedNamespace(readObjectKey(value))),
       maskSecret(value, hashWithProcessKey),

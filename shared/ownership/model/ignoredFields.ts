@@ -1,10 +1,11 @@
 /**
  * The fields of an existing object for which its deployer sends the live value instead of the manifest's; see
- * `IgnoredFieldsPolicy`.
+ * `IgnoredFieldsPolicy` and `LookedUpField`.
  */
 
 import { isListMergedByPatch } from "../../clientside/patching.ts";
 import { isSubsetOf } from "../../fieldpath/compare.ts";
+import { parseJson } from "../../fieldpath/json.ts";
 import { equalPaths, type FieldPath, isAtOrBelow, serializePathElement } from "../../fieldpath/pathElement.ts";
 import { printPath } from "../../fieldpath/printPath.ts";
 import {
@@ -20,6 +21,7 @@ import {
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { toKeyPath } from "../../manifest/keyPaths.ts";
 import { type KeyPath, withValueAtKeyPath } from "../../manifest/setValue.ts";
+import { deducedType } from "../../schema/deduced.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { listValueChildren, type MapFieldOrListItem, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
@@ -43,12 +45,23 @@ const listIgnoredFields = memoize((snapshot: Snapshot): readonly IgnoredField[] 
   );
 });
 
+/** The fields that the object's template reads from the cluster. */
+export function listLookedUpPaths({ object, kind, renderFacts }: Snapshot): readonly FieldPath[] {
+  return (renderFacts?.lookedUpFields ?? []).flatMap(({ selector }) => [
+    ...selectPaths(object.value, kind.type, selector),
+  ]);
+}
+
+/** The fields that the deployer's own rules ignore. */
 export function listIgnoredPaths(snapshot: Snapshot): readonly FieldPath[] {
   return listIgnoredFields(snapshot).map(({ path }) => path);
 }
 
 /** The ignored field at or above a path. */
 export function findIgnoredField(snapshot: Snapshot, path: FieldPath): IgnoredField | undefined {
+  const lookedUpPath = listLookedUpPaths(snapshot).find((candidate) => isAtOrBelow(path, candidate));
+  if (lookedUpPath !== undefined)
+    return { path: lookedUpPath, because: "the template reads it from the cluster with lookup", isApplied: false };
   const ignoredFields = [...listIgnoredFields(snapshot), ...findListsKeptAtLiveValue(snapshot)];
   return ignoredFields.find((ignoredField) => isAtOrBelow(path, ignoredField.path));
 }
@@ -96,11 +109,27 @@ export const listMisdirectedFields: (snapshot: Snapshot) => readonly Misdirected
   );
 });
 
-function withLiveValues({ live, kind, object }: Snapshot, fields: readonly IgnoredField[]): Value {
+function withLiveValues(snapshot: Snapshot, fields: readonly IgnoredField[]): Value {
+  const { live, kind } = snapshot;
+  const rendered = withLookedUpValues(snapshot);
   const paths = fields.filter(({ isApplied }) => !isApplied).map(({ path }) => path);
   return live.state === "live"
-    ? copyFieldsFromLive(object.value, live.live.object, fieldSetFromPaths(paths), kind.type)
-    : object.value;
+    ? copyFieldsFromLive(rendered, live.live.object, fieldSetFromPaths(paths), kind.type)
+    : rendered;
+}
+
+/** The manifest as Helm renders it. */
+export function withLookedUpValues({ object, renderFacts }: Snapshot): Value {
+  return (renderFacts?.lookedUpFields ?? []).reduce<Value>((value, { selector, sentJson }) => {
+    const keys = findSelectedKeys(value, selector);
+    return keys === undefined ? value : withValueAtKeyPath(value, keys, parseJson(sentJson).value);
+  }, object.value);
+}
+
+/** The key path of the first field that a selector selects. */
+export function findSelectedKeys(value: Value, selector: FieldSelector): KeyPath | undefined {
+  const [path] = selectPaths(value, deducedType, selector);
+  return path && toKeyPath(value, path, deducedType);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { PrivateInput } from "../../masking/privateInputs.ts";
+import type { FieldSelector } from "./fieldSelector.ts";
 import type { NextStep } from "./nextStep.ts";
 
 /** What rules need to know about how an object was rendered. */
@@ -19,6 +20,7 @@ export interface RenderFacts {
   readonly isCrdInstalledByChart?: true;
   /** Set if the user can edit the object's template, and the deployer answers a `lookup` in it. */
   readonly mayUseLookup?: true;
+  readonly lookedUpFields?: readonly LookedUpField[];
   /**
    * Set on all objects of a release whose upgrade lacks the flags of its post-renderer. `pointers` are the JSON pointers
    * that its patches change in this object.
@@ -65,6 +67,13 @@ export interface UnknownTemplateInput {
   readonly isVolatile?: true;
   /** Set if the fields get other values than the live ones, although it is not known which. */
   readonly isNew?: true;
+}
+
+/** A field for which the manifest has the user's own value, while Helm sends what the template reads with `lookup`. */
+export interface LookedUpField {
+  readonly selector: FieldSelector;
+  /** The value that Helm sends. It is text because render facts are compared as JSON. */
+  readonly sentJson: string;
 }
 
 export interface DeployerRejection {

@@ -191,8 +191,10 @@ export const getPatchOriginal: (snapshot: Snapshot) => ValueMap | undefined = me
   const { applier, live, object, released, likelyReleased } = snapshot;
   if (!applier.decided || live.state !== "live") return undefined;
   if (applier.with !== "helm3") return readLastAppliedObject(live.live);
+  // A release holds what its own lookups returned.
+  const renderFacts = { ...snapshot.renderFacts, lookedUpFields: [] };
   const toSent = (value: Value | undefined): ValueMap =>
-    asMap(getSentObject(value === undefined ? snapshot : { ...snapshot, object: { ...object, value } }));
+    asMap(getSentObject(value === undefined ? snapshot : { ...snapshot, renderFacts, object: { ...object, value } }));
   // When Helm adopts an object, it uses the new manifest as the previous one too, and so deletes nothing.
   const isAdopted =
     findAppliersManagedFieldsEntry(snapshot) === undefined && readReleaseAnnotations(live.live.object) === undefined;

@@ -12,7 +12,11 @@ import {
   findMissingIgnoredFields,
 } from "../../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
 import { toRowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
-import { listIgnoredParts, weighIgnoredEdit } from "../../../../shared/ownership/prediction/history/ignoredEdits.ts";
+import {
+  hasLookedUpPart,
+  listIgnoredParts,
+  weighIgnoredEdit,
+} from "../../../../shared/ownership/prediction/history/ignoredEdits.ts";
 import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
 import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -34,6 +38,10 @@ import type { RowFinding, Rule } from "../rule.ts";
  * is, Argo CD sends the whole live list. This is a warning, or information if nothing shows that the difference is your
  * edit. A single value that another manager owns is reported only if it is.
  *
+ * [The `lookup` that Leave writes into a chart](../field-keeps-changing.md#if-the-file-needs-the-field) works as such a
+ * rule. Only Git shows an edit of your value behind it. Without that history, or with `--set`, any difference is
+ * information.
+ *
  * Flux fails if the file lacks an ignored field: `replicas` before the HPA has written it, or a part of an atomic map,
  * such as one key of a Service's `selector`. As long as nothing else of the object changes, Flux applies nothing: then
  * this is a warning.
@@ -44,7 +52,7 @@ import type { RowFinding, Rule } from "../rule.ts";
  * What to do: make your edit in the cluster too, or sync once without the rule, which also resets the ignored fields.
  * Replace a rule for a manager with `jqPathExpressions` for the fields that it sets. `RespectIgnoreDifferences=true`
  * keeps a whole list under any rule, so sync that object once without it. Write a missing field into the file, or have
- * Flux ignore the map as a whole.
+ * Flux ignore the map as a whole. To have a chart deploy your value again, replace the `lookup` with your own line.
  */
 export const ignoredField: Rule = {
   code: "ignored-field",
@@ -75,7 +83,7 @@ export const ignoredField: Rule = {
         rows: findRowsOf(snapshot, [{ path }]),
       });
     }
-    if (snapshot.policy?.ignore === undefined) return;
+    if (snapshot.policy?.ignore === undefined && !hasLookedUpPart(snapshot, [])) return;
     for (const field of listMisdirectedFields(snapshot)) report(describeMisdirectedField(snapshot, field));
     const reportedRows = new Set(findRowsOf(snapshot, findListsWithLostEdits(snapshot)));
     const rows = listLedgerRows(snapshot).filter(

@@ -9,7 +9,8 @@ import { createCopyDetector } from "../../../../shared/masking/privateInputs.ts"
 import { createStoredValueMask } from "../../../../shared/masking/storedValues.ts";
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { unknownValuePlaceholder } from "../../render/helm/values.ts";
-import { RenderError, type RenderedObject, type Rendering } from "../../render/model.ts";
+import type { RenderedObject, Rendering } from "../../render/model.ts";
+import { ignoreRefusal } from "../../render/public.ts";
 import type { ReleaseRequest } from "../applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
 import type { ReleaseValues } from "./releaseValues.ts";
@@ -61,21 +62,21 @@ export async function renderWithSecretValues(
   };
 }
 
-function ignoreRefusal(rendered: Promise<RenderedRelease>): Promise<RenderedRelease | undefined> {
-  return rendered.catch((error: unknown) => {
-    if (error instanceof RenderError) return undefined;
-    throw error;
-  });
-}
-
 /** Leaves out `probeValues`, whose findings quote the values that they are about. */
 function maskRendering({ probeValues: _, ...rendering }: Rendering, mask: Mask): Rendering {
   const { objects, hookOutlines } = rendering;
   return {
     ...rendering,
-    objects: objects.map((object) => maskObject(object, mask)),
+    objects: objects.map((object) => maskObject(dropSecretOverriddenValues(object, mask), mask)),
     ...(hookOutlines && { hookOutlines: hookOutlines.map((outline) => mask(outline).value) }),
   };
+}
+
+function dropSecretOverriddenValues(object: RenderedObject, mask: Mask): RenderedObject {
+  const overriddenValues = object.overriddenValues?.filter(
+    ({ ownValue }) => mask([ownValue]).hiddenPointers.length === 0,
+  );
+  return overriddenValues === undefined ? object : { ...object, overriddenValues };
 }
 
 function maskObject(object: RenderedObject, mask: Mask): RenderedObject {

@@ -25,7 +25,7 @@ import { type HelmObject, matchObjectsAcrossRuns, parseHelmOutput, readRestOfFie
 
 export type ObjectWithUnknownInputs = Pick<
   RenderedObject,
-  "value" | "unknownInputs" | "unterminatedText" | "rereadScalars"
+  "value" | "unknownInputs" | "unterminatedText" | "rereadScalars" | "overriddenValues"
 > &
   Pick<HelmObject, "template">;
 

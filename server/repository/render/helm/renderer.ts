@@ -21,6 +21,7 @@ import { listFieldSwitches } from "./fieldSwitches.ts";
 import { chooseHelm, findHelmMajor } from "./helmVersion.ts";
 import { dependsOnOperation } from "./inputTexts.ts";
 import { createTemplateSourceLocator } from "./locator.ts";
+import { markOverriddenValues } from "./lookedUpFields.ts";
 import { resolveLookups } from "./lookups.ts";
 import { type ReleaseManifest, renderManifest, runAlongsideFirstHelmRun } from "./manifest.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, LookupReader } from "./model.ts";
@@ -85,9 +86,10 @@ export function createChartRenderer(): ChartRenderer {
     const inputs = resolved?.inputs ?? offlineInputs;
     const run: HelmRunner = (changes) => runWith(inputs, changes);
     const manifestPromise = caches
-      .getManifest(inputs, async () =>
-        markNullDependentFields(await renderManifest(inputs, run, resolved?.firstResult), inputs, options),
-      )
+      .getManifest(inputs, async () => {
+        const manifest = await renderManifest(inputs, run, resolved?.firstResult);
+        return markOverriddenValues(await markNullDependentFields(manifest, inputs, options), inputs, runWith);
+      })
       .then((manifest) =>
         release.refusesDuplicateKeys && manifest.duplicateKeys[0]
           ? throwDuplicateKeyError(manifest.duplicateKeys[0], inputs)

@@ -6,7 +6,7 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { splitDocuments } from "../../../../shared/manifest/documents.ts";
-import { listIgnoredPaths } from "../../../../shared/ownership/model/ignoredFields.ts";
+import { listIgnoredPaths, withLookedUpValues } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
@@ -211,5 +211,8 @@ function isAppliedAlike(before: Snapshot, after: Snapshot): boolean {
     listIgnoredPaths(snapshot)
       .map((path) => `${printPath(path)} ${snapshot.policy?.ignore?.liveValuePatchType}`)
       .join();
-  return equalValues(before.object.value, after.object.value) && printIgnoredPaths(before) === printIgnoredPaths(after);
+  return (
+    equalValues(withLookedUpValues(before), withLookedUpValues(after)) &&
+    printIgnoredPaths(before) === printIgnoredPaths(after)
+  );
 }

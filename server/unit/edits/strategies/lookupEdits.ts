@@ -16,7 +16,7 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownersh
 import { formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import { findFieldSource, type RenderedObject } from "../../../repository/render/public.ts";
+import { findFieldSource, ownLineCondition, type RenderedObject } from "../../../repository/render/public.ts";
 import type { CandidateEdit } from "../candidate.ts";
 import { locateEntryLines } from "./chartEdits.ts";
 import { findOwnTemplateLine, type OwnTemplateLine, readTemplateValue } from "./templateLine.ts";
@@ -127,7 +127,7 @@ function readFromLiveObject(target: LookupTarget, line: OwnTemplateLine, fieldPa
   const toAction = (code: string): string => `${readIndent(line)}{{- ${code} }}`;
   const lines = [
     ...statements.map(toAction),
-    toAction('if kindIs "invalid" $liveValue'),
+    toAction(ownLineCondition),
     text.slice(range.start, range.end).trimEnd(),
     toAction("else"),
     `${text.slice(range.start, key.end)}: {{ toJson $liveValue }}`,

@@ -8,6 +8,7 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import {
   describeOptionStep,
   droppedEditWords,
+  ignoredLaterEditWords,
   type LaterEdit,
   type NextApply,
 } from "../../../checks/resolutions/public.ts";
@@ -49,7 +50,7 @@ const remarksByLaterEdit: Readonly<Record<LaterEdit, string | undefined>> = {
   arrives: undefined,
   notInFile: undefined,
   conflicts: "your next edit of it will conflict, since they still own it",
-  ignored: "your later edits of it are not applied",
+  ignored: ignoredLaterEditWords,
 };
 
 /**

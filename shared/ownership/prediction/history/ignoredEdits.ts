@@ -1,22 +1,24 @@
 /**
- * Tells whether the user has edited a field for which an ignore rule makes the deployer send the live value.
+ * Tells whether the user has edited a field for which an ignore rule or a `lookup` sends the live value.
  *
  * The deployer's record may hold an older live value of such a field, so a difference from it alone proves no edit.
  */
 
 import { equalValues, isSatisfiedByLive } from "../../../fieldpath/compare.ts";
 import type { FieldPath } from "../../../fieldpath/pathElement.ts";
-import { emptySet, fieldSetFromPaths, has, iteratePaths, subsetAt } from "../../../fieldpath/set.ts";
+import { pathsOverlap } from "../../../fieldpath/pathElement.ts";
+import { emptySet, fieldSetFromPaths, has, isEmpty, iteratePaths, subsetAt } from "../../../fieldpath/set.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import { isList, stringAt } from "../../../fieldpath/value.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
-import { listIgnoredPaths } from "../../model/ignoredFields.ts";
+import { listIgnoredPaths, listLookedUpPaths } from "../../model/ignoredFields.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isSimulated } from "../../model/snapshot.ts";
 import { findFieldOwners, isEntryOfApplier } from "../../owners/owners.ts";
 import type { FieldValueChange } from "../../wording/changeText.ts";
 import { compareCollections, explainEquivalentValues } from "../../wording/changeText.ts";
+import { isInjectedCertificate } from "../fields/injectedCertificates.ts";
 import { findBase } from "./base.ts";
 import { wasInFiles } from "./fieldBase.ts";
 
@@ -24,13 +26,21 @@ const maxItems = 1_000;
 
 /** The field if the deployer sends its live value, or else the parts of it for which it does. */
 export function listIgnoredParts(snapshot: Snapshot, path: FieldPath): readonly FieldPath[] {
-  if ((snapshot.policy?.ignore?.liveValuePatchType ?? "none") === "none") return [];
   const ignoredFields = getIgnoredFieldSet(snapshot);
+  if (isEmpty(ignoredFields)) return [];
   if (path.some((_, index) => has(ignoredFields, path.slice(0, index + 1)))) return [path];
   return [...iteratePaths(subsetAt(ignoredFields, path) ?? emptySet)].map((part) => [...path, ...part]);
 }
 
-const getIgnoredFieldSet = memoize((snapshot: Snapshot) => fieldSetFromPaths(listIgnoredPaths(snapshot)));
+const getIgnoredFieldSet = memoize((snapshot: Snapshot) => {
+  const rulePaths = snapshot.policy?.ignore?.liveValuePatchType === "none" ? [] : listIgnoredPaths(snapshot);
+  return fieldSetFromPaths([...rulePaths, ...listLookedUpPaths(snapshot)]);
+});
+
+/** Whether a `lookup` fills in the field or a part of it, so that Helm's release does not record the user's value. */
+export function hasLookedUpPart(snapshot: Snapshot, path: FieldPath): boolean {
+  return listLookedUpPaths(snapshot).some((lookedUpPath) => pathsOverlap(lookedUpPath, path));
+}
 
 /** `possible`: the difference may as well be the change in the cluster that the ignore rule is meant to hide. */
 export function weighIgnoredEdit(snapshot: Snapshot, path: FieldPath): "proven" | "possible" | "none" {
@@ -49,6 +59,11 @@ export function weighIgnoredEdit(snapshot: Snapshot, path: FieldPath): "proven" 
     !equalValues(valueAtPath(manifest, path, kind.type) ?? null, sent ?? null);
   if (files.candidates.length > 0 && files.candidates.every(differsFrom)) return "proven";
   if (record !== undefined && !differsFrom(record)) return "none";
+  if (hasLookedUpPart(snapshot, path)) {
+    // Unlike the files of Flux and Argo CD, a chart's values need not be in Git.
+    const isUnedited = files.isDated && !files.candidates.some(differsFrom);
+    return isUnedited || isInjectedCertificate(snapshot, path) ? "none" : "possible";
+  }
   if (isAsCreated(snapshot, live.live) && (record !== undefined || sent !== undefined)) return "proven";
   if (sent === undefined) return "none";
   if (change.live !== undefined && wasInFiles(snapshot, path, change.live)) return "proven";
