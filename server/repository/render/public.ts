@@ -53,6 +53,6 @@ export {
   type RequiredObject,
   type ValuesProbe,
 } from "./model.ts";
-export { addRenderOmissions, describeUnexpectedError, ignoreRefusal, withoutCertainty } from "./refusals.ts";
+export { addRenderOmissions, describeUnexpectedError, withoutCertainty } from "./refusals.ts";
 export { flagValuesName, type LastReleaseRead, type RenderContext } from "./renderer.ts";
 export { applyEditToRendering, mapRangeThroughEdit } from "./typing.ts";

@@ -10,7 +10,7 @@ import { createStoredValueMask } from "../../../../shared/masking/storedValues.t
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { unknownValuePlaceholder } from "../../render/helm/values.ts";
 import type { RenderedObject, Rendering } from "../../render/model.ts";
-import { ignoreRefusal } from "../../render/public.ts";
+import { ignoreRefusal } from "../../render/refusals.ts";
 import type { ReleaseRequest } from "../applyUnit.ts";
 import type { RenderingWithRelease, UnitWorkspace } from "../discovery.ts";
 import type { ReleaseValues } from "./releaseValues.ts";
