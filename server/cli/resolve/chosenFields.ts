@@ -22,8 +22,8 @@ export function describeChosenFields(
   const choices = fields.flatMap(({ finding, dispute }) => {
     const resolution = dispute.resolutions.find(({ intent }) => intent === dispute.chosen);
     if (resolution === undefined) return [];
-    const { intent } = resolution;
-    const caveats = [...(resolution.pinsValue ? [pinningRemark] : []), ...describeCaveats(resolution)];
+    const { intent, pinsValue, sharedFileCaveat = [] } = resolution;
+    const caveats = [pinsValue ? pinningRemark : [], sharedFileCaveat, describeCaveats(resolution)].flat();
     const caveatLines = caveats.map((caveat) => sanitizeLine(indent + caveat));
     const objectName = formatObjectKey(finding.object);
     return { objectName, fieldName: dispute.subject, diff: finding.diff, intent, caveatLines };

@@ -6,6 +6,7 @@ import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { type ApplyUnit, getRepositoryRelativeName } from "../deployers/applyUnit.ts";
 import { isExcludedFrom } from "./excludedFiles.ts";
 import { listUnitAndAncestors, type UnitFinder } from "./unitFinder.ts";
+import { createKustomizationUnit } from "./units.ts";
 
 export interface NamedUnit {
   readonly unit: ApplyUnit;
@@ -36,6 +37,8 @@ export function createOtherUnitFinder(files: WorkspaceFiles, finder: UnitFinder)
   }
 
   function findOtherUnitsUsing(unit: ApplyUnit, file: string): readonly NamedUnit[] {
+    if (unit.declaration === undefined && unit.source.kind === "kustomization")
+      return findOthersOfOverlay(unit.source.folder, file);
     // If exactly one unit applies this unit's deployer object, treat that unit as the parent and do not list it as
     // another user of the file. This holds even if it does not change the deployer object.
     const appliers = unit.declaration === undefined ? [] : findReaders(unit.declaredAt.file);
@@ -43,6 +46,24 @@ export function createOtherUnitFinder(files: WorkspaceFiles, finder: UnitFinder)
       [...listUnitAndAncestors(unit), ...(appliers.length === 1 ? appliers : [])].map(({ id }) => id),
     );
     return nameUnitsApart(findReaders(file)).filter((other) => !ownIds.has(other.unit.id));
+  }
+
+  /**
+   * For an overlay that is named by its folder, as with -k. It stands for the unit that builds this folder, unless there
+   * are several. Its siblings count even if no deployer applies them, since they can be named in the same way.
+   */
+  function findOthersOfOverlay(ownFolder: string, file: string): readonly NamedUnit[] {
+    const readers = findReaders(file);
+    const { repositoryRoots } = files.getWorkspaceScope();
+    const unlisted = readers.some(({ declaration }) => declaration !== undefined)
+      ? files.listAppliedFolders(file).filter(({ declaration }) => declaration === undefined)
+      : [];
+    const siblings = unlisted.map(({ folder }) => createKustomizationUnit(folder, repositoryRoots));
+    const units = nameUnitsApart(siblings.length === 0 ? readers : [...readers, ...siblings]);
+    const others = units.filter(
+      ({ unit: { source } }) => source.kind !== "kustomization" || source.folder !== ownFolder,
+    );
+    return others.length === units.length - 1 ? others : units;
   }
 
   /** Finds the other units that the generator in `file`, such as an ApplicationSet, makes from the same template. */

@@ -66,6 +66,8 @@ export interface Resolution extends Preview {
   readonly pinsValue: boolean;
   /** Says that the field stops following the chart, if it does. */
   readonly chartCaveat?: string | undefined;
+  /** Names the other units that use an edited file, if there are any. */
+  readonly sharedFileCaveat?: string | undefined;
   /** The object's other contested fields that it decides too, since their values are valid only together. */
   readonly coupledPaths: readonly FieldPath[];
   /** The paths of the object's other findings whose fields its take-over deletes, so that they need no question. */

@@ -192,6 +192,38 @@ test("if the deployed kustomization is a base itself, its file is offered with t
     ),
   );
   expect(output).not.toContain("(recommended)");
-  await resolve("--write --choose memory=take-theirs", "base");
+  expect(await resolve("--write --choose memory=take-theirs", "base")).toContain("also serves dev and prod");
   expect(read("base/web.yaml")).toBe(web.replace("64Mi", "1Gi"));
+});
+
+const printFluxKustomization = (folder: string, index: number): string =>
+  stringify({
+    apiVersion: "kustomize.toolkit.fluxcd.io/v1",
+    kind: "Kustomization",
+    metadata: { name: `${folder}-${index}`, namespace: "flux-system" },
+    spec: {
+      interval: "1h",
+      path: `./${folder}`,
+      prune: true,
+      sourceRef: { kind: "GitRepository", name: "flux-system" },
+    },
+  });
+
+test.for(
+  ["take-theirs", "leave"].flatMap((intent) => [
+    { intent, folders: ["prod"] },
+    { intent, folders: ["prod", "dev"] },
+    { intent, folders: ["prod", "prod", "dev"], others: "prod-0 and prod-1" },
+  ]),
+)("$intent with -k leaves the shared base alone if Flux deploys $folders", async ({ intent, folders, others }) => {
+  const files = {
+    ".git/HEAD": "ref: refs/heads/main\n",
+    "prod/kustomization.yaml": "resources:\n- ../base\nnamespace: shop\n",
+    "sync.yaml": folders.map(printFluxKustomization).join("---\n"),
+  };
+  const { read, resolve } = setUp(files, printLive(web, [["64Mi", "1Gi"]]));
+  const output = await resolve(`--write --choose memory=${intent}`);
+  expect(read("base/web.yaml")).toBe(web);
+  expect(read()).toContain("memory");
+  expect(/also serves (.*)/.exec(output)?.[1]).toBe(others);
 });

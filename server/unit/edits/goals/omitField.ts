@@ -28,7 +28,7 @@ import { renderWithEdits } from "../goal.ts";
 import type { Effect } from "../judge/policy.ts";
 import { hasHazard } from "../judge/policy.ts";
 import { missedGoal } from "../judge/rendering.ts";
-import { judgeSharedFiles } from "../judge/texts.ts";
+import { listSharingUnits } from "../judge/texts.ts";
 import type { FailedSearch, FoundEdit, SearchResult } from "../search.ts";
 import { reportEarlierEdit, searchEdit } from "../search.ts";
 import {
@@ -101,8 +101,8 @@ async function listRemovals(field: RenderedField): Promise<readonly CandidateEdi
 function rankByReach(unit: RenderedUnit, candidate: CandidateEdit): number {
   // Prefer an edit that keeps the field on install, since any other changes what a new cluster gets.
   if (candidate.isKeptOnInstall) return -1;
-  if (judgeSharedFiles(unit, candidate).length > 0) return 2;
-  return Number([...candidate.texts.keys()].some((file) => unit.isUsedByUndeployedOverlay(file)));
+  const reachesUndeployed = [...candidate.texts.keys()].some((file) => unit.isUsedByUndeployedOverlay(file));
+  return 2 * listSharingUnits(unit, candidate).length + Number(reachesUndeployed);
 }
 
 function createOmissionGoal(field: RenderedField, { samePaths, isLeftToo }: OmissionRequest): Goal<CandidateEdit> {

@@ -15,7 +15,7 @@ import type { Attempt, Goal } from "../goal.ts";
 import type { Effect } from "../judge/policy.ts";
 import { listAffectedNames, toFieldEffects } from "../judge/policy.ts";
 import { nameChangedFields } from "../judge/rendering.ts";
-import { judgeSharedFiles } from "../judge/texts.ts";
+import { listSharingUnits } from "../judge/texts.ts";
 import type { SearchResult } from "../search.ts";
 import { searchEdit } from "../search.ts";
 import { haveSameFlags } from "../strategies/listValues.ts";
@@ -56,18 +56,20 @@ export function createValueGoal(change: PendingChange): Goal {
   };
 }
 
-/** Searches the unit's own files first, and then those that other units use too. */
+/** Searches the unit's own files first, and then those that the fewest other units use too. */
 export async function searchValueEdit(change: PendingChange): Promise<SearchResult<Candidate>> {
   const { scope, unit, object, field } = change;
+  const countSharingUnits = (candidate: Candidate): number => listSharingUnits(scope.knownUnit, candidate).length;
   const shared: Candidate[] = [];
   async function* listOwnCandidates(): AsyncGenerator<Candidate> {
     for (const strategy of strategies)
       for await (const candidate of strategy.set?.(change) ?? [])
-        if (judgeSharedFiles(scope.knownUnit, candidate).length === 0) yield candidate;
+        if (countSharingUnits(candidate) === 0) yield candidate;
         else shared.push(candidate);
   }
   const goal = createValueGoal(change);
   const own = await searchEdit(scope, goal, listOwnCandidates());
+  shared.sort((a, b) => countSharingUnits(a) - countSharingUnits(b));
   const found = "refusals" in own && shared.length > 0 ? await searchEdit(scope, goal, shared) : own;
   if (!("refusals" in found))
     return { ...found, effects: [...found.effects, ...listOverrideEffects(change, found.edited)] };

@@ -28,9 +28,13 @@ export function judgeTexts(files: readonly FileEdits[], ...renderings: readonly 
 }
 
 /** Names the other units that use a file which the candidate edits. */
-export function judgeSharedFiles(unit: RenderedUnit, { texts, neutralFile }: Candidate): readonly Effect[] {
+export function listSharingUnits(unit: RenderedUnit, { texts, neutralFile }: Candidate): readonly string[] {
   const files = [...texts.keys()].filter((file) => file !== neutralFile);
-  const names = [...new Set(files.flatMap((file) => unit.listOtherUnitNamesUsing(file)))];
+  return [...new Set(files.flatMap((file) => unit.listOtherUnitNamesUsing(file)))];
+}
+
+export function judgeSharedFiles(unit: RenderedUnit, candidate: Candidate): readonly Effect[] {
+  const names = listSharingUnits(unit, candidate);
   return names.length === 0
     ? []
     : [{ hazard: "otherUnits", text: `the file that sets it also serves ${formatList(names)}`, names }];

@@ -235,6 +235,7 @@ function toResolution(
     mayDropEdit: mayDropUnknownEdit(dispute, intent),
     pinsValue: hasHazard(choice.effects, "pinsValue"),
     chartCaveat: selectEffects(choice.effects, "overridesChart")[0]?.text,
+    sharedFileCaveat: selectEffects(choice.effects, "otherUnits")[0]?.text,
     coupledPaths,
     deletedPaths,
     nextApply,
