@@ -156,7 +156,8 @@ export function dropsOwnEdit(
   intent: Intent,
   isRecommended: boolean,
 ): boolean {
-  if (isRecommended || kind === "extra" || (intent !== "take-theirs" && intent !== "leave")) return false;
+  if (isRecommended || (intent !== "take-theirs" && intent !== "leave")) return false;
+  if (kind === "extra") return intent === "take-theirs" && authorship.changedBy === "me";
   if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
   if (intent === "take-theirs" && keepsOwnItems(snapshot, field)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.

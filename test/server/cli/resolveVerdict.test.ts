@@ -171,6 +171,16 @@ describe("what a choice costs", () => {
     });
   });
 
+  test.each([
+    { remover: "the user", applied: { mode: "plain", debug: "full" }, dropsEdit: true },
+    { remover: "nobody", applied: { mode: "plain" }, dropsEdit: false },
+  ])("writing back a field that $remover has removed drops an edit: $dropsEdit", async ({ applied, dropsEdit }) => {
+    const data = "data:\n  mode: plain # @kubectl\n  debug: full # @kubectl-patch=Update\n";
+    const { root } = setUp(configMap, printLastApplied({ data: applied }) + data);
+    const { stdout } = await cli("resolve -o json -f web.yaml --live live.json --server-side", { cwd: root });
+    expect(JSON.parse(stdout).fields[0].resolutions[0]).toMatchObject({ intent: "take-theirs", dropsEdit });
+  });
+
   describe("an edit of the user's", () => {
     const liveText = printLastApplied({ spec: { replicas: 1 } }) + live;
     const asKubectl = "-f web.yaml --live live.json --field-manager kubectl --server-side";
