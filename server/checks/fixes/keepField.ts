@@ -11,6 +11,7 @@ import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle } from "../resolutions/titles.ts";
 import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
+import { listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
 
@@ -64,14 +65,11 @@ function listMissingFields({ snapshot, code, path }: FindingToFix): readonly Fie
     return findMissingIgnoredFields(snapshot).filter(
       (missingField) => missingField.atomicAncestor === undefined && equalPaths(missingField.path, path),
     );
-  const { removed, keptByOtherOwners, defaultedFromSibling } = findDroppedExceptRekeyed(snapshot);
+  if (code === "removes-field") return listRemovedFieldsAt(snapshot, path);
+  const { keptByOtherOwners, defaultedFromSibling } = findDroppedExceptRekeyed(snapshot);
   // The server copies serviceAccountName back from its deprecated alias, serviceAccount, so only an explicit different
   // value changes it.
-  if (code === "keeps-field" && defaultedFromSibling.some((missingField) => equalPaths(missingField.path, path)))
+  if (defaultedFromSibling.some((missingField) => equalPaths(missingField.path, path)))
     return [{ path: [...path.slice(0, -1), field("serviceAccountName")], live: "default", isReplacement: true }];
-  return findAncestorGroup<FieldMissingFromFile>(
-    snapshot,
-    code === "removes-field" ? removed : keptByOtherOwners,
-    path,
-  );
+  return findAncestorGroup(snapshot, keptByOtherOwners, path);
 }

@@ -152,12 +152,17 @@ export function isRuntimePlaceholder({ object }: Snapshot, { path, live, sent }:
  * map, a change in an earlier commit counts too, since no surface shows all its values. A recommendation never does.
  */
 export function dropsOwnEdit(
-  { snapshot, kind, field, authorship, habit }: Dispute,
+  { snapshot, kind, field, leftovers, authorship, habit }: Dispute,
   intent: Intent,
   isRecommended: boolean,
 ): boolean {
   if (isRecommended || (intent !== "take-theirs" && intent !== "leave")) return false;
-  if (kind === "extra") return intent === "take-theirs" && authorship.changedBy === "me";
+  if (kind === "extra") {
+    // A field that was never in the file is withdrawn too, if the user removes its parent.
+    const isOwnRemoval =
+      leftovers[0]?.fate === "withdrawn" ? authorship.changedBy !== "them" : authorship.changedBy === "me";
+    return intent === "take-theirs" && isOwnRemoval;
+  }
   if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
   if (intent === "take-theirs" && keepsOwnItems(snapshot, field)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.

@@ -23,7 +23,7 @@ import { findHalfRemovedItem } from "../rules/retirement/conflictAdvice.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { findFieldDeletedByNull } from "../rules/validity/nullValue.ts";
 import { findFlippingField } from "./flippingField.ts";
-import { listAnonymouslyHeldFields } from "./heldFields.ts";
+import { listAnonymouslyHeldFields, listContestedRemovals } from "./heldFields.ts";
 import type { Dispute } from "./model.ts";
 
 export type DisputeSubject = Pick<Dispute, "kind" | "field" | "leftovers">;
@@ -78,7 +78,8 @@ function listFellowLeftovers(snapshot: Snapshot, path: FieldPath): readonly Left
   const secretKeys = listDroppedSecretKeys(snapshot, path);
   if (secretKeys.length > 0) return secretKeys;
   const groups = [...groupLeftBehindFields(snapshot), ...groupAddedFields(snapshot)];
-  return groups.find(([first]) => equalPaths(first.path, path)) ?? listAnonymouslyHeldFields(snapshot, path);
+  const group = groups.find(([first]) => equalPaths(first.path, path));
+  return group ?? [...listAnonymouslyHeldFields(snapshot, path), ...listContestedRemovals(snapshot, path)];
 }
 
 /** A field whose live value the apply replaces with the file's, or has had to replace again and again. */

@@ -1,6 +1,6 @@
 /**
- * Prints the advice about live fields that the file lacks: a former deployer's leftovers, additions by hand, and a
- * Secret's keys that the file has dropped.
+ * Prints the advice about live fields that the file lacks: a former deployer's leftovers, additions by hand, and
+ * others' changes of fields that the file has dropped.
  */
 
 import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
@@ -36,6 +36,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     command: proposal?.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0],
   });
   if (findProposal("leave")?.liveChange !== undefined) return adviseOn(findProposal("leave"));
+  if (leftovers[0]?.fate === "withdrawn") return composeAdvice(keepAdvice);
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {
     const { advice, command } = adviseOn(findProposal("keep-mine"));
@@ -58,7 +59,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
 }
 
 function chooseGuide({ leftovers: [first] }: Dispute): GuidePage {
-  if (first?.fate === "dropped") return "rules/removes-field";
+  if (first?.fate === "dropped" || first?.fate === "withdrawn") return "rules/removes-field";
   return first?.role === "hand" ? "rules/edited-by-hand" : "rules/left-behind";
 }
 

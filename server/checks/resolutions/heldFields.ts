@@ -1,10 +1,11 @@
-/** Finds the live fields that the user removed from the file, and that another managedFields entry keeps in the object. */
+/** Finds the live fields that the user removed from the file, and that another managedFields entry holds. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import { isContestedRemoval, listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 
 /**
@@ -17,6 +18,16 @@ export function listAnonymouslyHeldFields(snapshot: Snapshot, path: FieldPath): 
     const [owner, ...otherHolders] = remainingOwners;
     return owner !== undefined && remainingOwners.every((entry) => isAnonymous(snapshot, entry))
       ? { ...field, role: "deployer", owner, otherHolders, fate: "stays" }
+      : [];
+  });
+}
+
+/** The fields of the `removes-field` finding at `path`, if another manager's change is deleted with them. */
+export function listContestedRemovals(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
+  return listRemovedFieldsAt(snapshot, path).flatMap((field): Leftover | [] => {
+    const [owner, ...otherHolders] = field.others;
+    return owner !== undefined && isContestedRemoval(snapshot, field)
+      ? { path: field.path, live: field.live, role: "co-owner", owner, otherHolders, fate: "withdrawn" }
       : [];
   });
 }

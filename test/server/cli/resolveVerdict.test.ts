@@ -90,6 +90,40 @@ describe("exit code 0", () => {
   });
 });
 
+describe.each(["kubectl-edit", "web-operator"])("a removed item whose value %s has changed", (manager) => {
+  const file = `${manifest}        env:\n        - {name: MODE, value: fast}\n`;
+  const liveText = `${live.replace(/5 # .*/, "2 # @ci").replace(/app:2 # .*/, "app:1 # @ci")}        env:
+        - name: MODE # @ci
+          value: fast # @ci
+        - name: DEBUG # .@ci @ci
+          value: full # @ci
+        - name: STAGE # .@ci @ci
+          value: canary # @${manager}=Update
+`;
+
+  test("has both choices, and --yes takes neither", async () => {
+    const { runJson, read, text } = setUp(file, liveText);
+    const { fields, leftOut, resolved } = await runJson("resolve --yes --write");
+    expect({ leftOut, resolved, text: read() }).toEqual({ leftOut: [], resolved: false, text });
+    expect(fields).toMatchObject([{ code: "removes-field", resolutions: { length: 2 } }]);
+  });
+
+  test("is deleted by Keep mine, without any step", async () => {
+    const { run, read, text } = setUp(file, liveText);
+    expect((await run("resolve --write --choose env[STAGE]=keep-mine")).code).toBe(0);
+    expect(read()).toBe(text);
+  });
+
+  test("is written back by Take theirs, which keeps the user's other removal", async () => {
+    const { run, read } = setUp(file, liveText);
+    expect((await run("resolve")).stdout).toContain("drops your edit");
+    await run("resolve --write --choose env[STAGE]=take-theirs");
+    expect(read()).toContain("canary");
+    expect(read()).not.toContain("DEBUG");
+    expect((await run("resolve")).stdout).toBe("Nothing to resolve\n");
+  });
+});
+
 describe("a field that another writer has replaced", () => {
   const settledLive = live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
   const settled = manifest.replace("  replicas: 2\n", "");

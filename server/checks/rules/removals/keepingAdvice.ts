@@ -91,17 +91,16 @@ function simulateApplyingInstead(
   return acceptAdvice(snapshot, { ...snapshot, applier: { ...applier, with: "client-side" } }, fields, { advice });
 }
 
-/**
- * Whether a chart's values can set a field is not known without a rendering. A Secret's value belongs in no file, and a
- * copy of a controller's value is soon out of date.
- */
+/** A Secret's value belongs in no file, and a copy of a controller's value is soon out of date. */
+export function canBeCopiedIntoFile(snapshot: Snapshot, { path, others }: RemovedField): boolean {
+  if (isSecretData(snapshot, path) || isInjectedCertificate(snapshot, path)) return false;
+  return !equalPaths(path, replicasPath) || !isAutoscaled(snapshot, others);
+}
+
+/** Whether a chart's values can set a field is not known without a rendering. */
 function simulateAdding(snapshot: Snapshot, fields: readonly RemovedField[]): SimulatedAdvice | undefined {
   const { object, kind } = snapshot;
-  const isUnfit = ({ path, others }: RemovedField): boolean =>
-    isSecretData(snapshot, path) ||
-    isInjectedCertificate(snapshot, path) ||
-    (equalPaths(path, replicasPath) && isAutoscaled(snapshot, others));
-  if (isFromChart(snapshot) || fields.some(isUnfit)) return undefined;
+  if (isFromChart(snapshot) || !fields.every((field) => canBeCopiedIntoFile(snapshot, field))) return undefined;
   const paths = fieldSetFromPaths(fields.map(({ path }) => path));
   const value = copyFieldsFromLive(object.value, getUpToDateLiveObject(snapshot.live), paths, kind.type);
   const pronoun = pluralize(fields.length, "it", "them");

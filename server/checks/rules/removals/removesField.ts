@@ -1,5 +1,7 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
@@ -12,8 +14,11 @@ import {
   type RemovedField,
 } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
+import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { hasUnpassedPatch } from "../../../../shared/ownership/prediction/patchedFields.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
@@ -24,10 +29,12 @@ import { formatOwnerNames, withVerbSet } from "../../../../shared/ownership/word
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isFromChart } from "../advice/charts.ts";
+import { isLeftToOwner } from "../advice/lastApplied.ts";
 import { categorizeField } from "../consequences/categories.ts";
+import { rateRow } from "../ledger/severity.ts";
 import { locateFieldGroup } from "../missingFields.ts";
 import type { RowFinding, Rule } from "../rule.ts";
-import { simulateKeepingFields } from "./keepingAdvice.ts";
+import { canBeCopiedIntoFile, simulateKeepingFields } from "./keepingAdvice.ts";
 import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
 
 /**
@@ -58,6 +65,8 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * The message starts with "Data loss" for a key that a program or a person wrote into a Secret, unless it is known to
  * be written again, as by cert-manager. The same holds if such a Secret is pruned or recreated.
  *
+ * If somebody has changed what you remove, `resolve` and the quick fixes ask whether to delete it or write it back.
+ *
  * What to do: write the field into the file again to keep it, or set it in a chart's values. Move a secret to a Secret
  * that is not deployed from Git, and inject a certificate again under a field manager of its own. Flux leaves kubectl's
  * fields alone with `kustomize.toolkit.fluxcd.io/ssa: Merge`, or if you write them with
@@ -69,14 +78,41 @@ export const removesField: Rule = {
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
     for (const finding of describeDeletedSecretKeys(snapshot)) report(finding);
-    const removalsByCause = groupBy(
-      findDroppedExceptRekeyed(snapshot).removed,
-      (field) => listAdoptedOwners(snapshot, field).length > 0,
-    );
-    for (const removals of removalsByCause.values())
-      for (const group of groupByExistingAncestor(snapshot, removals)) report(describeRemovedFields(snapshot, group));
+    for (const group of groupRemovedFields(snapshot)) report(describeRemovedFields(snapshot, group));
   },
 };
+
+/** The fields of each finding. A contested removal has its own, so that a choice leaves the other removals alone. */
+function groupRemovedFields(snapshot: Snapshot): readonly NonEmptyArray<RemovedField>[] {
+  const removalsByCause = groupBy(findDroppedExceptRekeyed(snapshot).removed, (field) => {
+    if (listAdoptedOwners(snapshot, field).length > 0) return "adopted";
+    return isContestedRemoval(snapshot, field) ? "contested" : "own";
+  });
+  return [...removalsByCause.values()].flatMap((removals) => groupByExistingAncestor(snapshot, removals));
+}
+
+/** The fields of the finding at `path`. */
+export function listRemovedFieldsAt(snapshot: Snapshot, path: FieldPath): readonly RemovedField[] {
+  return indexRemovedFields(snapshot, snapshot.object).get(printPath(path)) ?? [];
+}
+
+const indexRemovedFields = memoizeByHistory(
+  (snapshot) =>
+    new Map(groupRemovedFields(snapshot).flatMap((group) => group.map(({ path }) => [printPath(path), group]))),
+);
+
+/**
+ * Whether the user's removal undoes another manager's change that the file could keep. A field that the removal leaves
+ * to its owner is decided already, and a replace is cured for the whole object.
+ */
+export function isContestedRemoval(snapshot: Snapshot, field: RemovedField): boolean {
+  const { applier } = snapshot;
+  if (field.others.length === 0 || !applier.decided || applier.with === "replace") return false;
+  // A field that only lacks its post-renderer was not removed by the user.
+  if (hasUnpassedPatch(snapshot, field.path)) return false;
+  if (isLeftToOwner(snapshot, field) || !canBeCopiedIntoFile(snapshot, field)) return false;
+  return findRowsOf(snapshot, [field]).some((row) => rateRow(snapshot, row) === "warning");
+}
 
 function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RowFinding {
   const { live } = snapshot;

@@ -63,10 +63,11 @@ export interface Leftover {
   /**
    * What the next apply does to the field. `adopted`: the deployer takes over the owner's managedFields entry, so its
    * apply deletes the field. `migrated`: the same, but in an extra request that no dry run shows. `dropped`: a
-   * client-side apply deletes the field because it is in the last-applied annotation. Dropped fields are reported by
-   * `findDroppedFields`, not by `findLeftovers`.
+   * client-side apply deletes the field because it is in the last-applied annotation. `withdrawn`: the user has
+   * removed it, and the other manager's part goes with it. The last two come from `findDroppedFields`, not from
+   * `findLeftovers`.
    */
-  readonly fate: "stays" | "adopted" | "migrated" | "dropped";
+  readonly fate: "stays" | "adopted" | "migrated" | "dropped" | "withdrawn";
 }
 
 /** All leftovers, by entry. Empty if the live object or the applier is not known. */

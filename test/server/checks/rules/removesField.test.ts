@@ -25,7 +25,8 @@ data:
 //- manifest with=client-side manager=kubectl-client-side-apply
 kind: Namespace
 metadata: { name: web }
-^^^^^^^^ warning removes-field 💡 Apply will delete labels.injection (live "on"), which kubectl label set and delete labels.team (live "a")
+^^^^^^^^ warning removes-field 💡 Apply will delete labels.injection (live "on"), which kubectl label set
+^^^^^^^^ hint removes-field 💡 Apply will delete labels.team (live "a"): it is no longer in the file
 //- live
 metadata:
   name: web
