@@ -242,7 +242,20 @@ test.each([
     { settings: { cluster: { connect: "off" } } },
     "The owners of Deployment shop/api are not known",
   ],
-  ["only own fields", manifest.slice(0, manifest.indexOf("spec:")), {}, "Nothing to remove"],
 ])("%s gives a message and no edit", async (_, text, options, problem) => {
   expect(await preview(await open(text, options))).toEqual({ problem: expect.stringContaining(problem) });
+});
+
+test("only own fields give a message and no edit", async () => {
+  const live = parse(manifest);
+  live.metadata.managedFields = parse(read("changedFiles/export/live.yaml")).metadata.managedFields.slice(0, 1);
+  const editor = await open(manifest, {}, live);
+  expect(await preview(editor)).toEqual({ problem: expect.stringContaining("Nothing to remove") });
+});
+
+test("a removed container that was edited by hand is an open choice", async () => {
+  expect(await preview(await open(manifest.slice(0, manifest.indexOf("spec:"))))).toMatchObject({
+    files: [],
+    rows: [{ choices: [{ id: "take-theirs" }, { id: "keep-mine" }] }],
+  });
 });
