@@ -209,7 +209,7 @@ function describeKeepingMine(speech: Speech, proposal: Proposal): string | Advic
   const undoDrift =
     proposal.options?.some((option) => option.kind === "undo-drift") && snapshot.policy?.advice?.undoDrift;
   if (undoDrift && optOut === undefined) return `To ${purpose}, use ${undoDrift.command}: ${undoDrift.reason}`;
-  if (optOut !== undefined || kind === "overwrite")
+  if (optOut !== undefined || kind === "overwrite" || kind === "changed-key")
     return speech.namesForceOption ? optOut : (optOut?.adviceWithoutForce ?? optOut);
   const damage = describeForceDamage(snapshot, field);
   if (damage !== undefined) return warn(`Don't force it: that would ${damage}`);

@@ -20,7 +20,7 @@ import { groupAddedFields } from "../rules/ownership/editedByHand.ts";
 import { groupLeftBehindFields } from "../rules/removals/leftBehind.ts";
 import { listDroppedSecretKeys } from "../rules/removals/lostSecretKeys.ts";
 import { findHalfRemovedItem } from "../rules/retirement/conflictAdvice.ts";
-import { findChangedKey } from "../rules/validity/changedKeys.ts";
+import { findDisputedKey } from "../rules/validity/changedKeys.ts";
 import { findFieldDeletedByNull } from "../rules/validity/nullValue.ts";
 import { findFlippingField } from "./flippingField.ts";
 import { listAnonymouslyHeldFields, listContestedRemovals } from "./heldFields.ts";
@@ -39,7 +39,7 @@ export function findDisputeSubject(snapshot: Snapshot, path: FieldPath): Dispute
     const extraFields = findExtraFields(snapshot, path);
     if (extraFields !== undefined) return extraFields;
   }
-  const changedKey = findChangedKey(snapshot, path);
+  const changedKey = findDisputedKey(snapshot, path);
   if (changedKey !== undefined && equalPaths(changedKey.path, path)) {
     const { live, owner } = changedKey.liveItem;
     return { kind: "changed-key", field: { ...toRowField(snapshot, path), live, managers: [owner] }, leftovers: [] };

@@ -7,6 +7,7 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { asMap, hasChildren, isCollection, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatList, pluralize } from "../../../shared/util/text.ts";
 import { adviseAddingField, isFromChart } from "../rules/advice/charts.ts";
@@ -190,6 +191,20 @@ const wordsByAction = {
     };
   },
 
+  "merge: new key": (_, { field }, { writes = [] }) => {
+    const names = formatFieldPaths(writes.map(({ path }) => ({ path: path.slice(field.path.length) })));
+    const instruction = `copy the live ${names} into the new item`;
+    return {
+      short: { action: (name) => `keep both changes to ${name}` },
+      long: {
+        effect: `Copies the live ${names} into your new item`,
+        purpose: "keep both changes",
+        instruction,
+        edit: () => instruction,
+      },
+    };
+  },
+
   "merge: notation": ({ respelled, owners }) => ({
     short: { action: (name) => `keep your ${name}, in their notation` },
     long: {
@@ -307,7 +322,7 @@ function findAction(
       if (liveChange?.kind === "exchange") return "keep-mine: exchange";
       if (kind === "extra" || kind === "excluded") return "keep-mine: remove from cluster";
       if (kind === "lost-item") return "keep-mine: server-side";
-      if (kind === "changed-key") return "keep-mine: restore key";
+      if (liveChange?.kind === "restore-key") return "keep-mine: restore key";
       if (options.some((option) => option.kind === "field-manager")) return "keep-mine: former name";
       return findHarmlessForce(dispute) === "includesTheirs" ? "keep-mine: already merged" : "keep-mine: overwrite";
     case "take-theirs":
@@ -322,6 +337,7 @@ function findAction(
       if (leaving === "object") return "leave: whole object";
       return leaving === "ignore-rule" ? "leave: ignore rule" : "leave: omit";
     case "merge":
+      if (kind === "changed-key") return "merge: new key";
       return mergesOnlyNotation(dispute) ? "merge: notation" : intent;
     case "take-over":
       return intent;

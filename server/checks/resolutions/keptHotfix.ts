@@ -6,9 +6,9 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { findChangedKey } from "../rules/validity/changedKeys.ts";
+import { findDisputedKey } from "../rules/validity/changedKeys.ts";
 import type { DisputeChoice, LiveChange } from "./model.ts";
-import { findHarmOfCommands, planCommands, withCommands } from "./steps.ts";
+import { findHarmOfCommands, listLiveChanges, planCommands, withCommands } from "./steps.ts";
 
 /** The fields that a choice copies from an edit by hand. A forced apply takes a changed field from its managers anyway. */
 function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath[] {
@@ -17,7 +17,10 @@ function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath
   if (habit !== "hand" || isApplierOpen || proposal.intent === "keep-mine" || proposal.writes === undefined) return [];
   if (!applier.decided || applier.with !== "server-side" || applier.force === true) return [];
   if (proposal.options?.some((option) => option.kind === "force")) return proposal.coupled ?? [];
-  const liveItem = kind === "changed-key" ? findChangedKey(snapshot, field.path)?.liveItem : undefined;
+  const liveItem =
+    kind === "changed-key" && proposal.intent === "take-theirs"
+      ? findDisputedKey(snapshot, field.path)?.liveItem
+      : undefined;
   return (liveItem === undefined ? proposal.writes : [liveItem]).map(({ path }) => path);
 }
 
@@ -33,7 +36,7 @@ export function planCommandsWithFreeing(
 ): { readonly commands: readonly AdvisedCommand[]; readonly after: Snapshot } | undefined {
   const freeings = choices.flatMap(listKeptPaths).map((path): LiveChange => ({ kind: "free", path }));
   if (freeings.length === 0) return undefined;
-  const changes = choices.flatMap(({ proposal }) => proposal.liveChange ?? []);
+  const changes = listLiveChanges(choices);
   // A removal from a Secret tests `resourceVersion`, which any earlier patch changes.
   if (snapshot.object.kind === "Secret" && changes.length > 0) return undefined;
   const commands = planCommands(snapshot, [...freeings, ...changes]);

@@ -26,6 +26,7 @@ import { isInjectedCertificate } from "../../../shared/ownership/prediction/fiel
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
+import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
@@ -39,11 +40,13 @@ import {
 } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { findInvalidFields } from "../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { nameGuide } from "../rules/advice/guides.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
+import { listLostFields } from "../rules/lists/rekeyedFields.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isKeptHotfix, planFreeing } from "../rules/retirement/disownFields.ts";
@@ -51,7 +54,7 @@ import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
-import { findChangedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
+import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
 import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
@@ -144,7 +147,9 @@ const proposersByKind: Readonly<Record<Dispute["kind"], Proposers>> = {
   extra: extraFieldProposers,
   "lost-item": { "keep-mine": proposeServerSideApply },
   "changed-key": {
-    "keep-mine": ({ field: { path } }) => [{ liveChange: { kind: "restore-key", path } }],
+    "keep-mine": ({ snapshot, field: { path } }) =>
+      findDisputedKey(snapshot, path)?.isReplaced ? [{}] : [{ liveChange: { kind: "restore-key", path } }],
+    merge: proposeCarryingFields,
     "take-theirs": proposeLiveKey,
   },
   excluded: {
@@ -256,8 +261,23 @@ function proposeReplacement({ snapshot, field }: Dispute): readonly Steps[] {
 }
 
 function proposeLiveKey({ snapshot, field: { path } }: Dispute): readonly Steps[] {
-  const change = findChangedKey(snapshot, path);
+  const change = findDisputedKey(snapshot, path);
   return change === undefined ? [] : [{ writes: [{ path, value: getItemToKeep(snapshot, change) }] }];
+}
+
+/** Keeps the user's new merge key, and copies what other managers have set in the old item. */
+function proposeCarryingFields({ snapshot, field }: Dispute): readonly Steps[] {
+  const change = findDisputedKey(snapshot, field.path);
+  if (!change?.isReplaced) return [];
+  const lostFields = listLostFields(snapshot, change.liveItem.path, field.path);
+  // A value in the new item must be known to be the last applied one, or the copy could replace an edit.
+  const isUnedited = lostFields.every(({ row, newPath }) => {
+    const written = valueAtPath(snapshot.object.value, newPath, snapshot.kind.type) ?? null;
+    const base = findFieldBase(snapshot, row.path);
+    return base.kind === "proven" ? equalValues(base.value, written) : written === null;
+  });
+  const writes = lostFields.map(({ row, newPath }) => ({ path: newPath, value: row.theirs ?? null }));
+  return isUnedited ? [{ writes }] : [];
 }
 
 function proposeMerge(dispute: Dispute): readonly Steps[] {

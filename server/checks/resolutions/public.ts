@@ -76,7 +76,14 @@ export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simul
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
 export type { OptionText } from "./steps.ts";
-export { describeOption, findHarmOfCommands, planCommands, withApplyOptions, withCommands } from "./steps.ts";
+export {
+  describeOption,
+  findHarmOfCommands,
+  listLiveChanges,
+  planCommands,
+  withApplyOptions,
+  withCommands,
+} from "./steps.ts";
 export { computeTextEdits } from "./textEdits.ts";
 export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
 export { chooseForUnowned, explainNotLeaving } from "./unasked.ts";

@@ -40,7 +40,7 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { isSecondDeployer } from "../rules/ledger/rowRemarks.ts";
-import { findChangedKey } from "../rules/validity/changedKeys.ts";
+import { findDisputedKey } from "../rules/validity/changedKeys.ts";
 import { onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { passesLedger } from "./ledgerGate.ts";
 import type { Dispute, LaterEdit, NextApply, Proposal } from "./model.ts";
@@ -287,7 +287,7 @@ function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState):
 /** An item that takes the live merge key moves to the live item's path. */
 function findPathAfterResolution({ snapshot, kind, field: { path } }: Dispute, applied: Snapshot): FieldPath {
   const hasMoved = kind === "changed-key" && readSentValue(applied, path) === undefined;
-  return (hasMoved ? findChangedKey(snapshot, path)?.liveItem.path : undefined) ?? path;
+  return (hasMoved ? findDisputedKey(snapshot, path)?.liveItem.path : undefined) ?? path;
 }
 
 function isSharedUnderUnforcedApply({ applier, live }: Snapshot, path: FieldPath): boolean {

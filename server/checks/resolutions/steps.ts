@@ -5,6 +5,8 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getServerSideOptionName, serverSideFlag } from "../../../shared/ownership/prediction/clientSideApply.ts";
 import { assumeCompleteManifest, isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
+import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
@@ -16,7 +18,7 @@ import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { planKeyRestoration } from "../rules/validity/changedKeys.ts";
-import type { ApplyOption, LiveChange } from "./model.ts";
+import type { ApplyOption, DisputeChoice, LiveChange } from "./model.ts";
 import { planKeepingObject } from "./secretPlaceholders.ts";
 
 /**
@@ -149,4 +151,19 @@ export function describeOption(snapshot: Snapshot, option: ApplyOption, options:
 export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject>): Snapshot {
   const { live } = snapshot;
   return live.state === "live" ? { ...snapshot, live: { ...live, live: { ...live.live, ...change } } } : snapshot;
+}
+
+/**
+ * The live changes of one object's choices. If kubectl must forget a field, it also forgets those that Take theirs
+ * unsets: they would keep their parent in the annotation, and the apply would delete that with all that is left in it.
+ */
+export function listLiveChanges(choices: readonly DisputeChoice[]): readonly LiveChange[] {
+  const changes = choices.flatMap(({ proposal }) => proposal.liveChange ?? []);
+  if (!changes.some(({ kind }) => kind === "forget")) return changes;
+  const paths = choices.flatMap(({ dispute: { snapshot, field }, proposal }) => {
+    const wasApplied = valueAtPath(findBase(snapshot).record, field.path, snapshot.kind.type) !== undefined;
+    const isUnset = proposal.intent === "take-theirs" && proposal.leaving === "removal";
+    return wasApplied && isUnset && field.path.at(-1)?.kind === "field" ? [field.path] : [];
+  });
+  return [...changes, { kind: "forget", paths }];
 }

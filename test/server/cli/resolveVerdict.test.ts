@@ -124,6 +124,59 @@ describe.each(["kubectl-edit", "web-operator"])("a removed item whose value %s h
   });
 });
 
+describe("a port that the user has renumbered", () => {
+  const printService = (targetPort: number) =>
+    `kind: Service\nspec:\n  ports:\n  - {name: http, port: 81, targetPort: ${targetPort}}\n`;
+  const printLiveService = (targetPort: number) =>
+    `${printLastApplied({ spec: { ports: [{ name: "http", port: 80, targetPort: 90 }] } }, "ci=Update")}spec:
+  ports:
+  - name: http # .@ci=Update @ci=Update
+    port: 80 # @ci=Update
+    protocol: TCP # @ci=Update
+    targetPort: ${targetPort} # @kubectl-patch=Update
+`;
+  const inputs = "-f web.yaml --live live.json --apply-with client-side --field-manager ci";
+
+  test.each([
+    ["merge", "port: 81, targetPort: 104"],
+    ["keep-mine", "port: 81, targetPort: 90"],
+    ["take-theirs", "port: 80, targetPort: 104"],
+  ])("with a hotfix in it is resolved by %s", async (intent, item) => {
+    const { root, read } = setUp(printService(90), printLiveService(104));
+    expect((await cli(`check ${inputs}`, { cwd: root })).stdout).toContain(
+      "help: To keep both changes, copy the live targetPort into the new item\n",
+    );
+    const { code } = await cli(`resolve --write --choose ports[81/TCP]=${intent} ${inputs}`, { cwd: root });
+    expect(code).toBe(0);
+    expect(read()).toContain(item);
+  });
+
+  test("has no merge if both have changed the same field", async () => {
+    const { root } = setUp(printService(91), printLiveService(104));
+    const { fields } = JSON.parse((await cli(`resolve -o json ${inputs}`, { cwd: root })).stdout);
+    expect(fields).toMatchObject([
+      { resolutions: [{ intent: "keep-mine" }, { intent: "take-theirs", dropsEdit: true }] },
+    ]);
+  });
+
+  test("has no warning if the hotfix was kept before", async () => {
+    const { root } = setUp(printService(90), printLiveService(90));
+    expect(await cli(`resolve ${inputs}`, { cwd: root })).toMatchObject({ code: 0, stdout: "Nothing to resolve\n" });
+  });
+});
+
+test("kubectl forgets a map that two choices empty together, so that the apply keeps it", async () => {
+  const lastApplied = printLastApplied({ data: { mode: "plain", theme: "light" } }, "kubectl-client-side-apply=Update");
+  const { root } = setUp(`${configMap}  theme: light\n`, `${lastApplied}data:\n  mode: fast # @web-operator=Update\n`);
+  const choices = "--choose data.mode=leave --choose data.theme=take-theirs";
+  const { stdout } = await cli(`resolve -o json ${choices} -f web.yaml --live live.json --apply-with client-side`, {
+    cwd: root,
+  });
+  const { succeeds, steps } = JSON.parse(stdout);
+  expect(succeeds).toBe(true);
+  expect(steps).toContainEqual(expect.objectContaining({ command: expect.stringContaining('{"data":null}') }));
+});
+
 describe("a field that another writer has replaced", () => {
   const settledLive = live.replace(/ {2}replicas.*\n/, "").replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
   const settled = manifest.replace("  replicas: 2\n", "");

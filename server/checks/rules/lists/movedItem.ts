@@ -1,4 +1,5 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
@@ -7,6 +8,7 @@ import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
 import type { Rule } from "../rule.ts";
 import { findChangedKey } from "../validity/changedKeys.ts";
 import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";
+import { listLostFields } from "./rekeyedFields.ts";
 
 /**
  * The merge key of a list item was changed. For the API server that is a different item: the apply removes the old one
@@ -17,14 +19,16 @@ import { explainInvalidField, isValueInvalidInIsolation } from "../validity/inva
  * takes its place. That is a hint, or a warning if other managers' fields disappear with the old item.
  *
  * What to do: keep the old key, or give the live item the new one with the command of Keep mine. If another tool
- * deploys the old item, change it there too. Copy the fields that would disappear into the new item.
+ * deploys the old item, change it there too. Merge copies the fields that would disappear into the new item.
  */
 export const movedItem: Rule = {
   code: "moved-item",
   severity: "warning",
   check(snapshot, _prediction, report) {
     if (!snapshot.applier.decided) return;
-    for (const { from, to, keepers, losers } of findRekeyedItems(snapshot)) {
+    for (const { from, to, keepers } of findRekeyedItems(snapshot)) {
+      const lostFields = keepers.length > 0 ? [] : listLostFields(snapshot, from, to);
+      const losers = [...new Set(lostFields.flatMap(({ row }) => listOtherHolders(snapshot, row)))];
       const managers = [...keepers, ...losers];
       const oldItem = formatShortFieldPath(from);
       const newItem = formatShortFieldPath(to);

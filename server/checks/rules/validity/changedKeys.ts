@@ -11,7 +11,7 @@ import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import { compareLiveValueWithDefault } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
-import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
@@ -38,6 +38,7 @@ import {
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy, memoize } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
+import { listLostFields } from "../lists/rekeyedFields.ts";
 import { planReplacingCommand } from "../retirement/replacingCommands.ts";
 import type { RowFinding } from "../rule.ts";
 
@@ -51,6 +52,8 @@ export interface ChangedKey {
   readonly fields: readonly { readonly name: string; readonly live: Value; readonly sent: Value }[];
   /** Whether the server refuses the two items together. */
   readonly failsApply: boolean;
+  /** Set if the apply itself deletes the live item. */
+  readonly isReplaced?: true;
 }
 
 /** Pairs the live items that stay with the file's. Drops a pair if either of its items also matches another. */
@@ -96,6 +99,26 @@ export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey 
   );
 }
 
+/** The changed key of the file's item at `path`, also if the apply deletes the live item with others' fields in it. */
+export function findDisputedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
+  const change = findChangedKey(snapshot, path);
+  if (change !== undefined) return change;
+  const item = findRekeyedItems(snapshot).find(({ to, keepers }) => keepers.length === 0 && equalPaths(to, path));
+  if (item === undefined) return undefined;
+  const [owner] = listLostFields(snapshot, item.from, path).flatMap(({ row }) => listOtherHolders(snapshot, row));
+  const live = valueAtPath(getUpToDateLiveObject(snapshot.live), item.from, snapshot.kind.type);
+  if (owner === undefined || live === undefined) return undefined;
+  const liveItem = { path: item.from, live, owner };
+  return { liveItem, path, fields: listChangedKeyFields(liveItem, path), failsApply: false, isReplaced: true };
+}
+
+function listChangedKeyFields(liveItem: LiveItem, path: FieldPath): ChangedKey["fields"] {
+  const element = path.at(-1);
+  return (element?.kind === "key" ? element.keys : [])
+    .map(({ name, value: sent }) => ({ name, live: valueAt(liveItem.live, name) ?? null, sent }))
+    .filter(({ live, sent }) => !equalValues(live, sent));
+}
+
 type FileItem = ReturnType<typeof listItemsOnlyInManifest>[number];
 
 /**
@@ -114,11 +137,7 @@ function pairItems(snapshot: Snapshot, liveItem: LiveItem, { path, value, keys }
     !isNewInFile(snapshot, path) &&
     otherFields.some(([name]) => name === "name") &&
     otherFields.every(([name, sent]) => equalValues(sent, valueAt(liveItem.live, name) ?? null));
-  const element = path.at(-1);
-  if (element?.kind !== "key" || !(failsApply || isSameOtherwise)) return undefined;
-  const fields = element.keys
-    .map(({ name, value: sent }) => ({ name, live: valueAt(liveItem.live, name) ?? null, sent }))
-    .filter(({ live, sent }) => !equalValues(live, sent));
+  const fields = failsApply || isSameOtherwise ? listChangedKeyFields(liveItem, path) : [];
   return fields.length === 0 ? undefined : { liveItem, path, fields, failsApply };
 }
 

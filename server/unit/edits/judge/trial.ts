@@ -27,6 +27,7 @@ import {
   findHarmOfCommands,
   hasError,
   listConsequencesOfApply,
+  listLiveChanges,
   listPossibleConsequences,
   planCommands,
   planCommandsWithFreeing,
@@ -257,10 +258,7 @@ function tryObject(
   if (snapshot === undefined) return undefined;
   const key = readLiveKey(object, snapshot);
   const editedSnapshot = withApplierAfterEdit(edited.snapshots.get(object) ?? snapshot, choices[0]?.dispute);
-  const ownCommands = planCommands(
-    snapshot,
-    choices.flatMap(({ proposal }) => proposal.liveChange ?? []),
-  );
+  const ownCommands = planCommands(snapshot, listLiveChanges(choices));
   // If the edit changes the content of a generated object, and so its name, the apply creates a new object, whose
   // fields no other manager owns. An object that is given up is not applied at all.
   if (editedSnapshot === "renamed" || editedSnapshot === "given-up") {

@@ -344,20 +344,17 @@ interface RekeyedListItem {
   readonly to: FieldPath;
   /** Other managers that keep the old item. If there are none, it is removed. */
   readonly keepers: readonly ManagedFieldsEntry[];
-  /** Other managers whose fields are removed with the old item. */
-  readonly losers: readonly ManagedFieldsEntry[];
 }
 
 /** Finds the list items whose merge key the manifest changes. Memoized. */
 export const findRekeyedItems: (snapshot: Snapshot) => readonly RekeyedListItem[] = memoize((snapshot) => {
   const { removed, keptByOtherOwners } = findDroppedFields(snapshot);
   const droppedItems = [
-    ...removed.map(({ path, live, others }) => ({ from: path, old: live, keepers: [], losers: others })),
+    ...removed.map(({ path, live }) => ({ from: path, old: live, keepers: [] })),
     ...keptByOtherOwners.map(({ path, live, remainingOwners }) => ({
       from: path,
       old: live,
       keepers: remainingOwners,
-      losers: [],
     })),
   ].filter(({ from }) => from.at(-1)?.kind === "key");
   const itemsByListPath = groupBy(droppedItems, ({ from }) => printPath(from.slice(0, -1)));
