@@ -1,5 +1,4 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
@@ -28,7 +27,7 @@ export const movedItem: Rule = {
     if (!snapshot.applier.decided) return;
     for (const { from, to, keepers } of findRekeyedItems(snapshot)) {
       const lostFields = keepers.length > 0 ? [] : listLostFields(snapshot, from, to);
-      const losers = [...new Set(lostFields.flatMap(({ row }) => listOtherHolders(snapshot, row)))];
+      const losers = [...new Set(lostFields.flatMap((field) => field.managers))];
       const managers = [...keepers, ...losers];
       const oldItem = formatShortFieldPath(from);
       const newItem = formatShortFieldPath(to);

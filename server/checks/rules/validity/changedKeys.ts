@@ -105,7 +105,7 @@ export function findDisputedKey(snapshot: Snapshot, path: FieldPath): ChangedKey
   if (change !== undefined) return change;
   const item = findRekeyedItems(snapshot).find(({ to, keepers }) => keepers.length === 0 && equalPaths(to, path));
   if (item === undefined) return undefined;
-  const [owner] = listLostFields(snapshot, item.from, path).flatMap(({ row }) => listOtherHolders(snapshot, row));
+  const owner = listLostFields(snapshot, item.from, path)[0]?.managers[0];
   const live = valueAtPath(getUpToDateLiveObject(snapshot.live), item.from, snapshot.kind.type);
   if (owner === undefined || live === undefined) return undefined;
   const liveItem = { path: item.from, live, owner };
