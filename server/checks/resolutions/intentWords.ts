@@ -129,6 +129,10 @@ const wordsByAction = {
       advice: () => "To keep yours, change the item in the cluster before you apply",
     },
   }),
+  "keep-mine: new key": ({ owners }) => ({
+    short: { action: (name) => `apply ${name} as written` },
+    long: { effect: `Deletes the old item, with the changes by ${owners}` },
+  }),
 
   "take-theirs: copy": ({ values, lines, lostItems, forNow, untilNextWrite }, dispute) => {
     const { snapshot, kind, habit, authorship } = dispute;
@@ -322,7 +326,7 @@ function findAction(
       if (liveChange?.kind === "exchange") return "keep-mine: exchange";
       if (kind === "extra" || kind === "excluded") return "keep-mine: remove from cluster";
       if (kind === "lost-item") return "keep-mine: server-side";
-      if (liveChange?.kind === "restore-key") return "keep-mine: restore key";
+      if (kind === "changed-key") return liveChange === undefined ? "keep-mine: new key" : "keep-mine: restore key";
       if (options.some((option) => option.kind === "field-manager")) return "keep-mine: former name";
       return findHarmlessForce(dispute) === "includesTheirs" ? "keep-mine: already merged" : "keep-mine: overwrite";
     case "take-theirs":

@@ -17,11 +17,10 @@ function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath
   if (habit !== "hand" || isApplierOpen || proposal.intent === "keep-mine" || proposal.writes === undefined) return [];
   if (!applier.decided || applier.with !== "server-side" || applier.force === true) return [];
   if (proposal.options?.some((option) => option.kind === "force")) return proposal.coupled ?? [];
-  const liveItem =
-    kind === "changed-key" && proposal.intent === "take-theirs"
-      ? findDisputedKey(snapshot, field.path)?.liveItem
-      : undefined;
-  return (liveItem === undefined ? proposal.writes : [liveItem]).map(({ path }) => path);
+  if (kind !== "changed-key") return proposal.writes.map(({ path }) => path);
+  // A merge writes into the new item, which nobody else owns.
+  const liveItem = proposal.intent === "take-theirs" ? findDisputedKey(snapshot, field.path)?.liveItem : undefined;
+  return liveItem === undefined ? [] : [liveItem.path];
 }
 
 /**

@@ -271,12 +271,12 @@ function proposeCarryingFields({ snapshot, field }: Dispute): readonly Steps[] {
   if (!change?.isReplaced) return [];
   const lostFields = listLostFields(snapshot, change.liveItem.path, field.path);
   // A value in the new item must be known to be the last applied one, or the copy could replace an edit.
-  const isUnedited = lostFields.every(({ row, newPath }) => {
+  const isUnedited = lostFields.every(({ path, newPath }) => {
     const written = valueAtPath(snapshot.object.value, newPath, snapshot.kind.type) ?? null;
-    const base = findFieldBase(snapshot, row.path);
+    const base = findFieldBase(snapshot, path);
     return base.kind === "proven" ? equalValues(base.value, written) : written === null;
   });
-  const writes = lostFields.map(({ row, newPath }) => ({ path: newPath, value: row.theirs ?? null }));
+  const writes = lostFields.map(({ newPath, live }) => ({ path: newPath, value: live }));
   return isUnedited ? [{ writes }] : [];
 }
 

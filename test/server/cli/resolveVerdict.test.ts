@@ -165,6 +165,21 @@ describe("a port that the user has renumbered", () => {
   });
 });
 
+test("Merge carries an item that somebody has added into the renamed container", async () => {
+  const { run, read } = setUp(
+    manifest.replace("name: app", "name: web"),
+    `${live
+      .replace(/5 # .*/, "2 # @ci")
+      .replace(/app:2 # .*/, "app:1 # @ci")
+      .replace("name: app # @ci", "name: app # .@ci @ci")}        env:
+        - name: TRACE # .@kubectl-set=Update @kubectl-set=Update
+`,
+  );
+  expect((await run("check")).stdout).toMatch(/warning.*without what kubectl set wrote/);
+  expect((await run("resolve --write --choose containers[web]=merge")).code).toBe(0);
+  expect(read()).toMatch(/- name: web.*name: TRACE/s);
+});
+
 test("kubectl forgets a map that two choices empty together, so that the apply keeps it", async () => {
   const lastApplied = printLastApplied({ data: { mode: "plain", theme: "light" } }, "kubectl-client-side-apply=Update");
   const { root } = setUp(`${configMap}  theme: light\n`, `${lastApplied}data:\n  mode: fast # @web-operator=Update\n`);
