@@ -5,6 +5,7 @@
 import { toFocus } from "../../server/editor/lsp/contestedFields.ts";
 import type { Session } from "../../server/editor/session/model.ts";
 import { listReviewSteps } from "../../server/editor/views/reviewSteps.ts";
+import { comesBeforeChoices } from "../../server/unit/queries/public.ts";
 import type { FileFinding, FileFix } from "../../server/unit/types/findings.ts";
 import type { Resolution } from "../../server/unit/types/resolutions.ts";
 import type { TextEdit } from "../../shared/manifest/model.ts";
@@ -48,8 +49,7 @@ export async function listMenu(session: Session, uri: string, range: Range): Pro
   for (const finding of await session.getDiagnostics(uri))
     if (rangesTouch(finding.range, range)) resolutions.push(...(await listResolutions(session, uri, finding)));
   const fixes = await session.fixesAt(uri, range);
-  const comesFirst = ({ id }: FileFix): boolean => id === "export-to-manifest" || id === "undo-change";
-  return [...fixes.filter(comesFirst), ...resolutions, ...fixes.filter((fix) => !comesFirst(fix))];
+  return [...fixes.filter(comesBeforeChoices), ...resolutions, ...fixes.filter((fix) => !comesBeforeChoices(fix))];
 }
 
 /** The options that the next apply needs after an entry, such as "--force-conflicts". */

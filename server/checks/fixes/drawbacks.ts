@@ -13,34 +13,25 @@ import { toForcedSnapshot } from "../resolutions/simulateEdits.ts";
 import { addRemarkToTitle } from "../resolutions/titles.ts";
 import type { FindingToFix, Fix, FixDrawback, ObjectFix } from "./fix.ts";
 
-/** The remark for each drawback, in menu order. */
-const remarksByDrawback: Readonly<Record<FixDrawback, string>> = {
-  discardsEdit: "undoes your edit",
-  pinsValue: "it keeps changing",
-};
-
 /** A comparator that keeps the order of fixes without a drawback, and puts the others after them. */
 export function compareByDrawback(a: Pick<Fix, "drawback">, b: Pick<Fix, "drawback">): number {
-  const order: readonly (string | undefined)[] = Object.keys(remarksByDrawback);
-  return order.indexOf(a.drawback) - order.indexOf(b.drawback);
+  return Number(a.drawback !== undefined) - Number(b.drawback !== undefined);
 }
 
 export function addDrawbackToTitle(
   { title, bareTitle = title, shortTitle = bareTitle }: Pick<ObjectFix, "title" | "bareTitle" | "shortTitle">,
   drawback: FixDrawback | undefined,
 ): string {
-  return drawback === undefined ? title : addRemarkToTitle([bareTitle, shortTitle], remarksByDrawback[drawback]);
+  return drawback === undefined ? title : addRemarkToTitle([bareTitle, shortTitle], "undoes your edit");
 }
 
 /**
- * Whether a fix may be first in the menu, where users accept it without reading. A fix that copies a controller's value
- * into the file must not be first, since it only postpones the conflict. A fix that undoes the user's edit may be first
- * only if the field is immutable, or if the server would refuse the apply even with force.
+ * Whether a fix may be first in the menu, where users accept it without reading. A fix that undoes the user's edit may
+ * be first only if the field is immutable, or if the server would refuse the apply even with force.
  */
 export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: ObjectFix): boolean {
-  if (drawback === "discardsEdit")
-    return code === "immutable-field" || getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict === "refused";
-  return drawback !== "pinsValue";
+  if (drawback === undefined) return true;
+  return code === "immutable-field" || getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict === "refused";
 }
 
 /**

@@ -25,11 +25,8 @@ export interface FindingToFix {
   readonly wantsHoverLinksOnly?: true;
 }
 
-/**
- * Why a user might regret a fix. `discardsEdit`: it undoes the user's own edit. `pinsValue`: it writes a value into the
- * file that a controller keeps changing.
- */
-export type FixDrawback = "discardsEdit" | "pinsValue";
+/** Why a user might regret a fix: it undoes their own edit. */
+export type FixDrawback = "discardsEdit";
 
 /** A quick fix: one way to resolve a finding. `PlanFix` and `FileFix` extend it with the files that it edits. */
 export interface Fix {

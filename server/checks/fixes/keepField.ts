@@ -1,16 +1,11 @@
 import { equalPaths, type FieldPath, field } from "../../../shared/fieldpath/pathElement.ts";
 import { isList, isMap, type Value } from "../../../shared/fieldpath/value.ts";
-import { areAllAutomaticWriters } from "../../../shared/ownership/owners/roles.ts";
-import {
-  findDroppedExceptRekeyed,
-  type RemovedField,
-} from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findMissingIgnoredFields } from "../../../shared/ownership/prediction/fields/missingIgnoredFields.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../shared/util/text.ts";
 import { fitFieldIntoTitle } from "../resolutions/titles.ts";
-import { isLeftToOwner } from "../rules/advice/lastApplied.ts";
 import { listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 import { useLiveValueName } from "./useLiveValue.ts";
@@ -20,7 +15,7 @@ export const addLiveFieldsToFile: FixProvider = {
   id: "keep-field",
   findingCodes: ["ignored-field", "removes-field", "keeps-field"],
   propose(target) {
-    const { snapshot, path, isDisputed, wantsPreferredOnly } = target;
+    const { path, isDisputed, wantsPreferredOnly } = target;
     if (wantsPreferredOnly || isDisputed) return [];
     const missingFields = listMissingFields(target);
     const writes = missingFields.map(({ path: missingPath, live }) => ({ path: missingPath, value: live }));
@@ -28,16 +23,11 @@ export const addLiveFieldsToFile: FixProvider = {
     // `serviceAccountName: "default"` is the only write that does not copy a live value. See `listMissingFields`.
     if (missingFields.some(({ isReplacement }) => isReplacement))
       return { title: defaultAccountTitle, link: defaultAccountTitle, writes };
-    const pinsValue = missingFields.some(
-      (missing) =>
-        isLeftToOwner(snapshot, { others: [], ...missing }) && areAllAutomaticWriters(snapshot, missing.others ?? []),
-    );
     return {
       title: composeAddFieldsTitle(missingFields, path),
       bareTitle: missingFields.length > 1 ? `${useLiveValueName}s` : useLiveValueName,
       link: useLiveValueName,
       writes,
-      ...(pinsValue && { drawback: "pinsValue" }),
     };
   },
 };
@@ -53,7 +43,7 @@ function composeAddFieldsTitle(fields: readonly FieldMissingFromFile[], path: Fi
   return fitFieldIntoTitle(missingPath, (name) => `${useLiveValueName} (adds ${name}${valueSuffix})`);
 }
 
-interface FieldMissingFromFile extends Partial<Pick<RemovedField, "others">> {
+interface FieldMissingFromFile {
   readonly path: FieldPath;
   readonly live: Value;
   readonly isReplacement?: true;

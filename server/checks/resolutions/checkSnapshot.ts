@@ -30,12 +30,11 @@ function adviseOnFinding(
     finding.verdict === "keeps" && finding.severity === "hint" && severity === "hint" && !accountsForRow;
   const dispute = finding.verdict === "note" || isSettled ? undefined : findDisputeAt(snapshot, finding.path);
   const advice: Partial<Finding> | undefined = dispute && { ...adviseOnDispute(dispute), isDisputed: true };
-  if (finding.missingInput !== undefined)
-    return {
-      advice: requestsByInput[finding.missingInput],
-      contested: advice?.contested,
-      isDisputed: advice?.isDisputed,
-    };
+  const choices = { contested: advice?.contested, isDisputed: advice?.isDisputed };
+  if (finding.missingInput !== undefined) return { advice: requestsByInput[finding.missingInput], ...choices };
+  // The way to keep a deleted field may be none of the choices, as for a replace, or a command that must run first.
+  const keeping = dispute?.kind === "extra" ? finding.simulateAdvice?.() : undefined;
+  if (keeping !== undefined) return { ...keeping, ...choices };
   if (dispute?.kind === "conflict") return { ...advice, forceDamage: describeForceDamage(snapshot, dispute.field) };
   if (advice !== undefined || severity === "hint") return advice;
   const needsGuide =

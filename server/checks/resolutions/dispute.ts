@@ -28,6 +28,8 @@ import { listFieldHunks } from "../../../shared/ownership/prediction/history/fie
 import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { getOrCompute, memoize, withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
@@ -158,10 +160,11 @@ export function dropsOwnEdit(
 ): boolean {
   if (isRecommended || (intent !== "take-theirs" && intent !== "leave")) return false;
   if (kind === "extra") {
-    // A field that was never in the file is withdrawn too, if the user removes its parent.
-    const isOwnRemoval =
-      leftovers[0]?.fate === "withdrawn" ? authorship.changedBy !== "them" : authorship.changedBy === "me";
-    return intent === "take-theirs" && isOwnRemoval;
+    if (leftovers[0]?.fate !== "dropped") return intent === "take-theirs" && authorship.changedBy === "me";
+    // A field that was never in the file is dropped too, if the user removes its parent.
+    if (intent === "take-theirs") return authorship.changedBy !== "them";
+    // Leaving a field that others have replaced is what its removal means. Only a part that is still the user's counts.
+    return findRowsOf(snapshot, leftovers).some((row) => judgeRow(snapshot, row) === "arrives");
   }
   if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
   if (intent === "take-theirs" && keepsOwnItems(snapshot, field)) return false;

@@ -18,7 +18,6 @@ import { rateRow } from "../rules/ledger/severity.ts";
 import { isItemLostByPatch } from "../rules/lists/lostItem.ts";
 import { groupAddedFields } from "../rules/ownership/editedByHand.ts";
 import { groupLeftBehindFields } from "../rules/removals/leftBehind.ts";
-import { listDroppedSecretKeys } from "../rules/removals/lostSecretKeys.ts";
 import { findHalfRemovedItem } from "../rules/retirement/conflictAdvice.ts";
 import { findDisputedKey } from "../rules/validity/changedKeys.ts";
 import { findFieldDeletedByNull } from "../rules/validity/nullValue.ts";
@@ -75,8 +74,6 @@ function findExtraFields(snapshot: Snapshot, path: FieldPath): DisputeSubject | 
 }
 
 function listFellowLeftovers(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
-  const secretKeys = listDroppedSecretKeys(snapshot, path);
-  if (secretKeys.length > 0) return secretKeys;
   const groups = [...groupLeftBehindFields(snapshot), ...groupAddedFields(snapshot)];
   const group = groups.find(([first]) => equalPaths(first.path, path));
   return group ?? [...listAnonymouslyHeldFields(snapshot, path), ...listContestedRemovals(snapshot, path)];

@@ -15,7 +15,9 @@ import {
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { pointToGuide } from "../rules/advice/guides.ts";
+import { canBeCopiedIntoFile } from "../rules/removals/keepingAdvice.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
+import { listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { describeAddingFields, getIntentWords } from "./intentWords.ts";
@@ -35,8 +37,11 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     advice: proposal && getIntentWords(dispute, proposal).long.advice?.(""),
     command: proposal?.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0],
   });
-  if (findProposal("leave")?.liveChange !== undefined) return adviseOn(findProposal("leave"));
-  if (leftovers[0]?.fate === "withdrawn") return composeAdvice(keepAdvice);
+  const removedFields = listRemovedFieldsAt(snapshot, dispute.field.path);
+  if (removedFields.length > 0) {
+    if (findProposal("leave") !== undefined) return adviseOn(findProposal("leave"));
+    return composeAdvice(removedFields.every((field) => canBeCopiedIntoFile(snapshot, field)) ? keepAdvice : guide);
+  }
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {
     const { advice, command } = adviseOn(findProposal("keep-mine"));
@@ -59,7 +64,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
 }
 
 function chooseGuide({ leftovers: [first] }: Dispute): GuidePage {
-  if (first?.fate === "dropped" || first?.fate === "withdrawn") return "rules/removes-field";
+  if (first?.role === "co-owner") return "rules/removes-field";
   return first?.role === "hand" ? "rules/edited-by-hand" : "rules/left-behind";
 }
 

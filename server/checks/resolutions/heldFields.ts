@@ -3,9 +3,9 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
-import type { Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { getEntryFate, type Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
-import { isContestedRemoval, listRemovedFieldsAt } from "../rules/removals/removesField.ts";
+import { listLosers, listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 
 /**
@@ -25,9 +25,9 @@ export function listAnonymouslyHeldFields(snapshot: Snapshot, path: FieldPath): 
 /** The fields of the `removes-field` finding at `path`, if another manager's change is deleted with them. */
 export function listContestedRemovals(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
   return listRemovedFieldsAt(snapshot, path).flatMap((field): Leftover | [] => {
-    const [owner, ...otherHolders] = field.others;
-    return owner !== undefined && isContestedRemoval(snapshot, field)
-      ? { path: field.path, live: field.live, role: "co-owner", owner, otherHolders, fate: "withdrawn" }
-      : [];
+    const [owner, ...otherHolders] = listLosers(snapshot, field);
+    if (owner === undefined) return [];
+    const fate = getEntryFate(snapshot, owner) === "adopted" ? "adopted" : "dropped";
+    return { path: field.path, live: field.live, role: "co-owner", owner, otherHolders, fate };
   });
 }

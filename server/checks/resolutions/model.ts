@@ -86,8 +86,11 @@ export interface DisputeChoice {
  * commands are built.
  */
 export type LiveChange =
-  /** Takes fields out of kubectl's last-applied annotation. */
-  | { readonly kind: "forget"; readonly paths: readonly FieldPath[] }
+  /**
+   * Takes fields out of kubectl's last-applied annotation, along with all that the file leaves to other managers, apart
+   * from those in `except`.
+   */
+  | { readonly kind: "forget"; readonly paths: readonly FieldPath[]; readonly except?: readonly FieldPath[] }
   /** Takes a field out of the managedFields entries of edits by hand. */
   | { readonly kind: "free"; readonly path: FieldPath }
   | { readonly kind: "retire"; readonly entries: readonly ManagedFieldsEntry[] }

@@ -397,9 +397,12 @@ function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly St
   return retirement === undefined ? [] : [{ liveChange: { kind: "retire", entries: retirement.entries } }];
 }
 
-function proposeLeavingExtraFields({ leftovers }: Dispute): readonly Steps[] {
+function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): readonly Steps[] {
   if (leftovers.every(({ fate }) => fate === "stays")) return [{}];
-  if (leftovers.some(({ fate }) => fate !== "dropped")) return [];
+  const { applier, policy } = snapshot;
+  // A deployer with ignore rules, such as Argo CD, gets one of those as advice instead.
+  const canForget = applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
+  if (!canForget || leftovers.some(({ fate }) => fate !== "dropped")) return [];
   return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
 }
 

@@ -32,7 +32,7 @@ import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
 import { findAdoption } from "./adoption.ts";
 import { excludesOwnEdit } from "./coupledFields.ts";
-import { mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
+import { dropsOwnEdit, mergesOnlyNotation, onlyAddsTo } from "./dispute.ts";
 import { failsLedgerUntried } from "./ledgerGate.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
@@ -130,6 +130,9 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (dispute.leftovers[0]?.role === "copy") return ["keep-mine"];
   // The field in the way is a default that nobody has chosen.
   if (kind === "excluded" && field.managers.length === 0) return ["keep-mine"];
+  // The user has taken a field out of the file, and a controller has replaced all that they had set in it.
+  if (dispute.leftovers[0]?.fate === "dropped")
+    return (habit === "rewrites" || habit === "controller") && !dropsOwnEdit(dispute, "leave", false) ? ["leave"] : [];
   if (kind === "extra" || kind === "excluded") return hasStoppedDeploying(dispute) ? ["take-over"] : [];
   if (needsUsersJudgement(dispute)) return [];
   const harmlessForce = findHarmlessForce(dispute);
@@ -247,8 +250,9 @@ export function orderIntents(dispute: Dispute): readonly Intent[] {
 
 function orderIntentsByHabit(dispute: Dispute): readonly Intent[] {
   const { kind, authorship, habit, leftovers } = dispute;
-  // The apply would delete Secret keys that may have no other copy, so `keep-mine` comes last.
-  if (leftovers.some(({ fate }) => fate === "dropped")) return ["leave", "keep-mine"];
+  // The apply would delete a value that may have no other copy, so `keep-mine` comes last.
+  if (leftovers[0]?.fate === "dropped")
+    return habit === "hand" ? ["take-theirs", "leave", "keep-mine"] : ["leave", "take-theirs", "keep-mine"];
   if (kind === "extra")
     return habit === "hand"
       ? ["take-theirs", "keep-mine", "leave"]

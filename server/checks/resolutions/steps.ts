@@ -1,5 +1,6 @@
 /** Turns the steps of proposals into commands and arguments, and into the snapshot that the next apply starts from. */
 
+import { pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { toServerSideApplier } from "../../../shared/ownership/consequences/migration.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { LiveObject, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
@@ -8,7 +9,7 @@ import { assumeCompleteManifest, isPartialManifest } from "../../../shared/owner
 import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
-import { buildLastAppliedRemoval } from "../rules/advice/lastApplied.ts";
+import { buildExactRemoval, listFieldsForOwners } from "../rules/advice/lastApplied.ts";
 import { getForceFlags, getForceOption } from "../rules/advice/tool.ts";
 import { findCommandHarm } from "../rules/commands/harm.ts";
 import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateCommand.ts";
@@ -47,7 +48,7 @@ type Planner = (snapshot: Snapshot) => AdvisedCommand | undefined;
 function listPlanners(changes: readonly LiveChange[]): readonly Planner[] {
   const freedPaths = changes.flatMap((change) => (change.kind === "free" ? [change.path] : []));
   const entries = changes.flatMap((change) => (change.kind === "retire" ? change.entries : []));
-  const paths = changes.flatMap((change) => (change.kind === "forget" ? change.paths : []));
+  const forgettings = changes.filter((change) => change.kind === "forget");
   const leftovers = changes.flatMap((change) => (change.kind === "remove" ? change.leftovers : []));
   const exchangedPaths = changes.flatMap((change) => (change.kind === "exchange" ? [change.path] : []));
   const planners: Planner[] = [];
@@ -59,8 +60,19 @@ function listPlanners(changes: readonly LiveChange[]): readonly Planner[] {
   if (exchangedPaths.length > 0) planners.push((snapshot) => planFieldExchange(snapshot, exchangedPaths));
   if (leftovers.length > 0) planners.push((snapshot) => planLiveRemoval(snapshot, leftovers));
   if (changes.some(({ kind }) => kind === "keep-object")) planners.push(planKeepingObject);
-  if (paths.length > 0) planners.push((snapshot) => buildLastAppliedRemoval(snapshot, ...paths));
+  if (forgettings.length > 0) planners.push((snapshot) => planForgetting(snapshot, forgettings));
   return planners;
+}
+
+function planForgetting(
+  snapshot: Snapshot,
+  changes: readonly Extract<LiveChange, { kind: "forget" }>[],
+): AdvisedCommand | undefined {
+  const exceptions = changes.flatMap(({ except = [] }) => except);
+  const leftPaths = listFieldsForOwners(snapshot).filter(
+    (path) => !exceptions.some((other) => pathsOverlap(other, path)),
+  );
+  return buildExactRemoval(snapshot, [...leftPaths, ...changes.flatMap(({ paths }) => paths)]);
 }
 
 /** The snapshot after the commands have run. Undefined if the API server would refuse a command. */
@@ -156,6 +168,7 @@ export function replaceLiveObject(snapshot: Snapshot, change: Partial<LiveObject
 /**
  * The live changes of one object's choices. If kubectl must forget a field, it also forgets those that Take theirs
  * unsets: they would keep their parent in the annotation, and the apply would delete that with all that is left in it.
+ * It must remember those that Keep mine deletes.
  */
 export function listLiveChanges(choices: readonly DisputeChoice[]): readonly LiveChange[] {
   const changes = choices.flatMap(({ proposal }) => proposal.liveChange ?? []);
@@ -165,5 +178,8 @@ export function listLiveChanges(choices: readonly DisputeChoice[]): readonly Liv
     const isUnset = proposal.intent === "take-theirs" && proposal.leaving === "removal";
     return wasApplied && isUnset && field.path.at(-1)?.kind === "field" ? [field.path] : [];
   });
-  return [...changes, { kind: "forget", paths }];
+  const except = choices.flatMap(({ dispute, proposal }) =>
+    proposal.intent === "keep-mine" ? dispute.leftovers.map(({ path }) => path) : [],
+  );
+  return [...changes, { kind: "forget", paths, except }];
 }

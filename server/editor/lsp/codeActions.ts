@@ -8,7 +8,7 @@ import { chooseRoleCommand } from "../../../shared/messages.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import { fitTextIntoTitle } from "../../checks/resolutions/public.ts";
-import { maxExportLength } from "../../unit/queries/public.ts";
+import { comesBeforeChoices, maxExportLength } from "../../unit/queries/public.ts";
 import type { FileFinding, FileFix, FixRefusalHandler, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle, hasRows } from "../views/review.ts";
@@ -68,9 +68,9 @@ export function handleCodeActions(context: LspHandlerContext): void {
     const toActions = (selected: readonly FileFix[]): readonly CodeAction[] =>
       selected.map((fix) => toCodeAction(document, fix, params.context.diagnostics, clientAbilities));
     const fixes = [
-      ...toActions(otherFixes.filter(comesFirst)),
+      ...toActions(otherFixes.filter(comesBeforeChoices)),
       ...offered.actions,
-      ...toActions(otherFixes.filter((fix) => !comesFirst(fix))),
+      ...toActions(otherFixes.filter((fix) => !comesBeforeChoices(fix))),
     ];
     const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
     const fieldsInRange =
@@ -147,14 +147,6 @@ export function handleCodeActions(context: LspHandlerContext): void {
   }
 
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
-}
-
-/**
- * Whether a fix is listed before the fixes for single fields. That applies to the fix that cleans up a file exported
- * from a cluster, and to the fix that undoes a change which loses data.
- */
-function comesFirst({ id }: FileFix): boolean {
-  return id === "export-to-manifest" || id === "undo-change";
 }
 
 /**

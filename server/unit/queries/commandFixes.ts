@@ -40,8 +40,6 @@ export function addCopyCommandFixes(
       },
     ];
   });
-  const runsFirst = ({ id, findings: [finding] }: FileFix): boolean =>
-    id === "copy-command" && finding?.command?.runsFirst === true;
   const menu = [...fixes, ...copyFixes].sort(
     (a, b) => Number(runsFirst(b)) - Number(runsFirst(a)) || compareByDrawback(a, b),
   );
@@ -50,6 +48,18 @@ export function addCopyCommandFixes(
       ? { ...fix, copies: joinCommandsToRunFirst([fix.copies], listAllFindings()) }
       : fix,
   );
+}
+
+function runsFirst({ id, findings: [finding] }: FileFix): boolean {
+  return id === "copy-command" && finding?.command?.runsFirst === true;
+}
+
+/**
+ * Whether a fix is listed before the choices for single fields. That applies to the fix that cleans up a file exported
+ * from a cluster, the fix that undoes a change which loses data, and a command that must run before the apply.
+ */
+export function comesBeforeChoices(fix: FileFix): boolean {
+  return fix.id === "export-to-manifest" || fix.id === "undo-change" || runsFirst(fix);
 }
 
 /** Joins new commands with those that earlier edits still need, since copying the new ones overwrites the clipboard. */

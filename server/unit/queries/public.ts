@@ -9,6 +9,7 @@
  * resolutions on top. `client/review` only shows its answer.
  */
 
+export { comesBeforeChoices } from "./commandFixes.ts";
 export { isRenderedPosition, noObjectHereMessage, type QueryContext } from "./context.ts";
 export { type ReadObject, readDeployingUnits } from "./deployerRecords.ts";
 export { maxExportLength } from "./exportFix.ts";

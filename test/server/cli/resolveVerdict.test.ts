@@ -66,21 +66,18 @@ describe("exit code 0", () => {
   });
 
   test("is not given while a warning about another manager's field has no choices", async () => {
-    const lastApplied = printLastApplied({ spec: { replicas: 2 } }, "kubectl-client-side-apply=Update");
-    const liveText = lastApplied + live.replace("app:2 # @kubectl-set=Update", "app:1 # @ci");
-    const { root } = setUp(
-      manifest.replace("  replicas: 2\n", ""),
-      liveText.replaceAll("@ci", "@kubectl-client-side-apply=Update"),
+    const { run, runJson } = setUp(
+      `${manifest}        env:\n        - {name: LEVEL, value: full}\n`,
+      `${live.replace(/5 # .*/, "2 # @ci").replace(/app:2 # .*/, "app:1 # @ci")}        env:
+        - name: DEBUG # .@ci @ci .@tuner @tuner
+          value: full # @ci @tuner
+`,
     );
-    const line = "resolve -f web.yaml --live live.json --apply-with client-side --yes";
-    const { code, stdout } = await cli(line, { cwd: root });
-    expect(stdout).toMatch(/replicas from 5 to 1.*\n {2}help: /);
+    const { code, stdout } = await run("resolve --yes");
+    expect(stdout).toMatch(/leave \S*env\[DEBUG\].*\n {2}help: /);
     expect(stdout).not.toMatch(successPattern);
     expect(code).toBe(1);
-    expect(JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout)).toMatchObject({
-      resolved: false,
-      leftOut: [{ code: "removes-field", path: ".spec.replicas" }],
-    });
+    expect(await runJson("resolve --yes")).toMatchObject({ resolved: false, leftOut: [{ code: "moved-item" }] });
   });
 
   test("is not given if the input ends at the confirmation", async () => {
@@ -121,6 +118,51 @@ describe.each(["kubectl-edit", "web-operator"])("a removed item whose value %s h
     expect(read()).toContain("canary");
     expect(read()).not.toContain("DEBUG");
     expect((await run("resolve")).stdout).toBe("Nothing to resolve\n");
+  });
+});
+
+describe("a field that has left the file, and that a controller has changed", () => {
+  const owner = "kubectl-client-side-apply=Update";
+  const lastApplied = printLastApplied({ spec: { replicas: 2, minReadySeconds: 5, paused: false } }, owner);
+  const scaled = live.replace("app:2 # @kubectl-set=Update", "app:1 # @ci").replaceAll("@ci", `@${owner}`);
+  const file = manifest.replace("  replicas: 2\n", "");
+  const resolve = async (liveText: string, flags: string, text = file) => {
+    const { root } = setUp(text, lastApplied + liveText);
+    const line = `resolve -f web.yaml --live live.json --apply-with client-side --write -o json ${flags}`;
+    return JSON.parse((await cli(line, { cwd: root })).stdout);
+  };
+  const forgetting = (patch: string) => ({ kind: "command", command: expect.stringContaining(patch) });
+
+  test("is left to it by the recommended command", async () => {
+    const { fields, leftOut, steps, resolved } = await resolve(scaled, "--yes");
+    expect({ leftOut, resolved }).toEqual({ leftOut: [], resolved: true });
+    expect(fields).toMatchObject([
+      {
+        code: "removes-field",
+        resolutions: [
+          { intent: "leave", recommended: true, dropsEdit: false },
+          { intent: "take-theirs", recommended: false },
+          { intent: "keep-mine", recommended: false },
+        ],
+      },
+    ]);
+    expect(steps).toMatchObject([forgetting('{"spec":{"replicas":null}}')]);
+  });
+
+  test("has no recommendation if the controller only shares the removed value", async () => {
+    const { fields, steps } = await resolve(scaled.replace("replicas: 5", "replicas: 2"), "--yes");
+    expect(fields[0].resolutions[0]).toMatchObject({ intent: "leave", recommended: false, dropsEdit: true });
+    expect(steps).toEqual([]);
+  });
+
+  test("is still deleted by Keep mine if kubectl must forget another field", async () => {
+    const { steps, resolved } = await resolve(
+      `${scaled}  minReadySeconds: 9 # @web-operator=Update\n`,
+      "--choose replicas=keep-mine --choose minReadySeconds=leave",
+      `${file}  minReadySeconds: 5\n`,
+    );
+    expect(resolved).toBe(true);
+    expect(steps).toMatchObject([{ kind: "edit" }, forgetting('{"spec":{"minReadySeconds":null}}')]);
   });
 });
 

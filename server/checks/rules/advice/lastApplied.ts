@@ -1,8 +1,8 @@
 /**
  * Builds the command that edits kubectl's last-applied annotation, so that the next client-side apply leaves some
  * fields alone.
- * Invariant: each command covers all such fields of its object, because the user copies only one command, and is safe
- * to run twice.
+ * Invariant: a finding's command covers all such fields of its object, because the user copies only one command. Each
+ * command is safe to run twice.
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -46,8 +46,13 @@ export function buildLastAppliedRemoval(
   snapshot: Snapshot,
   ...paths: readonly FieldPath[]
 ): AdvisedCommand | undefined {
-  const patchArgs = buildPatchArguments(snapshot, [...listFieldsForOwners(snapshot), ...paths]);
-  const annotation = `${printJson(predictLastApplied(snapshot, paths))}\n`;
+  return buildExactRemoval(snapshot, [...listFieldsForOwners(snapshot), ...paths]);
+}
+
+/** Like `buildLastAppliedRemoval`, but for these paths alone. */
+export function buildExactRemoval(snapshot: Snapshot, paths: readonly FieldPath[]): AdvisedCommand | undefined {
+  const patchArgs = buildPatchArguments(snapshot, paths);
+  const annotation = `${printJson(withoutFields(readLastApplied(snapshot), paths, snapshot.kind.type))}\n`;
   return (
     patchArgs &&
     buildKubectlPipeline(snapshot, "edit the last-applied annotation", toLastAppliedEffect(annotation), (resource) => [
@@ -73,11 +78,6 @@ export function toLastAppliedEffect(annotation: string | null): LiveObjectEffect
 export function buildOverdueRemoval(snapshot: Snapshot, ...paths: readonly FieldPath[]): AdvisedCommand | undefined {
   const command = buildLastAppliedRemoval(snapshot, ...paths);
   return command && { ...command, runsFirst: true };
-}
-
-/** Predicts the last-applied annotation's content after the command of `buildLastAppliedRemoval` has run. */
-function predictLastApplied(snapshot: Snapshot, paths: readonly FieldPath[]): Value {
-  return withoutFields(readLastApplied(snapshot), [...listFieldsForOwners(snapshot), ...paths], snapshot.kind.type);
 }
 
 /**

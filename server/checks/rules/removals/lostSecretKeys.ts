@@ -3,13 +3,12 @@
  * values may exist only in the cluster.
  */
 
-import { equalPaths, type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
 import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { dependsOnUnknownValue } from "../../../../shared/ownership/prediction/ledger/doubt.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import {
@@ -31,34 +30,8 @@ import type { RowFinding } from "../rule.ts";
 import { simulateKeepingFields } from "./keepingAdvice.ts";
 
 export function describeDeletedSecretKeys(snapshot: Snapshot): readonly RowFinding[] {
-  return describeLoss(snapshot, listDeletedKeys(snapshot), "delete");
-}
-
-function listDeletedKeys(snapshot: Snapshot): readonly ChangedKey[] {
   const keys = listChangedKeys(snapshot).filter(({ sent }) => sent === undefined);
-  return keys.length === 0 || isPartialManifest(snapshot) ? [] : keys;
-}
-
-/**
- * Lists the Secret keys that the apply deletes, for the finding at `path`. Returns an empty list unless removing the
- * keys from the last-applied annotation would stop the apply from deleting them.
- */
-export function listDroppedSecretKeys(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
-  const keys = canForgetKeys(snapshot) ? listDeletedKeys(snapshot) : [];
-  if (keys[0] === undefined || !equalPaths(keys[0].path, path)) return [];
-  return keys.flatMap(({ key, value, owners: [owner, ...otherHolders] }): Leftover | [] =>
-    owner === undefined
-      ? []
-      : { path: fieldPath("data", key), live: value, role: "own", owner, otherHolders, fate: "dropped" },
-  );
-}
-
-/**
- * Whether removing a key from the last-applied annotation is the way to stop the apply from deleting it. False for a
- * deployer with ignore rules, such as Argo CD, where an ignore rule is advised instead.
- */
-function canForgetKeys({ applier, policy }: Snapshot): boolean {
-  return applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
+  return keys.length === 0 || isPartialManifest(snapshot) ? [] : describeLoss(snapshot, keys, "delete");
 }
 
 /**

@@ -18,7 +18,6 @@ import { memoizeByHistory } from "../../../../shared/ownership/prediction/histor
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { hasUnpassedPatch } from "../../../../shared/ownership/prediction/patchedFields.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
@@ -29,12 +28,11 @@ import { formatOwnerNames, withVerbSet } from "../../../../shared/ownership/word
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isFromChart } from "../advice/charts.ts";
-import { isLeftToOwner } from "../advice/lastApplied.ts";
 import { categorizeField } from "../consequences/categories.ts";
 import { rateRow } from "../ledger/severity.ts";
 import { locateFieldGroup } from "../missingFields.ts";
 import type { RowFinding, Rule } from "../rule.ts";
-import { canBeCopiedIntoFile, simulateKeepingFields } from "./keepingAdvice.ts";
+import { simulateKeepingFields } from "./keepingAdvice.ts";
 import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
 
 /**
@@ -66,6 +64,7 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * be written again, as by cert-manager. The same holds if such a Secret is pruned or recreated.
  *
  * If somebody has changed what you remove, `resolve` and the quick fixes ask whether to delete it or write it back.
+ * Under plain `kubectl apply` you can also leave it in the cluster.
  *
  * What to do: write the field into the file again to keep it, or set it in a chart's values. Move a secret to a Secret
  * that is not deployed from Git, and inject a certificate again under a field manager of its own. Flux leaves kubectl's
@@ -84,10 +83,10 @@ export const removesField: Rule = {
 
 /** The fields of each finding. A contested removal has its own, so that a choice leaves the other removals alone. */
 function groupRemovedFields(snapshot: Snapshot): readonly NonEmptyArray<RemovedField>[] {
-  const removalsByCause = groupBy(findDroppedExceptRekeyed(snapshot).removed, (field) => {
-    if (listAdoptedOwners(snapshot, field).length > 0) return "adopted";
-    return isContestedRemoval(snapshot, field) ? "contested" : "own";
-  });
+  const removalsByCause = groupBy(
+    findDroppedExceptRekeyed(snapshot).removed,
+    (field) => `${listAdoptedOwners(snapshot, field).length > 0} ${listLosers(snapshot, field).length > 0}`,
+  );
   return [...removalsByCause.values()].flatMap((removals) => groupByExistingAncestor(snapshot, removals));
 }
 
@@ -101,17 +100,11 @@ const indexRemovedFields = memoizeByHistory(
     new Map(groupRemovedFields(snapshot).flatMap((group) => group.map(({ path }) => [printPath(path), group]))),
 );
 
-/**
- * Whether the user's removal undoes another manager's change that the file could keep. A field that the removal leaves
- * to its owner is decided already, and a replace is cured for the whole object.
- */
-export function isContestedRemoval(snapshot: Snapshot, field: RemovedField): boolean {
-  const { applier } = snapshot;
-  if (field.others.length === 0 || !applier.decided || applier.with === "replace") return false;
-  // A field that only lacks its post-renderer was not removed by the user.
-  if (hasUnpassedPatch(snapshot, field.path)) return false;
-  if (isLeftToOwner(snapshot, field) || !canBeCopiedIntoFile(snapshot, field)) return false;
-  return findRowsOf(snapshot, [field]).some((row) => rateRow(snapshot, row) === "warning");
+/** The other managers whose values a removal takes along. Empty unless it deserves a warning. */
+export function listLosers(snapshot: Snapshot, field: RemovedField): readonly ManagedFieldsEntry[] {
+  const holders = [...listAdoptedOwners(snapshot, field), ...field.others];
+  if (holders.length === 0 || isHarmfulRemoval(snapshot, field)) return holders;
+  return findRowsOf(snapshot, [field]).some((row) => rateRow(snapshot, row) === "warning") ? holders : [];
 }
 
 function describeRemovedFields(snapshot: Snapshot, group: NonEmptyArray<RemovedField>): RowFinding {

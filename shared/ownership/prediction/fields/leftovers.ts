@@ -53,8 +53,8 @@ export interface Leftover {
   /**
    * Who left the field behind. `own` means this file's deployer, in an earlier apply under another manager name or
    * operation, or in a Helm upgrade that failed. `copy` is a program that only wrote back what the file had; see
-   * `listCopiedRemovals`. `co-owner` is any other manager that keeps a part of an item
-   * which the user removed.
+   * `listCopiedRemovals`. `co-owner` is any other manager of a field that the file lacks,
+   * or of a part of it.
    */
   readonly role: "own" | "deployer" | "hand" | "copy" | "co-owner";
   readonly owner: ManagedFieldsEntry;
@@ -62,12 +62,11 @@ export interface Leftover {
   readonly otherHolders: readonly ManagedFieldsEntry[];
   /**
    * What the next apply does to the field. `adopted`: the deployer takes over the owner's managedFields entry, so its
-   * apply deletes the field. `migrated`: the same, but in an extra request that no dry run shows. `dropped`: a
-   * client-side apply deletes the field because it is in the last-applied annotation. `withdrawn`: the user has
-   * removed it, and the other manager's part goes with it. The last two come from `findDroppedFields`, not from
-   * `findLeftovers`.
+   * apply deletes the field. `migrated`: the same, but in an extra request that no dry run shows. `dropped`: the
+   * apply deletes what the file no longer has, and the other manager's part goes with it. Such a field comes from
+   * `findDroppedFields`, not from `findLeftovers`.
    */
-  readonly fate: "stays" | "adopted" | "migrated" | "dropped" | "withdrawn";
+  readonly fate: "stays" | "adopted" | "migrated" | "dropped";
 }
 
 /** All leftovers, by entry. Empty if the live object or the applier is not known. */

@@ -97,10 +97,9 @@ async function checkFixes(fixture: SessionFixture, text: string): Promise<void> 
   }
   for (const { key, fixes } of menus) {
     for (const [position, fix] of fixes.entries()) {
-      const { id, title, drawback } = fix;
+      const { id, title } = fix;
       const edits = editsOf(fix);
       const where = `"${title}" for ${key} in\n${text}`;
-      if (position === 0) expect(drawback, where).not.toBe("pinsValue");
       if (edits.length === 0) continue;
       fixesMade++;
       const after = await findingsIn(fixture, applyEdits(text, edits));

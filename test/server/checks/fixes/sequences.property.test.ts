@@ -263,13 +263,14 @@ describe("an export", () => {
 });
 
 describe("a command that must run first", () => {
-  test("stays the only fix of an injected field until the cluster shows that it ran", async () => {
+  test("stays the first fix of an injected field until the cluster shows that it ran", async () => {
     const { cluster, objects } = deploy(["injected"], appliers.clientSide);
     for (const { clientConfig } of objects[0].webhooks) delete clientConfig.caBundle;
     const editor = cluster.open(printDocuments(objects));
     const menus = await Promise.all((await editor.findings()).map(editor.fixes));
     const command = menus[0]?.[0]?.copies ?? "";
-    expect(menus.map((fixes) => fixes.map(({ copies }) => copies))).toEqual([[command], [command]]);
+    expect(menus.map(([first]) => first?.copies)).toEqual([command, command]);
+    expect(menus.flat().flatMap(({ files }) => files)).toEqual([]);
     cluster.run(command);
     expect(await cluster.open(editor.text).findings()).toEqual([]);
   });
