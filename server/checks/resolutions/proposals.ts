@@ -400,7 +400,7 @@ function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly St
 function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): readonly Steps[] {
   if (leftovers.every(({ fate }) => fate === "stays")) return [{}];
   const { applier, policy } = snapshot;
-  // A deployer with ignore rules, such as Argo CD, gets one of those as advice instead.
+  // A deployer with ignore rules, such as Argo CD, leaves a field by one of those.
   const canForget = applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
   if (!canForget || leftovers.some(({ fate }) => fate !== "dropped")) return [];
   return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];

@@ -18,6 +18,7 @@ import { memoizeByHistory } from "../../../../shared/ownership/prediction/histor
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { hasUnpassedPatch } from "../../../../shared/ownership/prediction/patchedFields.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {
   formatFieldPaths,
@@ -102,6 +103,8 @@ const indexRemovedFields = memoizeByHistory(
 
 /** The other managers whose values a removal takes along. Empty unless it deserves a warning. */
 export function listLosers(snapshot: Snapshot, field: RemovedField): readonly ManagedFieldsEntry[] {
+  // A field that only lacks its post-renderer has not left the files, and `stale-patch` has its cure.
+  if (hasUnpassedPatch(snapshot, field.path)) return [];
   const holders = [...listAdoptedOwners(snapshot, field), ...field.others];
   if (holders.length === 0 || isHarmfulRemoval(snapshot, field)) return holders;
   return findRowsOf(snapshot, [field]).some((row) => rateRow(snapshot, row) === "warning") ? holders : [];
