@@ -20,6 +20,7 @@ import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/left
 import { listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
+import { dropsOwnEdit } from "./dispute.ts";
 import { describeAddingFields, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
@@ -39,7 +40,9 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   });
   const removedFields = listRemovedFieldsAt(snapshot, dispute.field.path);
   if (removedFields.length > 0) {
-    if (findProposal("leave") !== undefined) return adviseOn(findProposal("leave"));
+    // A finding's command is run without a preview, so it must not stop a removal of the user's.
+    if (findProposal("leave") !== undefined && !dropsOwnEdit(dispute, "leave", false))
+      return adviseOn(findProposal("leave"));
     return composeAdvice(removedFields.every((field) => canBeCopiedIntoFile(snapshot, field)) ? keepAdvice : guide);
   }
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));

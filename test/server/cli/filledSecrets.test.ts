@@ -136,6 +136,16 @@ test("a key that the file has dropped is kept by a resolution, which is not chos
   ]);
 });
 
+test("no command is advised that would also keep a key which the user has removed", async () => {
+  const applied = toLive(inShop(secret({ data: { "signing.key": "", level: "b2xk" } })));
+  const live = { ...fill(applied), data: { "signing.key": generated, level: "b2xk" } };
+  const { root } = folderWith({ "secret.yaml": print(inShop(secret())), "live.yaml": print(live) });
+  const { stdout } = await cli("check -f secret.yaml --live live.yaml -o json", { cwd: root });
+  const findings = expectSafe(stdout).filter(({ dataLoss }) => dataLoss);
+  expect(findings).toMatchObject([{ resolutions: [{ intent: "leave", dropsEdit: true }, { intent: "keep-mine" }] }]);
+  expect(findings[0]).not.toHaveProperty("command");
+});
+
 test("Flux deletes a key that was added with kubectl", async () => {
   const manifest = inShop(secret());
   const live = fill(appliedByFlux(manifest, "app") as Manifest, "kubectl-patch");
