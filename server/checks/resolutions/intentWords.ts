@@ -158,9 +158,13 @@ const wordsByAction = {
       },
     };
   },
-  "take-theirs: add": ({ fields }, dispute) => ({
-    short: { action: (name) => `add ${name} to the file` },
-    long: { effect: `Copies ${fields} into your files`, ...describeAddingFields(dispute), edit: describeCopy },
+  "take-theirs: add": ({ fields, forNow, untilNextWrite }, dispute) => ({
+    short: { action: (name) => `add ${name} to the file${forNow}` },
+    long: {
+      effect: `Copies ${fields} into your files${untilNextWrite}`,
+      ...describeAddingFields(dispute),
+      edit: describeCopy,
+    },
   }),
   "take-theirs: post-renderer": () => ({
     short: { action: () => "pass the post-renderer" },

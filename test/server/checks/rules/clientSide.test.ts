@@ -1,6 +1,8 @@
 /** What goes wrong only where the client computes a patch: plain `kubectl apply`, Argo CD by default, Helm 3. */
-import { test } from "vitest";
+import { expect, test } from "vitest";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
+import { readFixture } from "../../../support/fixture.ts";
 
 /** A live object as kubectl applied it, and the file's current content. */
 const printAppliedFixture = (object: string, last: string, now: string, live: string): string => `
@@ -87,3 +89,24 @@ test("fields deleted with an env variable are reported once", () =>
               value: "2"   # @kubectl-set=Update`),
     ),
   ));
+
+test("the fix that writes a removed replica count back says that the autoscaler will change it", () => {
+  const { snapshots } = readFixture(`
+//- manifest manager=kubectl-client-side-apply with=client-side
+kind: Deployment
+spec:
+  paused: true
+//- live
+metadata:
+  name: web
+  namespace: shop
+  annotations:
+    kubectl.kubernetes.io/last-applied-configuration: '{"spec":{"paused":true,"replicas":2}}' # @kubectl-client-side-apply=Update
+spec:
+  paused: true   # @kubectl-client-side-apply=Update
+  replicas: 5    # @kube-controller-manager=Update/scale
+`);
+  const [finding] = snapshots.flatMap(checkSnapshot);
+  const titles = finding?.contested?.offers.map(({ title }) => title);
+  expect(titles).toContain("Take theirs: add replicas to the file, for now");
+});
