@@ -20,7 +20,6 @@ import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/left
 import { listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
-import { dropsOwnEdit } from "./dispute.ts";
 import { describeAddingFields, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
@@ -40,9 +39,7 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   });
   const removedFields = listRemovedFieldsAt(snapshot, dispute.field.path);
   if (removedFields.length > 0) {
-    // A finding's command is run without a preview, so it must not stop a removal of the user's.
-    if (findProposal("leave") !== undefined && !dropsOwnEdit(dispute, "leave", false))
-      return adviseOn(findProposal("leave"));
+    if (findProposal("leave") !== undefined) return adviseOn(findProposal("leave"));
     return composeAdvice(removedFields.every((field) => canBeCopiedIntoFile(snapshot, field)) ? keepAdvice : guide);
   }
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));

@@ -1,5 +1,5 @@
 /** A Secret that is in Git without its values, which a program writes into the live object. */
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { JsonReport } from "../../../server/cli/reports/jsonReport.ts";
 import {
   type Commit,
@@ -136,14 +136,29 @@ test("a key that the file has dropped is kept by a resolution, which is not chos
   ]);
 });
 
-test("no command is advised that would also keep a key which the user has removed", async () => {
-  const applied = toLive(inShop(secret({ data: { "signing.key": "", level: "b2xk" } })));
-  const live = { ...fill(applied), data: { "signing.key": generated, level: "b2xk" } };
-  const { root } = folderWith({ "secret.yaml": print(inShop(secret())), "live.yaml": print(live) });
-  const { stdout } = await cli("check -f secret.yaml --live live.yaml -o json", { cwd: root });
-  const findings = expectSafe(stdout).filter(({ dataLoss }) => dataLoss);
-  expect(findings).toMatchObject([{ resolutions: [{ intent: "leave", dropsEdit: true }, { intent: "keep-mine" }] }]);
-  expect(findings[0]).not.toHaveProperty("command");
+describe("a Secret that loses a key of the user's and a filled one", () => {
+  const check = async (manifest: Manifest) => {
+    const applied = toLive(inShop(secret({ data: { "signing.key": "", level: "b2xk" } })));
+    const live = { ...fill(applied), data: { "signing.key": generated, level: "b2xk" } };
+    const { root } = folderWith({ "secret.yaml": print(inShop(manifest)), "live.yaml": print(live) });
+    const { stdout } = await cli("check -f secret.yaml --live live.yaml -o json", { cwd: root });
+    return expectSafe(stdout).filter(({ dataLoss }) => dataLoss);
+  };
+
+  test("has no choice or command that would keep the user's key", async () => {
+    const findings = await check(secret());
+    expect(findings).toMatchObject([{ resolutions: [{ intent: "keep-mine" }] }]);
+    expect(findings[0]).not.toHaveProperty("command");
+  });
+
+  test("can leave the filled key alone once the file has an empty map", async () => {
+    expect(await check(secret({ data: {} }))).toMatchObject([
+      {
+        command: expect.stringContaining('{"data":{"signing.key":null}}'),
+        resolutions: [{ intent: "leave", dropsEdit: false }, { intent: "keep-mine" }],
+      },
+    ]);
+  });
 });
 
 test("Flux deletes a key that was added with kubectl", async () => {
