@@ -125,7 +125,7 @@ export const liveFixes: readonly FixScenario[] = [
     manifest: deployment("fi-key", { container: "workingDir: /srv" }).replace("- name: app", "- name: web"),
     manager: "ci",
     code: "moved-item",
-    fix: "keep-item-key",
+    fix: "take-theirs",
     holds: [[["spec", "template", "spec", "containers", "length"], 1]],
   },
   {

@@ -66,18 +66,22 @@ describe("exit code 0", () => {
   });
 
   test("is not given while a warning about another manager's field has no choices", async () => {
-    const { run, runJson } = setUp(
-      `${manifest}        env:\n        - {name: LEVEL, value: full}\n`,
-      `${live.replace(/5 # .*/, "2 # @ci").replace(/app:2 # .*/, "app:1 # @ci")}        env:
-        - name: DEBUG # .@ci @ci .@tuner @tuner
-          value: full # @ci @tuner
+    const { root } = setUp(
+      "kind: Service\nspec:\n  type: ClusterIP\n  ports: [{port: 80}]\n",
+      `spec:
+  type: LoadBalancer # @kubectl-client-side-apply=Update
+  externalTrafficPolicy: Local # @kubectl-patch=Update
+  ports:
+  - {port: 80, protocol: TCP}
 `,
     );
-    const { code, stdout } = await run("resolve --yes");
-    expect(stdout).toMatch(/leave \S*env\[DEBUG\].*\n {2}help: /);
+    const line = "resolve --yes -f web.yaml --live live.json --apply-with client-side";
+    const { code, stdout } = await cli(line, { cwd: root });
+    expect(stdout).toMatch(/delete externalTrafficPolicy.*\n {2}help: /);
     expect(stdout).not.toMatch(successPattern);
     expect(code).toBe(1);
-    expect(await runJson("resolve --yes")).toMatchObject({ resolved: false, leftOut: [{ code: "moved-item" }] });
+    const report = JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout);
+    expect(report).toMatchObject({ resolved: false, leftOut: [{ code: "removes-field" }] });
   });
 
   test("is not given if the input ends at the confirmation", async () => {
@@ -204,6 +208,36 @@ describe("a port that the user has renumbered", () => {
   test("has no warning if the hotfix was kept before", async () => {
     const { root } = setUp(printService(90), printLiveService(90));
     expect(await cli(`resolve ${inputs}`, { cwd: root })).toMatchObject({ code: 0, stdout: "Nothing to resolve\n" });
+  });
+});
+
+describe("a renamed item that another manager owns too", () => {
+  const file = `${manifest}        env:\n        - {name: LEVEL, value: full}\n`;
+  const liveText = `metadata: {name: web, namespace: shop, uid: a1}
+${live.replace(/5 # .*/, "2 # @ci").replace(/app:2 # .*/, "app:1 # @ci")}        env:
+        - name: DEBUG # .@ci @ci .@tuner @tuner
+          value: full # @ci @tuner
+`;
+
+  test("has both choices, and no recommendation", async () => {
+    const { fields, leftOut } = await setUp(file, liveText).runJson("resolve --yes");
+    expect(leftOut).toEqual([]);
+    expect(fields).toMatchObject([
+      {
+        code: "moved-item",
+        resolutions: [
+          { intent: "take-theirs", recommended: false, dropsEdit: true },
+          { intent: "keep-mine", recommended: false, steps: [{ kind: "command" }] },
+        ],
+      },
+    ]);
+  });
+
+  test("gets its old name back by Take theirs", async () => {
+    const { run, read } = setUp(file, liveText);
+    expect((await run("resolve --write --choose env[LEVEL]=take-theirs")).code).toBe(0);
+    expect(read()).toContain("{name: DEBUG, value: full}");
+    expect((await run("resolve")).stdout).toBe("Nothing to resolve\n");
   });
 });
 

@@ -99,17 +99,24 @@ export function findChangedKey(snapshot: Snapshot, path: FieldPath): ChangedKey 
   );
 }
 
-/** The changed key of the file's item at `path`, also if the apply deletes the live item with others' fields in it. */
+/** The changed key of the file's item at `path`, also if the user changed it and others own parts of the old item. */
 export function findDisputedKey(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
   const change = findChangedKey(snapshot, path);
   if (change !== undefined) return change;
-  const item = findRekeyedItems(snapshot).find(({ to, keepers }) => keepers.length === 0 && equalPaths(to, path));
+  const item = findRekeyedItems(snapshot).find(({ to }) => equalPaths(to, path));
   if (item === undefined) return undefined;
-  const owner = listLostFields(snapshot, item.from, path)[0]?.managers[0];
+  const owner = item.keepers[0] ?? listLostFields(snapshot, item.from, path)[0]?.managers[0];
   const live = valueAtPath(getUpToDateLiveObject(snapshot.live), item.from, snapshot.kind.type);
   if (owner === undefined || live === undefined) return undefined;
   const liveItem = { path: item.from, live, owner };
-  return { liveItem, path, fields: listChangedKeyFields(liveItem, path), failsApply: false, isReplaced: true };
+  const fields = listChangedKeyFields(liveItem, path);
+  return { liveItem, path, fields, failsApply: false, ...(item.keepers.length === 0 && { isReplaced: true }) };
+}
+
+/** The changed key at `path`, if the apply leaves the live item beside the file's. */
+function findKeyOfStayingItem(snapshot: Snapshot, path: FieldPath): ChangedKey | undefined {
+  const change = findDisputedKey(snapshot, path);
+  return change?.isReplaced ? undefined : change;
 }
 
 function listChangedKeyFields(liveItem: LiveItem, path: FieldPath): ChangedKey["fields"] {
@@ -154,7 +161,7 @@ export function isNewInFile(snapshot: Snapshot, path: FieldPath): boolean {
  * Undefined if there is no such item, or if the API server would refuse the command.
  */
 export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
-  const change = findChangedKey(snapshot, path);
+  const change = findKeyOfStayingItem(snapshot, path);
   const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   const keys = change && target && toKeyPath(target.live.object, change.liveItem.path, snapshot.kind.type);
   if (change === undefined || target === undefined || keys === undefined) return undefined;
@@ -169,7 +176,7 @@ export function planKeyRestoration(snapshot: Snapshot, path: FieldPath): Advised
     fields: [change.liveItem],
     patch: { operations: listOperations("live", "sent"), undoOperations: listOperations("sent", "live") },
     purpose: "give the live item the file's key",
-    isSettled: (after) => findChangedKey(after, path) === undefined,
+    isSettled: (after) => findKeyOfStayingItem(after, path) === undefined,
   });
   return command && { ...command, runsFirst: true };
 }
