@@ -6,7 +6,7 @@
 import { predictUpdate } from "../../../shared/apply/predictUpdate.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { endsInMergeKey, equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import {
@@ -33,7 +33,12 @@ import { findConflict } from "../../../shared/ownership/prediction/contestedFiel
 import { isCurrentEntry } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { mayBeLeftAloneByNormalizer } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { dropRefusedFields, predict, withoutFields } from "../../../shared/ownership/prediction/predict.ts";
+import {
+  dropRefusedFields,
+  predict,
+  widenMergeKeyToListItem,
+  withoutFields,
+} from "../../../shared/ownership/prediction/predict.ts";
 import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -104,14 +109,9 @@ export function simulateResolution(
 export const setConflictsAside: (snapshot: Snapshot) => Snapshot = memoize((snapshot) =>
   withLiveValues(snapshot, [
     ...predict(snapshot).conflicts.map(({ path }) => path),
-    ...findMistypedPlaceholders(snapshot).map(widenToKeyedItem),
+    ...findMistypedPlaceholders(snapshot).map(widenMergeKeyToListItem),
   ]),
 );
-
-/** Widens the path of a merge key to its list item, since the key cannot be removed or replaced on its own. */
-function widenToKeyedItem(path: FieldPath): FieldPath {
-  return endsInMergeKey(path) ? path.slice(0, -1) : path;
-}
 
 /** The snapshot whose manifest agrees with the live object at these paths, and has nothing that their values exclude. */
 export function withLiveValues(snapshot: Snapshot, paths: readonly FieldPath[]): Snapshot {

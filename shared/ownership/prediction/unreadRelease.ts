@@ -2,7 +2,7 @@
 
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { isSatisfiedByLive } from "../../fieldpath/compare.ts";
-import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, fieldPath, isAtOrBelow, pathsOverlap } from "../../fieldpath/pathElement.ts";
 import { valueAt } from "../../fieldpath/value.ts";
 import { readReleaseAnnotations } from "../../manifest/helmMetadata.ts";
 import { hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
@@ -15,7 +15,7 @@ import { getManagerRole } from "../owners/roles.ts";
 import { isOmittedFromManifest } from "./completeness.ts";
 import type { LedgerRow } from "./ledger/rows.ts";
 import { listLedgerRows, listOmittedRows } from "./ledger/rows.ts";
-import { predict } from "./predict.ts";
+import { predict, widenMergeKeyToListItem } from "./predict.ts";
 import { findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
 
 function isInUnreadRelease({ applier, live, policy, released }: Snapshot): boolean {
@@ -67,7 +67,7 @@ export function listFieldsHelm3MayRemove(snapshot: Snapshot, isChanged: boolean)
           isOmittedFromManifest(snapshot, path) && !neverRenderedPaths.some((other) => isAtOrBelow(path, other)),
       )
       .filter((path) => compareLiveValueWithDefault(snapshot, path) === "other")
-      .map((path) => (endsInMergeKey(path) ? path.slice(0, -1) : path))
+      .map(widenMergeKeyToListItem)
   );
 }
 

@@ -255,7 +255,7 @@ function listFixes(
           ]),
         );
       const fixes = finding && (await listMenu(session, file, finding.range));
-      // A fix with a drawback, or a resolution such as pinning the autoscaler's value, says that it does not last.
+      // Left out: fixes that say that they undo an edit, or that they do not last, as a copy of the autoscaler's value.
       const lasts = ({ files, drawback, resolution }: MenuEntry): boolean =>
         files.length > 0 && !drawback && resolution?.nextApply !== "contested";
       return fixes && new Map(fixes.filter(lasts).map((fix) => [fix.id, toFiles(fix)]));
