@@ -5,7 +5,7 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { endsInMergeKey, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
@@ -17,7 +17,7 @@ import { isApplyEntryOf } from "../../../shared/ownership/owners/owners.ts";
 import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
-import { findContestedField, listOtherHolders } from "../../../shared/ownership/prediction/contestedFields.ts";
+import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import {
   findDroppedFields,
   keepsLiveValueIfOmitted,
@@ -28,8 +28,8 @@ import { getValueToKeep } from "../../../shared/ownership/prediction/fields/left
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf, type LedgerRow, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { holdsOwnPart, judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import { findRowsOf, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -403,15 +403,9 @@ function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): readonly S
   // A deployer with ignore rules, such as Argo CD, leaves a field by one of those.
   const canForget = applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
   if (!canForget || leftovers.some(({ fate }) => fate !== "dropped")) return [];
-  // kubectl forgets a removed map or item only as a whole, so the user's own parts of it would stay unnoticed.
-  if (findRowsOf(snapshot, leftovers).some((row) => isOwnRemoval(snapshot, row))) return [];
+  // kubectl forgets a removed field only as a whole, so the user's own parts of it would stay unnoticed.
+  if (findRowsOf(snapshot, leftovers).some((row) => holdsOwnPart(snapshot, row))) return [];
   return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
-}
-
-/** Whether a deleted value is the user's alone. An item's merge key is not, since the others' parts need it. */
-function isOwnRemoval(snapshot: Snapshot, row: LedgerRow): boolean {
-  if (endsInMergeKey(row.path)) return false;
-  return listOtherHolders(snapshot, row).length === 0 && judgeRow(snapshot, row) === "arrives";
 }
 
 function proposeRemovingExtraFields(dispute: Dispute): readonly Steps[] {

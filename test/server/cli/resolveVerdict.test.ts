@@ -170,6 +170,35 @@ describe("a field that has left the file, and that a controller has changed", ()
   });
 });
 
+describe("a removed value that a controller has changed as a whole field", () => {
+  const listIntents = async (file: string, applied: object, liveText: string) => {
+    const { root } = setUp(file, printLastApplied(applied, "kubectl-client-side-apply=Update") + liveText);
+    const line = "resolve -f web.yaml --live live.json --apply-with client-side -o json";
+    const { fields } = JSON.parse((await cli(line, { cwd: root })).stdout);
+    expect(fields).toHaveLength(1);
+    return fields[0].resolutions.map(({ intent }: { intent: string }) => intent);
+  };
+
+  test.each([
+    ["a=1\\nb=9\\n", ["take-theirs", "keep-mine"]],
+    ["a=8\\nb=9\\n", ["leave", "take-theirs", "keep-mine"]],
+  ])("can be left only if no line of the user's stays: %s", async (text, intents) => {
+    const applied = { data: { mode: "plain", conf: "a=1\nb=2\n" } };
+    const liveText = `data:\n  mode: plain # @kubectl-client-side-apply=Update\n  conf: "${text}" # @web-operator=Update\n`;
+    expect(await listIntents(configMap, applied, liveText)).toEqual(intents);
+  });
+
+  test.each([
+    ["{pool: main, zone: east}", ["take-theirs", "keep-mine"]],
+    ["{pool: spot, zone: east}", ["leave", "take-theirs", "keep-mine"]],
+  ])("can be left only if no key of the user's stays: %s", async (selector, intents) => {
+    const applied = { spec: { selector: { pool: "main" } } };
+    const ports = "kind: Service\nspec:\n  ports: [{port: 80}]\n";
+    const liveText = `spec:\n  ports: [{port: 80, protocol: TCP}]\n  selector: ${selector} # @web-operator=Update\n`;
+    expect(await listIntents(ports, applied, liveText)).toEqual(intents);
+  });
+});
+
 describe("a port that the user has renumbered", () => {
   const printService = (targetPort: number) =>
     `kind: Service\nspec:\n  ports:\n  - {name: http, port: 81, targetPort: ${targetPort}}\n`;

@@ -65,7 +65,7 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * be written again, as by cert-manager. The same holds if such a Secret is pruned or recreated.
  *
  * If somebody has changed what you remove, `resolve` and the quick fixes ask whether to delete it or write it back.
- * Under plain `kubectl apply` you can also leave it in the cluster, unless a part of it is yours alone. To remove your
+ * Under plain `kubectl apply` you can also leave it in the cluster, unless a part of it is still yours. To remove your
  * keys of a map and leave theirs, keep the empty map in the file, as in `data: {}`. Their keys then get that choice.
  *
  * What to do: write the field into the file again to keep it, or set it in a chart's values. Move a secret to a Secret

@@ -1,6 +1,6 @@
 /** Compares a row of the ledger with its base, to tell whose change the apply carries out, undoes or loses. */
 
-import type { FieldPath } from "../../../fieldpath/pathElement.ts";
+import { endsInMergeKey, type FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import { isCollection } from "../../../fieldpath/value.ts";
 import type { Versions } from "../../../hunks/hunks.ts";
@@ -8,6 +8,7 @@ import { listHunks } from "../../../hunks/hunks.ts";
 import { listLeaves } from "../../../hunks/pairItems.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
+import { listOtherHolders } from "../contestedFields.ts";
 import type { ProvenBase } from "../history/fieldBase.ts";
 import { findFieldBase, findRemoval, listPossibleBases } from "../history/fieldBase.ts";
 import { listIgnoredParts, weighIgnoredEdit } from "../history/ignoredEdits.ts";
@@ -48,6 +49,22 @@ export function restoresRemovedValue(snapshot: Snapshot, { path, theirs, result 
   const baseLeaves = new Set(listPossibleBases(snapshot, path).flatMap((value) => listLeaves(value)));
   const liveLeaves = new Set(listLeaves(theirs));
   return listLeaves(result).some((leaf) => baseLeaves.has(leaf) && !liveLeaves.has(leaf));
+}
+
+/**
+ * Whether the live value of a removed field is the user's alone, or still has an applied key, item or line beside the
+ * others' changes. An item's merge key does not count, since the others' parts of the item need it.
+ */
+export function holdsOwnPart(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, theirs } = row;
+  if (theirs === undefined || endsInMergeKey(path)) return false;
+  if (judgeRow(snapshot, row) === "arrives") return listOtherHolders(snapshot, row).length === 0;
+  const appliedParts = new Set(listPossibleBases(snapshot, path).flatMap(listParts));
+  return listParts(theirs).some((part) => appliedParts.has(part));
+}
+
+function listParts(value: Value): readonly string[] {
+  return typeof value === "string" ? value.split("\n").filter((line) => line.trim() !== "") : listLeaves(value);
 }
 
 function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
