@@ -84,6 +84,15 @@ const attacks: Readonly<Record<string, () => Attack>> = {
     answering(
       live({ managedFields: Array.from({ length: 1_000 }, (_, i) => record(`m${i}`, { "f:data": { "f:word": {} } })) }),
     ),
+  "owners at 1,000 times": () =>
+    answering(
+      live({
+        managedFields: Array.from({ length: 1_000 }, (_, i) => ({
+          ...record(`m${i}`, { "f:data": { "f:word": {} } }),
+          time: new Date(i * 1_000).toISOString().replace(".000", ""),
+        })),
+      }),
+    ),
   "owners at 1,000 versions": () =>
     answering(
       live({

@@ -15,7 +15,7 @@ import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
-import { isCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
+import { findCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { hasUnpassedPatch, hasUntestedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
@@ -289,7 +289,7 @@ export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
 function hasStoppedDeploying({ snapshot, field: { managers }, habit, authorship }: Dispute): boolean {
   const { live, applier, otherUnits = [] } = snapshot;
   if (habit !== "former" || live.state !== "live" || !applier.decided) return false;
-  const lastOwnWrite = live.live.managedFields.find((entry) => isCurrentEntry(applier, entry))?.time;
+  const lastOwnWrite = findCurrentEntry(snapshot)?.time;
   return managers.every((owner) => {
     const { role, kind, isGuess } = classifyManager(snapshot, owner);
     const wroteLater = isNewerThanLastApply(snapshot, owner);

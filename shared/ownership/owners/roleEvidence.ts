@@ -21,7 +21,7 @@ import {
 } from "../../fieldpath/set.ts";
 import { stringAt } from "../../fieldpath/value.ts";
 import { releaseNameAnnotation } from "../../manifest/helmMetadata.ts";
-import { memoize } from "../../util/collections.ts";
+import { groupBy, memoize } from "../../util/collections.ts";
 import type { LiveObject } from "../model/snapshot.ts";
 import { namesDeployerUnit } from "./deployers.ts";
 import { findKnownManager, getTypicalKind } from "./managers.ts";
@@ -50,8 +50,7 @@ export function findControllerEvidence(
   const toEvidence = (text: string): RoleEvidence => ({ role: "controller", text });
   if (subresource !== "") return subresource === "status" ? toEvidence("writes status") : undefined;
   if (hasAtOrBelow(fields, fieldPath("metadata", "ownerReferences"))) return toEvidence("sets an owner reference");
-  if (live?.managedFields.some((other) => other.manager === manager && other.subresource === "status"))
-    return toEvidence("writes status");
+  if (live !== undefined && findStatusWriters(live).has(manager)) return toEvidence("writes status");
   if (has(fields, fieldPath("metadata", "annotations", provisionerAnnotation)))
     return toEvidence("provisioned the volume");
   if (holdsLock(entry)) return toEvidence("holds a lock");
@@ -60,6 +59,12 @@ export function findControllerEvidence(
   if (hasAtOrBelow(fields, fieldPath("metadata", "finalizers"))) return toEvidence("holds a finalizer");
   return hasAtOrBelow(fields, fieldPath("status")) ? toEvidence("writes status") : undefined;
 }
+
+/** Memoized, because each of the object's entries asks. */
+const findStatusWriters = memoize(
+  ({ managedFields }: LiveObject): ReadonlySet<string> =>
+    new Set(managedFields.filter(({ subresource }) => subresource === "status").map(({ manager }) => manager)),
+);
 
 export const provisionerAnnotation = "pv.kubernetes.io/provisioned-by";
 
@@ -160,12 +165,23 @@ export function hasCreatedObject(entry: ManagedFieldsEntry, live: LiveObject | u
 }
 
 export function holdsMostFields(entry: ManagedFieldsEntry, live: LiveObject | undefined): boolean {
-  const count = size(toBodyFields(entry.fields));
-  const entries = live?.managedFields ?? [entry];
+  const count = countBodyFields(entry);
+  if (count === 0 || live === undefined) return count > 0;
+  const { maxCount, entriesByTime } = findLargestEntries(live);
+  if (count !== maxCount) return count > maxCount;
   // A tie with an entry from another time is allowed, since another manager may have applied the same fields later.
-  const holdsNoMore = (other: ManagedFieldsEntry): boolean =>
-    size(toBodyFields(other.fields)) + Number(other.time === entry.time) <= count;
-  return count > 0 && entries.every((other) => other.fields === entry.fields || holdsNoMore(other));
+  return (entriesByTime.get(entry.time) ?? []).every((other) => other.fields === entry.fields);
+}
+
+/** Memoized, because each of the object's entries is compared with them. */
+const findLargestEntries = memoize(({ managedFields }: LiveObject) => {
+  const maxCount = managedFields.reduce((max, entry) => Math.max(max, countBodyFields(entry)), 0);
+  const largestEntries = managedFields.filter((entry) => countBodyFields(entry) === maxCount);
+  return { maxCount, entriesByTime: groupBy(largestEntries, ({ time }) => time) };
+});
+
+function countBodyFields({ fields }: ManagedFieldsEntry): number {
+  return size(toBodyFields(fields));
 }
 
 const metadataPath = fieldPath("metadata");

@@ -46,6 +46,7 @@ import { findConflict } from "../../../../shared/ownership/prediction/contestedF
 import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { listInjectedCertificates } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import {
+  findCurrentEntry,
   findDeployerLeftovers,
   findDeprecatedAlias,
   getEntryFate,
@@ -281,7 +282,7 @@ export function planRemovalByApply(
  */
 function planMerge({ snapshot, applier, target, entries, withheld, only }: StepRequest): RetirementStep | undefined {
   const { object, policy } = snapshot;
-  const ownEntry = target.live.managedFields.find((entry) => isCurrentEntry(applier, entry));
+  const ownEntry = findCurrentEntry(snapshot);
   const withheldFields = fieldSetFromPaths(withheld.flatMap(({ path }) => listOwnedSpellings(snapshot, path)));
   const changes: EntryChange[] = [];
   // A field that nobody owns, such as a default, needs no entry to be taken from.

@@ -160,10 +160,16 @@ export function isCurrentEntry({ manager, with: method }: DecidedApplier, entry:
   return entry.manager === manager && entry.operation === "Update" && entry.subresource === "";
 }
 
+/** The entry that the applier's next write goes into. Memoized, because each other entry is compared with it. */
+export const findCurrentEntry: (snapshot: Snapshot) => ManagedFieldsEntry | undefined = memoize(({ applier, live }) =>
+  applier.decided && live.state === "live"
+    ? live.live.managedFields.find((entry) => isCurrentEntry(applier, entry))
+    : undefined,
+);
+
 /** Whether an entry was written after the applier's own last write. False if either time is unknown. */
-export function isNewerThanLastApply({ applier, live }: Snapshot, { time }: ManagedFieldsEntry): boolean {
-  if (!applier.decided || live.state !== "live") return false;
-  const lastOwnWrite = live.live.managedFields.find((entry) => isCurrentEntry(applier, entry))?.time;
+export function isNewerThanLastApply(snapshot: Snapshot, { time }: ManagedFieldsEntry): boolean {
+  const lastOwnWrite = findCurrentEntry(snapshot)?.time;
   return lastOwnWrite !== undefined && time !== undefined && time > lastOwnWrite;
 }
 
