@@ -9,6 +9,7 @@ import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
+import { describeHiddenValue, readMaskedByteLength } from "../../../../shared/masking/tokens.ts";
 import type { DifferingField } from "../../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 import { formatHunkPlace, formatLineNumbers, formatLines } from "../../../../shared/ownership/wording/hunkText.ts";
@@ -20,10 +21,11 @@ export function describeDifference({ path, before, after }: DifferingField): str
   const name = nameField(path);
   // Never show the value of the last-applied annotation, which is a whole manifest.
   const showsValues = !equalPaths(path, lastAppliedPath);
-  const describeValue = (value: Value | undefined): string =>
-    showsValues && value !== undefined && !isCollection(value) && path.at(-1)?.kind === "field"
-      ? ` (${formatShortValue(value, 40)})`
-      : "";
+  const describeValue = (value: Value | undefined): string => {
+    if (!showsValues || value === undefined || isCollection(value) || path.at(-1)?.kind !== "field") return "";
+    const byteCount = typeof value === "string" ? readMaskedByteLength(value) : undefined;
+    return byteCount === undefined ? ` (${formatShortValue(value, 40)})` : ` ${describeHiddenValue(byteCount)}`;
+  };
   if (before === undefined) return `adds ${name}${describeValue(after)}`;
   if (after === undefined) return `deletes ${name}${describeValue(before)}`;
   const hunks = listHunks({ live: before, file: after });
