@@ -2,7 +2,7 @@
 
 import { endsInMergeKey, type FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
-import { isCollection } from "../../../fieldpath/value.ts";
+import { isCollection, isMap } from "../../../fieldpath/value.ts";
 import type { Versions } from "../../../hunks/hunks.ts";
 import { listHunks } from "../../../hunks/hunks.ts";
 import { listLeaves } from "../../../hunks/pairItems.ts";
@@ -76,7 +76,9 @@ function losesEdit(snapshot: Snapshot, row: LedgerRow): boolean {
   if (written === undefined && ordinal === 0) return result !== undefined && findRemoval(snapshot, path) !== undefined;
   const base = findFieldBase(snapshot, path);
   if (base.kind === "unproven") return isEditedByUser(snapshot, path);
-  return hasChangeBy("me", snapshot, path, { base: readStoredBase(snapshot, row, base), file: mine, live: result });
+  // An empty map has no stored form, but still asks only for the removal of the user's own keys.
+  const file = mine ?? (isMap(written) && written.size === 0 ? written : undefined);
+  return hasChangeBy("me", snapshot, path, { base: readStoredBase(snapshot, row, base), file, live: result });
 }
 
 function judgeChange(snapshot: Snapshot, row: LedgerRow): RowOutcome {
