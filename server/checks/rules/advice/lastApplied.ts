@@ -25,6 +25,8 @@ import {
 } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { holdsOwnPart } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
+import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { lastAppliedPinsResourceVersion } from "../../../../shared/ownership/refusals/validation/stateRefusals.ts";
 import { createMergeKeyTests, createPatchOperation } from "../../../../shared/ownership/wording/kubectlCommands.ts";
@@ -81,6 +83,17 @@ export function buildOverdueRemoval(snapshot: Snapshot, ...paths: readonly Field
 }
 
 /**
+ * Whether the last-applied annotation has the field, and taking it out keeps nothing that the user has removed. kubectl
+ * forgets a field only as a whole, so their own lines, keys or items in it would stay unnoticed.
+ */
+export function canForgetField(snapshot: Snapshot, path: FieldPath): boolean {
+  const { applier, kind } = snapshot;
+  if (!applier.decided || applier.with !== "client-side") return false;
+  if (valueAtPath(readLastApplied(snapshot), path, kind.type) === undefined) return false;
+  return !findRowsOf(snapshot, [{ path }]).some((row) => row.written === undefined && holdsOwnPart(snapshot, row));
+}
+
+/**
  * Whether a client-side apply would delete a field only because the last-applied annotation has it, although
  * controllers or other programs now own every part of the field.
  */
@@ -97,15 +110,8 @@ export function isLeftToOwner(snapshot: Snapshot, { path, others }: Pick<Removed
       programs.some(({ fields }) => hasAtOrBelow(fields, at))
     );
   };
-  const { applier, kind } = snapshot;
-  if (
-    !applier.decided ||
-    applier.with !== "client-side" ||
-    path.at(-1)?.kind !== "field" ||
-    isManualEdit(snapshot, others)
-  )
-    return false;
-  return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, kind.type));
+  if (path.at(-1)?.kind !== "field" || isManualEdit(snapshot, others) || !canForgetField(snapshot, path)) return false;
+  return isTakenOver(path, valueAtPath(readLastApplied(snapshot), path, snapshot.kind.type));
 }
 
 /**
