@@ -104,7 +104,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     ...mentionDriftCorrection(dispute, proposals),
   ];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
-    proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
+    withOneCommand(proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal)));
   // If forcing is the only remaining choice, first say why the others are unavailable, so that force does not read like
   // a recommendation.
   const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
@@ -135,6 +135,12 @@ interface Speech extends AdviceContext {
    * damage another field, so that the user has no flag to paste.
    */
   readonly namesForceOption?: boolean;
+}
+
+/** A finding prints one command, which must not pass for that of another choice. `resolve` has them all. */
+function withOneCommand(choices: readonly Advice[]): readonly Advice[] {
+  const printed = choices.find(({ command }) => command !== undefined);
+  return choices.filter((choice) => choice === printed || choice.command === undefined);
 }
 
 function needsForce({ options }: Proposal): boolean {

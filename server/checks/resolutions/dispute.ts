@@ -25,12 +25,13 @@ import type { Authorship } from "../../../shared/ownership/prediction/history/au
 import { findAuthorship } from "../../../shared/ownership/prediction/history/authorship.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
-import { hasOwnChange } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { hasOwnChange, isEditedByUser } from "../../../shared/ownership/prediction/history/mergeBase.ts";
 import { listRespellings, withLiveNotation } from "../../../shared/ownership/prediction/history/normalization.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import { findRowsOf } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
+import { findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { getOrCompute, memoize, withOwnMemoizedResults } from "../../../shared/util/collections.ts";
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
@@ -160,6 +161,8 @@ export function dropsOwnEdit(
 ): boolean {
   if (isRecommended || (intent !== "take-theirs" && intent !== "leave")) return false;
   if (kind === "extra") {
+    const displaced = intent === "take-theirs" ? findReplacement(snapshot, field.path)?.removed : undefined;
+    if (displaced?.some((path) => isEditedByUser(snapshot, path))) return true;
     if (leftovers[0]?.fate !== "dropped") return intent === "take-theirs" && authorship.changedBy === "me";
     // A field that was never in the file is dropped too, if the user removes its parent.
     if (intent === "take-theirs") return authorship.changedBy !== "them";

@@ -13,11 +13,12 @@ import {
   warn,
 } from "../../../shared/ownership/model/finding.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
+import { formatList } from "../../../shared/util/text.ts";
 import { pointToGuide } from "../rules/advice/guides.ts";
 import { canBeCopiedIntoFile } from "../rules/removals/keepingAdvice.ts";
 import { isInCurrentEntry, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
-import { listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import type { Retirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { describeAddingFields, getIntentWords } from "./intentWords.ts";
@@ -37,10 +38,16 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
     advice: proposal && getIntentWords(dispute, proposal).long.advice?.(""),
     command: proposal?.liveChange && planCommands(snapshot, [proposal.liveChange])?.[0],
   });
-  const removedFields = listRemovedFieldsAt(snapshot, dispute.field.path);
-  if (removedFields.length > 0) {
+  if (leftovers[0]?.role === "co-owner") {
     if (findProposal("leave") !== undefined) return adviseOn(findProposal("leave"));
-    return composeAdvice(removedFields.every((field) => canBeCopiedIntoFile(snapshot, field)) ? keepAdvice : guide);
+    const canBeCopied = leftovers.every(({ path, owner, otherHolders }) =>
+      canBeCopiedIntoFile(snapshot, { path, others: [owner, ...otherHolders] }),
+    );
+    const copying = canBeCopied ? findProposal("take-theirs") : undefined;
+    if (copying?.displaced === undefined) return composeAdvice(copying === undefined ? guide : keepAdvice);
+    return {
+      advice: `To ${purpose}, ${instruction}, in place of ${formatList(copying.displaced.map(formatShortFieldPath))}`,
+    };
   }
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {

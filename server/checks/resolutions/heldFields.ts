@@ -1,10 +1,11 @@
-/** Finds the live fields that the user removed from the file, and that another managedFields entry holds. */
+/** Finds the live fields that the file lacks, and that another managedFields entry holds. */
 
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findDroppedExceptRekeyed } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { getEntryFate, type Leftover } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findAncestorGroup } from "../../../shared/ownership/wording/groupByAncestor.ts";
+import { groupSideEffectRemovals, toRemovedField } from "../rules/ledger/uncoveredRows.ts";
 import { listLosers, listRemovedFieldsAt } from "../rules/removals/removesField.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 
@@ -24,7 +25,9 @@ export function listAnonymouslyHeldFields(snapshot: Snapshot, path: FieldPath): 
 
 /** The fields of the `removes-field` finding at `path`, if another manager's change is deleted with them. */
 export function listContestedRemovals(snapshot: Snapshot, path: FieldPath): readonly Leftover[] {
-  return listRemovedFieldsAt(snapshot, path).flatMap((field): Leftover | [] => {
+  const sideEffects = groupSideEffectRemovals(snapshot).find(([first]) => equalPaths(first.path, path));
+  const fields = sideEffects?.map(toRemovedField) ?? listRemovedFieldsAt(snapshot, path);
+  return fields.flatMap((field): Leftover | [] => {
     const [owner, ...otherHolders] = listLosers(snapshot, field);
     if (owner === undefined) return [];
     const fate = getEntryFate(snapshot, owner) === "adopted" ? "adopted" : "dropped";

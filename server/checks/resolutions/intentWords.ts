@@ -15,6 +15,7 @@ import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { countLiveCopies } from "../rules/lists/lostItem.ts";
+import { listStayingKeys } from "../rules/retirement/mapReplacement.ts";
 import { isRuntimePlaceholder, mergesOnlyNotation, onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
@@ -75,6 +76,16 @@ const wordsByAction = {
           : undefined,
     },
   }),
+  "keep-mine: replace map": ({ forNow, untilNextWrite }, dispute) => {
+    const keys = formatList(listStayingKeys(dispute.snapshot, dispute.field.path), 3);
+    return {
+      short: { action: (name) => `replace the whole ${name}${forNow}` },
+      long: {
+        effect: `Replaces the live map with yours by a command, which also removes ${keys}${untilNextWrite}`,
+        advice: () => `To ${describePurposeOfForce(dispute)}, also remove ${keys}, which the apply leaves`,
+      },
+    };
+  },
   "keep-mine: already merged": (_, dispute) => ({
     short: { action: (name) => `apply ${name} once with force` },
     long: {
@@ -327,6 +338,7 @@ function findAction(
   switch (intent) {
     case "keep-mine":
       if (liveChange?.kind === "free") return "keep-mine: free";
+      if (liveChange?.kind === "replace-map") return "keep-mine: replace map";
       if (liveChange?.kind === "exchange") return "keep-mine: exchange";
       if (kind === "extra" || kind === "excluded") return "keep-mine: remove from cluster";
       if (kind === "lost-item") return "keep-mine: server-side";

@@ -96,6 +96,8 @@ export type LiveChange =
   | { readonly kind: "retire"; readonly entries: readonly ManagedFieldsEntry[] }
   /** Lets the manifest's field at or below `path` replace the live field that excludes it. */
   | { readonly kind: "exchange"; readonly path: FieldPath }
+  /** Gives an atomic map the file's value, without the keys that the apply would leave in it. */
+  | { readonly kind: "replace-map"; readonly path: FieldPath }
   /** Protects the object from deletion by a release that no longer has it. */
   | { readonly kind: "keep-object" }
   | { readonly kind: "restore-key"; readonly path: FieldPath }

@@ -5,7 +5,7 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
@@ -28,8 +28,8 @@ import { getValueToKeep } from "../../../shared/ownership/prediction/fields/left
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { findFieldBase } from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
-import { holdsOwnPart, judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
-import { findRowsOf, listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
+import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
+import { listLedgerRows } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import type { FieldConflict } from "../../../shared/ownership/prediction/predict.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
@@ -44,14 +44,17 @@ import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { nameGuide } from "../rules/advice/guides.ts";
 import { hasPendingEdit } from "../rules/advice/ignoreRule.ts";
+import { canForgetField } from "../rules/advice/lastApplied.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { getForceOption } from "../rules/advice/tool.ts";
+import { groupSideEffectRemovals } from "../rules/ledger/uncoveredRows.ts";
 import { listLostFields } from "../rules/lists/rekeyedFields.ts";
 import { isWithheld, planLeftoverRetirement } from "../rules/removals/leftBehind.ts";
 import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isKeptHotfix, planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
+import { listStayingKeys, planMapReplacement } from "../rules/retirement/mapReplacement.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
@@ -133,10 +136,7 @@ const valueProposers: Proposers = {
 
 const extraFieldProposers: Proposers = {
   "keep-mine": proposeRemovingExtraFields,
-  "take-theirs": ({ snapshot, leftovers }) =>
-    leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))
-      ? []
-      : [{ writes: leftovers.map((leftover) => ({ path: leftover.path, value: getValueToKeep(snapshot, leftover) })) }],
+  "take-theirs": proposeAddingExtraFields,
   leave: proposeLeavingExtraFields,
   "take-over": proposeRetiringHolders,
 };
@@ -170,6 +170,8 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   if (obstacle !== undefined) return obstacle === "excluded" ? proposeExchange(dispute) : [];
   const optOutAnnotation = findOptOutAnnotation(snapshot, field.managers);
   const steps = optOutAnnotation === undefined ? {} : { writes: [optOutAnnotation] };
+  if (listStayingKeys(snapshot, field.path).length > 0 && planMapReplacement(snapshot, field.path) !== undefined)
+    return [{ ...steps, liveChange: { kind: "replace-map", path: field.path } }];
   const mayBeSkipped = snapshot.policy?.advice?.undoDrift !== undefined && !dispute.authorship.hasOwnEdit;
   if (kind === "overwrite") return [mayBeSkipped ? { ...steps, options: [{ kind: "undo-drift" }] } : steps];
   const formerName = findFormerManagerName(dispute);
@@ -255,9 +257,16 @@ function withCoupledWrites(write: FieldValueWrite, partners: readonly FieldValue
   return { writes: [write, ...partners], ...(partners.length > 0 && { coupled: partners.map(({ path }) => path) }) };
 }
 
-function proposeReplacement({ snapshot, field }: Dispute): readonly Steps[] {
-  const replacement = findReplacement(snapshot, field.path);
-  return replacement === undefined ? [] : [{ writes: replacement.added, displaced: replacement.removed }];
+/** If the apply deletes the live half of a replacement, both halves have a finding, and either choice decides both. */
+function proposeReplacement({ snapshot, field: { path } }: Dispute): readonly Steps[] {
+  const replacement = findReplacement(snapshot, path);
+  if (replacement === undefined) return [];
+  const { added, removed } = replacement;
+  const deletedPaths = groupSideEffectRemovals(snapshot)
+    .map(([first]) => first.path)
+    .filter((deleted) => added.some((write) => isAtOrBelow(deleted, write.path)));
+  const coupled = [...removed, ...deletedPaths].filter((other) => !equalPaths(other, path));
+  return [{ writes: added, displaced: removed, ...(deletedPaths.length > 0 && { coupled }) }];
 }
 
 function proposeLiveKey({ snapshot, field: { path } }: Dispute): readonly Steps[] {
@@ -397,14 +406,23 @@ function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly St
   return retirement === undefined ? [] : [{ liveChange: { kind: "retire", entries: retirement.entries } }];
 }
 
+function proposeAddingExtraFields(dispute: Dispute): readonly Steps[] {
+  const { snapshot, leftovers } = dispute;
+  if (leftovers.some(({ path }) => isInjectedCertificate(snapshot, path))) return [];
+  const replacements = proposeReplacement(dispute).filter(({ writes = [] }) =>
+    leftovers.every(({ path }) => writes.some((write) => isAtOrBelow(path, write.path))),
+  );
+  if (replacements.length > 0) return replacements;
+  return [
+    { writes: leftovers.map((leftover) => ({ path: leftover.path, value: getValueToKeep(snapshot, leftover) })) },
+  ];
+}
+
 function proposeLeavingExtraFields({ snapshot, leftovers }: Dispute): readonly Steps[] {
   if (leftovers.every(({ fate }) => fate === "stays")) return [{}];
-  const { applier, policy } = snapshot;
   // A deployer with ignore rules, such as Argo CD, leaves a field by one of those.
-  const canForget = applier.decided && applier.with === "client-side" && policy?.advice?.ignoreField === undefined;
-  if (!canForget || leftovers.some(({ fate }) => fate !== "dropped")) return [];
-  // kubectl forgets a removed field only as a whole, so the user's own parts of it would stay unnoticed.
-  if (findRowsOf(snapshot, leftovers).some((row) => holdsOwnPart(snapshot, row))) return [];
+  if (snapshot.policy?.advice?.ignoreField !== undefined) return [];
+  if (!leftovers.every(({ path, fate }) => fate === "dropped" && canForgetField(snapshot, path))) return [];
   return [{ liveChange: { kind: "forget", paths: leftovers.map(({ path }) => path) } }];
 }
 

@@ -16,6 +16,7 @@ import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateC
 import { planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
+import { planMapReplacement } from "../rules/retirement/mapReplacement.ts";
 import { planRetirement } from "../rules/retirement/planRetirement.ts";
 import { adviseRetirement } from "../rules/retirement/retirementText.ts";
 import { planKeyRestoration } from "../rules/validity/changedKeys.ts";
@@ -24,7 +25,7 @@ import { planKeepingObject } from "./secretPlaceholders.ts";
 
 /**
  * Builds the kubectl commands for these changes to the live object. Changes of one kind share a command, except
- * `restore-key`. Undefined if any command cannot be built.
+ * `restore-key` and `replace-map`. Undefined if any command cannot be built.
  */
 export function planCommands(
   snapshot: Snapshot,
@@ -55,8 +56,10 @@ function listPlanners(changes: readonly LiveChange[]): readonly Planner[] {
   if (freedPaths.length > 0) planners.push((snapshot) => planFreeing(snapshot, freedPaths));
   if (entries.length > 0)
     planners.push((snapshot) => adviseRetirement(snapshot, planRetirement(snapshot, entries))?.command);
-  for (const change of changes)
+  for (const change of changes) {
     if (change.kind === "restore-key") planners.push((snapshot) => planKeyRestoration(snapshot, change.path));
+    if (change.kind === "replace-map") planners.push((snapshot) => planMapReplacement(snapshot, change.path));
+  }
   if (exchangedPaths.length > 0) planners.push((snapshot) => planFieldExchange(snapshot, exchangedPaths));
   if (leftovers.length > 0) planners.push((snapshot) => planLiveRemoval(snapshot, leftovers));
   if (changes.some(({ kind }) => kind === "keep-object")) planners.push(planKeepingObject);

@@ -10,7 +10,7 @@
 import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { equalPaths, type FieldPath, field } from "../../fieldpath/pathElement.ts";
 import { isMap, type Value, type ValueMap } from "../../fieldpath/value.ts";
-import { listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
+import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../owners/owners.ts";
@@ -117,10 +117,11 @@ export interface Replacement {
 }
 
 /**
- * Finds the replacement that the field at `path` is part of. A manifest can agree with the live object on that field
+ * Finds the replacement that a field is part of. A manifest can agree with the live object on that field
  * only if it takes the whole replacement.
  */
-export function findReplacement({ object, kind, live }: Snapshot, path: FieldPath): Replacement | undefined {
+export function findReplacement({ object, kind, live }: Snapshot, innerPath: FieldPath): Replacement | undefined {
+  const path = innerPath.slice(0, findExistingPathPrefix(object.value, innerPath, kind.type).length + 1);
   const parentPath = path.slice(0, -1);
   const parentType = typeAtPath(kind.type, parentPath);
   const rule = parentType && exclusionRulesByStruct.get(getUnversionedGoStructName(parentType));

@@ -66,22 +66,20 @@ describe("exit code 0", () => {
   });
 
   test("is not given while a warning about another manager's field has no choices", async () => {
-    const { root } = setUp(
-      "kind: Service\nspec:\n  type: ClusterIP\n  ports: [{port: 80}]\n",
-      `spec:
-  type: LoadBalancer # @kubectl-client-side-apply=Update
-  externalTrafficPolicy: Local # @kubectl-patch=Update
-  ports:
-  - {port: 80, protocol: TCP}
-`,
+    const printPort = (port: number) => `  - port: ${port} # .@ci .@ops @ci @ops\n    protocol: TCP\n`;
+    const { root, run, runJson } = setUp(
+      "kind: Service\nspec:\n  ports: [{port: 443}, {port: 80}]\n",
+      `spec:\n  ports:\n${printPort(80)}${printPort(443)}`,
     );
-    const line = "resolve --yes -f web.yaml --live live.json --apply-with client-side";
-    const { code, stdout } = await cli(line, { cwd: root });
-    expect(stdout).toMatch(/delete externalTrafficPolicy.*\n {2}help: /);
+    writeFileSync(
+      path.join(root, ".field-ownership.yaml"),
+      "paths:\n- path: web.yaml\n  severities: {reorders-list: warning}\n",
+    );
+    const { code, stdout } = await run("resolve --yes");
+    expect(stdout).toMatch(/reorder ports.*\n {2}help: /);
     expect(stdout).not.toMatch(successPattern);
     expect(code).toBe(1);
-    const report = JSON.parse((await cli(`${line} -o json`, { cwd: root })).stdout);
-    expect(report).toMatchObject({ resolved: false, leftOut: [{ code: "removes-field" }] });
+    expect(await runJson("resolve --yes")).toMatchObject({ resolved: false, leftOut: [{ code: "reorders-list" }] });
   });
 
   test("is not given if the input ends at the confirmation", async () => {
@@ -186,6 +184,21 @@ describe("a removed value that a controller has changed as a whole field", () =>
     const applied = { data: { mode: "plain", conf: "a=1\nb=2\n" } };
     const liveText = `data:\n  mode: plain # @kubectl-client-side-apply=Update\n  conf: "${text}" # @web-operator=Update\n`;
     expect(await listIntents(configMap, applied, liveText)).toEqual(intents);
+  });
+
+  test.each([
+    ["a=1\\nb=9\\n", '{"data":{"size":null}}'],
+    ["a=8\\nb=9\\n", '{"data":{"conf":null,"size":null}}'],
+  ])("is in a command of check only if no line of the user's stays: %s", async (text, patch) => {
+    const applied = { data: { mode: "plain", size: "1", conf: "a=1\nb=2\n" } };
+    const liveText = `data:
+  mode: plain # @kubectl-client-side-apply=Update
+  size: "2" # @web-operator=Update
+  conf: "${text}" # @web-operator=Update
+`;
+    const { root } = setUp(configMap, printLastApplied(applied, "kubectl-client-side-apply=Update") + liveText);
+    const { stdout } = await cli("check -f web.yaml --live live.json --apply-with client-side", { cwd: root });
+    expect(stdout.match(/(?<=-p ')[^']+/g)).toEqual([patch]);
   });
 
   test.each([

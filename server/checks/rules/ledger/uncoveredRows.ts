@@ -6,15 +6,16 @@
 import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
 import { composeDetailWithValues, verdictsOfFailures } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import type { RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import { findLeftovers, getEntryFate } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { isAddition, isScaleToZero, joinRows } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import { wasNeverCommitted } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
+import { memoizeByHistory } from "../../../../shared/ownership/prediction/history/memoizeByHistory.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { findRowsOf, listLedgerRows, listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { isRecreatedByDeployer } from "../../../../shared/ownership/refusals/outcome.ts";
 import { describeValueChange, listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import type { NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
@@ -235,15 +236,33 @@ function describeDeletedGroup(snapshot: Snapshot, group: NonEmptyArray<RowField>
   const isProven = place.rows.some((row) => judgeRow(snapshot, row) === "undone");
   let origin = isProven ? "the last apply did not set" : "may have no other copy";
   if (managers.length > 0) origin = withVerbSet(formatOwnerNames(snapshot, managers));
-  const removals = group.map(
-    (field): RemovedField => ({ path: field.path, live: field.live ?? null, becomes: "none", others: field.managers }),
-  );
   return {
     ...place,
     verdict: "changes",
     detail: `${verb} ${describeFieldGroup(group, live)}, which ${origin}${outcome}`,
-    simulateAdvice: () => simulateKeepingFields(snapshot, removals),
+    simulateAdvice: () => simulateKeepingFields(snapshot, group.map(toRemovedField)),
   };
+}
+
+/**
+ * The fields that the apply deletes although it never sent them, as it does a Service's `externalTrafficPolicy` with a
+ * change of the type. Each group has one warning.
+ */
+export function groupSideEffectRemovals(snapshot: Snapshot): readonly NonEmptyArray<RowField>[] {
+  return computeSideEffectRemovals(snapshot, snapshot.object);
+}
+
+const computeSideEffectRemovals = memoizeByHistory((snapshot) => {
+  const withdrawnRows = new Set(findRowsOf(snapshot, findDroppedFields(snapshot).removed));
+  const rows = listOmittedRows(snapshot).filter(
+    (row) =>
+      !withdrawnRows.has(row) && chooseTopic(snapshot, row) === "deleted" && rateRow(snapshot, row) === "warning",
+  );
+  return groupMissingFields(snapshot, joinRows(snapshot, rows));
+});
+
+export function toRemovedField({ path, live = null, managers }: RowField): RemovedField {
+  return { path, live, becomes: "none", others: managers };
 }
 
 function describePossibleRemovals(fields: NonEmptyArray<RowField>): RowFinding {

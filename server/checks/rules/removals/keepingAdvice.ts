@@ -92,7 +92,10 @@ function simulateApplyingInstead(
 }
 
 /** A Secret's value belongs in no file, and a copy of a controller's value is soon out of date. */
-export function canBeCopiedIntoFile(snapshot: Snapshot, { path, others }: RemovedField): boolean {
+export function canBeCopiedIntoFile(
+  snapshot: Snapshot,
+  { path, others }: Pick<RemovedField, "path" | "others">,
+): boolean {
   if (isSecretData(snapshot, path) || isInjectedCertificate(snapshot, path)) return false;
   return !equalPaths(path, replicasPath) || !isAutoscaled(snapshot, others);
 }

@@ -63,8 +63,8 @@ export interface Leftover {
   /**
    * What the next apply does to the field. `adopted`: the deployer takes over the owner's managedFields entry, so its
    * apply deletes the field. `migrated`: the same, but in an extra request that no dry run shows. `dropped`: the
-   * apply deletes what the file no longer has, and the other manager's part goes with it. Such a field comes from
-   * `findDroppedFields`, not from `findLeftovers`.
+   * apply deletes what the file no longer has, and the other manager's part goes with it. `findLeftovers` lists no
+   * such field.
    */
   readonly fate: "stays" | "adopted" | "migrated" | "dropped";
 }
