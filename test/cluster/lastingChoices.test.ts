@@ -42,6 +42,16 @@ describe.each(["server-side", "client-side", "helm3", "helm4"])("a port whose nu
   });
 });
 
+test("a new number for a port that another manager only shares is the user's change", async () => {
+  const print = (port: number) =>
+    `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n    - {name: http, port: ${port}, targetPort: 8080}\n`;
+  const project = createProject({ "chart/templates/web.yaml": print(80), "copy.yaml": print(80) });
+  await project.helm("install web chart --create-namespace -f prod.yaml");
+  await project.kubectl("apply --server-side --field-manager=team -f copy.yaml");
+  project.write("chart/templates/web.yaml", print(81));
+  expect((await project.plan(chartInputs)).fields).toMatchObject([{ code: "moved-item", changedBy: "me" }]);
+});
+
 test("taking a port's live number names the other field that it replaces", async () => {
   const print = (target: number) =>
     `apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  selector: {app: web}\n  ports:\n    - {name: http, port: 80, targetPort: ${target}}\n`;

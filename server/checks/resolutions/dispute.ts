@@ -36,7 +36,7 @@ import { getOrCompute, memoize, withOwnMemoizedResults } from "../../../shared/u
 import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { isRetirable } from "../rules/retirement/planRetirement.ts";
-import { isNewInFile } from "../rules/validity/changedKeys.ts";
+import { findDisputedKey, isNewInFile } from "../rules/validity/changedKeys.ts";
 import { findDisputeSubject } from "./disputeSubject.ts";
 import { findFlippingField } from "./flippingField.ts";
 import type { Dispute, WriterHabit } from "./model.ts";
@@ -86,7 +86,7 @@ const getDisputeCache = memoize(
 /** Completes a dispute with who changed its field, and how the field's other managers behave. */
 export function createDispute(subject: Omit<Dispute, "authorship" | "habit" | "respellings">): Dispute {
   const { snapshot, kind, field } = subject;
-  const authorship = findAuthorship(snapshot, field);
+  const authorship = kind === "changed-key" ? findKeyAuthorship(snapshot, field) : findAuthorship(snapshot, field);
   const habit = findWriterHabit(snapshot, field, authorship);
   // A notation matters only where it fails the apply, and would do so again after force.
   const mayRecur = kind === "conflict" && habit !== "hand" && habit !== "former";
@@ -96,6 +96,14 @@ export function createDispute(subject: Omit<Dispute, "authorship" | "habit" | "r
   const changedBy = authorship.changedBy === "me" ? "both-apart" : authorship.changedBy;
   const merged = authorship.merged && withLiveNotation(snapshot, field, authorship.merged);
   return { ...subject, authorship: { ...authorship, changedBy, merged }, habit, respellings };
+}
+
+/** If the user has changed an item's key, its base is at the live item's path, and none is at the file's. */
+function findKeyAuthorship(snapshot: Snapshot, field: FieldConflict): Authorship {
+  const authorship = findAuthorship(snapshot, field);
+  const path = findDisputedKey(snapshot, field.path)?.liveItem.path;
+  const isUntouched = path !== undefined && findAuthorship(snapshot, { path, live: field.live }).changedBy === "me";
+  return isUntouched ? { ...authorship, changedBy: "me" } : authorship;
 }
 
 /** Whether the merge keeps every value of the file, and only writes some in the other manager's notation. */
