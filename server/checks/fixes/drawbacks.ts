@@ -1,6 +1,6 @@
 /**
- * Finds the drawback of a fix: a reason why the user might regret it although it resolves its finding. A fix with a
- * drawback names the drawback in its title and is listed after the other fixes.
+ * Finds the fixes that resolve their finding by undoing the user's edit. Such a fix names that drawback in its title,
+ * and is listed after the others.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -11,38 +11,32 @@ import { getFinalApplyOutcome } from "../../../shared/ownership/refusals/outcome
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
 import { toForcedSnapshot } from "../resolutions/simulateEdits.ts";
 import { addRemarkToTitle } from "../resolutions/titles.ts";
-import type { FindingToFix, Fix, FixDrawback, ObjectFix } from "./fix.ts";
+import type { FindingToFix, Fix, ObjectFix } from "./fix.ts";
 
 /** A comparator that keeps the order of fixes without a drawback, and puts the others after them. */
-export function compareByDrawback(a: Pick<Fix, "drawback">, b: Pick<Fix, "drawback">): number {
-  return Number(a.drawback !== undefined) - Number(b.drawback !== undefined);
+export function compareByDrawback(a: Pick<Fix, "discardsEdit">, b: Pick<Fix, "discardsEdit">): number {
+  return Number(a.discardsEdit === true) - Number(b.discardsEdit === true);
 }
 
-export function addDrawbackToTitle(
-  { title, bareTitle = title, shortTitle = bareTitle }: Pick<ObjectFix, "title" | "bareTitle" | "shortTitle">,
-  drawback: FixDrawback | undefined,
-): string {
-  return drawback === undefined ? title : addRemarkToTitle([bareTitle, shortTitle], "undoes your edit");
+export function addDrawbackToTitle({
+  title,
+  bareTitle = title,
+  shortTitle = bareTitle,
+}: Pick<ObjectFix, "title" | "bareTitle" | "shortTitle">): string {
+  return addRemarkToTitle([bareTitle, shortTitle], "undoes your edit");
 }
 
 /**
  * Whether a fix may be first in the menu, where users accept it without reading. A fix that undoes the user's edit may
  * be first only if the field is immutable, or if the server would refuse the apply even with force.
  */
-export function mayComeFirst({ snapshot, code }: FindingToFix, { drawback }: ObjectFix): boolean {
-  if (drawback === undefined) return true;
+export function mayComeFirst({ snapshot, code }: FindingToFix, { discardsEdit }: ObjectFix): boolean {
+  if (!discardsEdit) return true;
   return code === "immutable-field" || getFinalApplyOutcome(toForcedSnapshot(snapshot)).verdict === "refused";
 }
 
-/**
- * Returns `discardsEdit` if the fix undoes the user's edit, and otherwise the drawback that the fix's provider
- * declared, if any. `after` is the snapshot after the fix.
- */
-export function findDrawback(target: FindingToFix, fix: ObjectFix, after: Snapshot): FixDrawback | undefined {
-  return discardsOwnChange(target, after) ? "discardsEdit" : fix.drawback;
-}
-
-function discardsOwnChange({ snapshot, code, path }: FindingToFix, after: Snapshot): boolean {
+/** `after` is the snapshot after the fix. */
+export function discardsOwnChange({ snapshot, code, path }: FindingToFix, after: Snapshot): boolean {
   if (!codesOfDifferingValues.includes(code)) return false;
   const { type } = snapshot.kind;
   const live = valueAtPath(getUpToDateLiveObject(snapshot.live), path, type);

@@ -25,9 +25,6 @@ export interface FindingToFix {
   readonly wantsHoverLinksOnly?: true;
 }
 
-/** Why a user might regret a fix: it undoes their own edit. */
-export type FixDrawback = "discardsEdit";
-
 /** A quick fix: one way to resolve a finding. `PlanFix` and `FileFix` extend it with the files that it edits. */
 export interface Fix {
   /** The kind of fix: the id of its provider, if it has one. */
@@ -42,11 +39,8 @@ export interface Fix {
   readonly link?: string;
   /** Marks the recommended fix. At most one per finding is preferred. */
   readonly preferred: boolean;
-  /**
-   * Why the user might regret the fix. The title says so. A provider sets one that it knows; simulation finds the
-   * others.
-   */
-  readonly drawback?: FixDrawback | undefined;
+  /** Set by the provider or the simulation if the fix undoes the user's edit. The title says so. */
+  readonly discardsEdit?: true | undefined;
   /** Empty if the fix only copies a command. */
   readonly edits: readonly TextEdit[];
   /** A command or flag that the fix copies for the user to run. With edits, it must run before the next apply. */
@@ -56,7 +50,7 @@ export interface Fix {
 /**
  * A fix as a provider states it: it edits the document, removes fields from it, or has a command for the user to copy.
  */
-export type FixProposal = Pick<Fix, "title" | "bareTitle" | "shortTitle" | "link" | "drawback"> &
+export type FixProposal = Pick<Fix, "title" | "bareTitle" | "shortTitle" | "link" | "discardsEdit"> &
   Partial<Pick<Fix, "preferred" | "edits">> &
   FixMechanics &
   (NoCommand | ModelledCommand);

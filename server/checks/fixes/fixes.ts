@@ -14,7 +14,7 @@ import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
 import { annotateAsCreateOnly } from "./createOnly.ts";
 import { proposeDisputeFix } from "./disputeFix.ts";
-import { addDrawbackToTitle, compareByDrawback, findDrawback, mayComeFirst } from "./drawbacks.ts";
+import { addDrawbackToTitle, compareByDrawback, discardsOwnChange, mayComeFirst } from "./drawbacks.ts";
 import type { FindingToFix, FixProvider, IdentifiedFixProposal, ObjectFix } from "./fix.ts";
 import { forceFirstApply } from "./force.ts";
 import { addLiveFieldsToFile } from "./keepField.ts";
@@ -103,14 +103,13 @@ function judgeFix(target: FindingToFix, fix: ObjectFix): JudgedFix | undefined {
   const removesKnownField = fix.fieldRemovals !== undefined && target.code !== "unknown-field";
   if (removesKnownField && breaksObjectCreation(snapshot, after)) return undefined;
   const endsFinding = resolvesFinding(snapshot, after, target);
-  const drawback = findDrawback(target, fix, after);
-  if (drawback === undefined) return { fix, endsFinding };
-  const title = addDrawbackToTitle(fix, drawback);
-  const shortTitle = addDrawbackToTitle({ title: fix.shortTitle ?? fix.bareTitle ?? fix.title }, drawback);
+  if (!fix.discardsEdit && !discardsOwnChange(target, after)) return { fix, endsFinding };
+  const title = addDrawbackToTitle(fix);
+  const shortTitle = addDrawbackToTitle({ title: fix.shortTitle ?? fix.bareTitle ?? fix.title });
   return {
     fix: {
       ...fix,
-      drawback,
+      discardsEdit: true,
       title,
       shortTitle,
       ...(fix.link !== undefined && { link: title }),

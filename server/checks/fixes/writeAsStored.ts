@@ -68,5 +68,5 @@ function proposeStoredValues({ path, cause, differences }: UnsettledField): FixP
     return { title, link: `Add the ${defaults}`, preferred: true, isSkippedOnSave: true, writes };
   }
   const title = fitValueIntoTitle(firstWrite.value, differences[0]?.expected, (value) => `Change the file to ${value}`);
-  return { title, link: title, writes, ...(cause === "kept" && { drawback: "discardsEdit" }) };
+  return { title, link: title, writes, ...(cause === "kept" && { discardsEdit: true }) };
 }

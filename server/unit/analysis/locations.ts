@@ -74,7 +74,7 @@ export function locateFix(
     title: offer.title,
     ...(offer.link !== undefined && { link: offer.link }),
     ...(offer.shortTitle !== undefined && { shortTitle: offer.shortTitle }),
-    ...(offer.drawback !== undefined && { drawback: offer.drawback }),
+    ...(offer.discardsEdit && { discardsEdit: true }),
     preferred: offer.preferred,
     findings,
     files: toOpenFileEdits(file, shiftEdits(offer.edits, document.start)),

@@ -136,7 +136,8 @@ function overlayOrValuesEditToFix(
   override: OverlayOrValuesEdit,
 ): ProposedFix {
   const { file: path, text, otherAffectedUnits = [] } = override;
-  const title = addOtherUnitsToTitle({ title: addDrawbackToTitle(override, fix.drawback) }, otherAffectedUnits);
+  const ownTitle = fix.discardsEdit ? addDrawbackToTitle(override) : override.title;
+  const title = addOtherUnitsToTitle({ title: ownTitle }, otherAffectedUnits);
   return {
     ...fix,
     title,

@@ -256,8 +256,8 @@ function listFixes(
         );
       const fixes = finding && (await listMenu(session, file, finding.range));
       // Left out: fixes that say that they undo an edit, or that they do not last, as a copy of the autoscaler's value.
-      const lasts = ({ files, drawback, resolution }: MenuEntry): boolean =>
-        files.length > 0 && !drawback && resolution?.nextApply !== "contested";
+      const lasts = ({ files, discardsEdit, resolution }: MenuEntry): boolean =>
+        files.length > 0 && !discardsEdit && resolution?.nextApply !== "contested";
       return fixes && new Map(fixes.filter(lasts).map((fix) => [fix.id, toFiles(fix)]));
     } finally {
       session.dispose();
