@@ -35,7 +35,10 @@ describe.each(["kubectl", "helm3"])("a client-side apply by %s", (tool) => {
     const project = await install(withPodField("nodeSelector: {pool: main}"));
     await project.patchPods({ nodeSelector: { pool, zone: "east" } }, manager);
     const { fields } = await project.plan(inputs);
-    expect(fields[0]?.resolutions.find(({ intent }) => intent === "keep-mine")).toMatchObject({ recommended: false });
+    expect(fields[0]?.resolutions.find(({ intent }) => intent === "keep-mine")).toMatchObject({
+      recommended: false,
+      title: expect.stringContaining("remove zone"),
+    });
     await project.resolve(`${inputs} --choose nodeSelector=keep-mine`);
     await project.deploy();
     expect((await project.readPodSpec()).nodeSelector).toEqual({ pool: "main" });

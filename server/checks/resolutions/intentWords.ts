@@ -15,7 +15,7 @@ import { isInjectedValue } from "../rules/advice/force.ts";
 import { isTightenedAfterInstall } from "../rules/advice/installOnly.ts";
 import { lastAppliedRemovalInstruction } from "../rules/advice/lastApplied.ts";
 import { countLiveCopies } from "../rules/lists/lostItem.ts";
-import { listStayingKeys } from "../rules/retirement/mapReplacement.ts";
+import { nameStayingKeys } from "../rules/retirement/mapReplacement.ts";
 import { isRuntimePlaceholder, mergesOnlyNotation, onlyAddsTo, replacesOwnValueByLookup } from "./dispute.ts";
 import { type DisputeWords, getDisputeWords } from "./disputeWords.ts";
 import type { Dispute, HarmlessForce, Proposal } from "./model.ts";
@@ -77,7 +77,7 @@ const wordsByAction = {
     },
   }),
   "keep-mine: replace map": ({ forNow, untilNextWrite }, dispute) => {
-    const keys = formatList(listStayingKeys(dispute.snapshot, dispute.field.path), 3);
+    const keys = nameStayingKeys(dispute.snapshot, dispute.field.path);
     return {
       short: { action: (name) => `replace the whole ${name}${forNow}` },
       long: {

@@ -54,7 +54,7 @@ import { planConflictRetirement } from "../rules/retirement/conflictAdvice.ts";
 import { isKeptHotfix, planFreeing } from "../rules/retirement/disownFields.ts";
 import { planFieldExchange } from "../rules/retirement/fieldExchange.ts";
 import { planLiveRemoval } from "../rules/retirement/liveRemoval.ts";
-import { listStayingKeys, planMapReplacement } from "../rules/retirement/mapReplacement.ts";
+import { planMapReplacement } from "../rules/retirement/mapReplacement.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
@@ -170,7 +170,7 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   if (obstacle !== undefined) return obstacle === "excluded" ? proposeExchange(dispute) : [];
   const optOutAnnotation = findOptOutAnnotation(snapshot, field.managers);
   const steps = optOutAnnotation === undefined ? {} : { writes: [optOutAnnotation] };
-  if (listStayingKeys(snapshot, field.path).length > 0 && planMapReplacement(snapshot, field.path) !== undefined)
+  if (planMapReplacement(snapshot, field.path) !== undefined)
     return [{ ...steps, liveChange: { kind: "replace-map", path: field.path } }];
   const mayBeSkipped = snapshot.policy?.advice?.undoDrift !== undefined && !dispute.authorship.hasOwnEdit;
   if (kind === "overwrite") return [mayBeSkipped ? { ...steps, options: [{ kind: "undo-drift" }] } : steps];

@@ -67,6 +67,8 @@ import { describeDeletedSecretKeys } from "./lostSecretKeys.ts";
  * If somebody has changed what you remove, `resolve` and the quick fixes ask whether to delete it or write it back.
  * Under plain `kubectl apply` you can also leave it in the cluster, unless a part of it is still yours. To remove your
  * keys of a map and leave theirs, keep the empty map in the file, as in `data: {}`. Their keys then get that choice.
+ * A field that goes with a sibling, as `externalTrafficPolicy` does with a Service's type, stays only if you take that
+ * edit back.
  *
  * What to do: write the field into the file again to keep it, or set it in a chart's values. Move a secret to a Secret
  * that is not deployed from Git, and inject a certificate again under a field manager of its own. Flux leaves kubectl's

@@ -19,17 +19,23 @@ import {
   createPatchOperation,
   toKubectlObjectTarget,
 } from "../../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatList, toSanitizedLine, truncate } from "../../../../shared/util/text.ts";
 import { planReplacingCommand } from "./replacingCommands.ts";
 
-/** The keys that the file lacks, and that stay in the atomic map at `path` while the apply undoes another change in it. */
-export function listStayingKeys(snapshot: Snapshot, path: FieldPath): readonly string[] {
+const maxKeyLength = 48;
+
+/** Names the keys that the file lacks, and that stay in an atomic map while the apply undoes another change in it. */
+export function nameStayingKeys(snapshot: Snapshot, path: FieldPath): string | undefined {
   const row = findRowAt(snapshot, path);
-  if (!row?.isUnmet || !isMap(row.written) || judgeRow(snapshot, row) !== "undone") return [];
-  return listLiveOnlyFields({ live: row.result, sent: row.mine }) ?? [];
+  if (!row?.isUnmet || !isMap(row.written) || judgeRow(snapshot, row) !== "undone") return undefined;
+  const keys = listLiveOnlyFields({ live: row.result, sent: row.mine })?.map((key) => truncate(key, maxKeyLength));
+  return keys && toSanitizedLine(formatList(keys, 3));
 }
 
-/** Undefined unless the file's map is known whole, and both values may be written to a patch file. */
+/** Undefined unless keys stay, the file's map is known whole, and both values may be written to a patch file. */
 export function planMapReplacement(snapshot: Snapshot, path: FieldPath): AdvisedCommand | undefined {
+  const stayingKeys = nameStayingKeys(snapshot, path);
+  if (stayingKeys === undefined) return undefined;
   const { object, kind, live, policy } = snapshot;
   // Under a controller, the patch would deploy a value that may never be pushed.
   if (isSimulated(live) || isPartialManifest(snapshot) || (policy !== undefined && !policy.isCommand)) return undefined;
@@ -45,7 +51,8 @@ export function planMapReplacement(snapshot: Snapshot, path: FieldPath): Advised
     createPatchOperation("add", keys, after),
   ];
   const patch = { operations: listOperations(theirs, mine), undoOperations: listOperations(mine, theirs) };
-  return planReplacingCommand(snapshot, target, { fields: [{ path }], patch, purpose: "replace the whole map" });
+  const purpose = `replace the map and remove ${stayingKeys}`;
+  return planReplacingCommand(snapshot, target, { fields: [{ path }], patch, purpose });
 }
 
 function findRowAt(snapshot: Snapshot, path: FieldPath): LedgerRow | undefined {

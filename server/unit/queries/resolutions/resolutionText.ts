@@ -59,7 +59,7 @@ const remarksByLaterEdit: Readonly<Record<LaterEdit, string | undefined>> = {
  * effects are shown once, for all choices together.
  */
 export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Resolution): readonly string[] {
-  const { intent, effects, commands, coupledPaths, deletedPaths } = resolution;
+  const { intent, effects, coupledPaths, deletedPaths } = resolution;
   const decidedPaths = [...(finding.fields ?? [finding.path]), ...coupledPaths, ...deletedPaths];
   // The diff lines above the choices already show the change from theirs to mine.
   const isInDiff = ({ category, isDestructive, path }: Consequence): boolean =>
@@ -80,13 +80,10 @@ export function listRemarks(finding: ObjectFinding<PlanFinding>, resolution: Res
             (other) => other.category !== "restart" && isAtOrBelow(other.path, consequence.path) && isCaused(other),
           )
         : isDecided(consequence) || !incidental?.has(consequence);
-    // A command may change more than the diff, which is that of the apply alone.
-    const isShown = (consequence: Consequence): boolean =>
-      isInDiff(consequence) && (commands.length === 0 || incidental?.has(consequence) === true);
     return consequences
       .filter(isCaused)
       .filter((consequence) =>
-        consequence.category === "bookkeeping" ? isDecided(consequence) : !isShown(consequence),
+        consequence.category === "bookkeeping" ? isDecided(consequence) : !isInDiff(consequence),
       )
       .map(({ text }) => text);
   });
