@@ -96,15 +96,19 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   if (harmlessForce !== undefined && recommended === "keep-mine")
     return { ...adviseHarmlessForce(dispute, harmlessForce, !context.failures?.has("take-over")), ...origin };
   const speech: Speech = { ...context, dispute, isRecommended: recommended !== undefined };
+  // A finding prints one command, which must not pass for that of another choice. `resolve` has them all.
+  const firstWithCommand = proposals.find(({ liveChange }) => liveChange !== undefined);
+  const stated = proposals.filter((proposal) => proposal === firstWithCommand || proposal.liveChange === undefined);
+  const statedIntents = stated.map(({ intent }) => intent);
   const obstacles = [
-    ...(speech.isRecommended ? [] : describeObstacles(speech, intents)),
+    ...(speech.isRecommended ? [] : describeObstacles(speech, statedIntents)),
     ...(speech.isRecommended ? [] : mentionMergeObstacle(dispute)),
     ...mentionOwnOldEntry(dispute),
     ...mentionChartCrd(dispute),
     ...mentionDriftCorrection(dispute, proposals),
   ];
   const describeChoices = (namesForceOption: boolean): readonly Advice[] =>
-    withOneCommand(proposals.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal)));
+    stated.map((proposal) => describeProposal({ ...speech, namesForceOption }, proposal));
   // If forcing is the only remaining choice, first say why the others are unavailable, so that force does not read like
   // a recommendation.
   const isForceOnly = !speech.isRecommended && intents.every((intent) => intent === "keep-mine");
@@ -135,12 +139,6 @@ interface Speech extends AdviceContext {
    * damage another field, so that the user has no flag to paste.
    */
   readonly namesForceOption?: boolean;
-}
-
-/** A finding prints one command, which must not pass for that of another choice. `resolve` has them all. */
-function withOneCommand(choices: readonly Advice[]): readonly Advice[] {
-  const printed = choices.find(({ command }) => command !== undefined);
-  return choices.filter((choice) => choice === printed || choice.command === undefined);
 }
 
 function needsForce({ options }: Proposal): boolean {

@@ -31,7 +31,7 @@ spec:
 //- manifest with=client-side
 kind: Service
 spec:
-^^^^ warning removes-field Apply will delete externalTrafficPolicy (live "Local"), which kubectl patch set
+^^^^ warning removes-field 💡 Apply will delete externalTrafficPolicy (live "Local"), which kubectl patch set
   type: ClusterIP
   ports: [{ port: 80 }]
 //- live

@@ -367,7 +367,7 @@ spec:
     spec:
       volumes:
         - name: settings
-          ^^^^^^^^^^^^^^ warning removes-field delete volumes[settings].configMap.name (live "hotfix"), which kubectl edit set. See the guide
+          ^^^^^^^^^^^^^^ warning removes-field 💡 delete volumes[settings].configMap.name (live "hotfix"), which kubectl edit set. To keep it, add it to the file, in place of volumes[settings].secret
           secret: { secretName: settings }
 //- live
 spec:
