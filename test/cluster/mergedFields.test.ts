@@ -59,6 +59,19 @@ describe.each(["kubectl", "helm3"])("a client-side apply by %s", (tool) => {
     expect((await project.readPodSpec()).nodeSelector).toEqual({ zone: "west" });
   });
 
+  test("keeps the hash of Argo Rollouts in a selector after Keep mine", async () => {
+    const project = await install(printService("selector: {app: web}"));
+    const patch = (manager: string, selector: object) =>
+      project.kubectl(`patch service web --field-manager=${manager} -p ${JSON.stringify({ spec: { selector } })}`);
+    const hash = { "rollouts-pod-template-hash": "6b7f" };
+    await patch("rollouts-controller", hash);
+    await patch("kubectl-edit", { app: "maintenance" });
+    await project.resolve(`${inputs} --choose selector=keep-mine`);
+    await project.deploy();
+    const selector = await project.kubectl("get service web -o jsonpath={.spec.selector}");
+    expect(JSON.parse(selector)).toEqual({ app: "web", ...hash });
+  });
+
   test("gets no warning if an empty map removes only the user's key", async () => {
     const project = await install(withPodField("nodeSelector: {pool: main}"));
     await project.patchPods({ nodeSelector: { zone: "east" } }, "web-operator");

@@ -170,7 +170,7 @@ function proposeKeepingMine(dispute: Dispute): readonly Steps[] {
   if (obstacle !== undefined) return obstacle === "excluded" ? proposeExchange(dispute) : [];
   const optOutAnnotation = findOptOutAnnotation(snapshot, field.managers);
   const steps = optOutAnnotation === undefined ? {} : { writes: [optOutAnnotation] };
-  if (planMapReplacement(snapshot, field.path) !== undefined)
+  if (kind === "overwrite" && planMapReplacement(snapshot, field.path) !== undefined)
     return [{ ...steps, liveChange: { kind: "replace-map", path: field.path } }];
   const mayBeSkipped = snapshot.policy?.advice?.undoDrift !== undefined && !dispute.authorship.hasOwnEdit;
   if (kind === "overwrite") return [mayBeSkipped ? { ...steps, options: [{ kind: "undo-drift" }] } : steps];

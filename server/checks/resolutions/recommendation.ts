@@ -8,7 +8,11 @@ import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasChildren, isCollection, isMap, valueAt } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
+import {
+  hasItemsToKeep,
+  includesAutoscaler,
+  isInstanceKey,
+} from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
 import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
 import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
@@ -278,7 +282,7 @@ export function isSpecificToLiveObject({ snapshot, field }: Dispute): boolean {
   if (snapshot.object.kind === "ServiceAccount") return /^\.(?:imagePullS|s)ecrets$/.test(printPath(field.path));
   return (
     isMap(field.live) &&
-    [...field.live.keys()].some((key) => /hash|uid$/.test(key) && valueAt(field.sent, key) !== valueAt(field.live, key))
+    [...field.live.keys()].some((key) => isInstanceKey(key) && valueAt(field.sent, key) !== valueAt(field.live, key))
   );
 }
 

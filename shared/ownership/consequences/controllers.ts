@@ -52,6 +52,11 @@ function isReplacedMap(sent: Value | undefined, live: Value | undefined): boolea
   return [...sent].every(([key, value]) => !hasChildren(value) && !equalValues(value, live.get(key) ?? null));
 }
 
+/** Whether a map's key identifies one revision or instance, as the hash does that Argo Rollouts adds to a selector. */
+export function isInstanceKey(key: string): boolean {
+  return /hash|uid$/.test(key);
+}
+
 /** Whether the object cannot be created without the field, by the rules of its built-in kind or by its CRD. */
 export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolean {
   const { object, kind } = snapshot;

@@ -7,9 +7,11 @@
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
+import { isInstanceKey } from "../../../../shared/ownership/consequences/controllers.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isPartialManifest } from "../../../../shared/ownership/prediction/completeness.ts";
+import { listIgnoredParts } from "../../../../shared/ownership/prediction/history/ignoredEdits.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import { findRowsOf, type LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { holdsPrivateValue, isLiveValueMarked } from "../../../../shared/ownership/prediction/valueMarks.ts";
@@ -28,8 +30,12 @@ const maxKeyLength = 48;
 export function nameStayingKeys(snapshot: Snapshot, path: FieldPath): string | undefined {
   const row = findRowAt(snapshot, path);
   if (!row?.isUnmet || !isMap(row.written) || judgeRow(snapshot, row) !== "undone") return undefined;
-  const keys = listLiveOnlyFields({ live: row.result, sent: row.mine })?.map((key) => truncate(key, maxKeyLength));
-  return keys && toSanitizedLine(formatList(keys, 3));
+  const keys = listLiveOnlyFields({ live: row.result, sent: row.mine });
+  // A key is meant to stay if a controller's rollout depends on it, admission adds it, or the chart looks it up.
+  if (keys === undefined || keys.some(isInstanceKey)) return undefined;
+  if (row.admission !== undefined || listIgnoredParts(snapshot, path).length > 0) return undefined;
+  const names = keys.map((key) => truncate(key, maxKeyLength));
+  return toSanitizedLine(formatList(names, 3));
 }
 
 /** Undefined unless keys stay, the file's map is known whole, and both values may be written to a patch file. */
