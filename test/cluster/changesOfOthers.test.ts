@@ -227,6 +227,24 @@ test("a removed variable that a copy of the whole object keeps is removed by the
   expect((await get("Deployment")).spec.template.spec.containers[0].env).toEqual([region]);
 });
 
+test("a field that was changed in a copy of the whole object can be left to that program", async () => {
+  const object = createDeployment({ workingDir: "/mine" });
+  const { apply, commit, get, kubectl, runJson } = await deploy("changed-copy", [object], "--server-side");
+  const { metadata, ...copy } = await get("Deployment");
+  await kubectl(
+    "apply --server-side --force-conflicts --field-manager=kube-green -f -",
+    JSON.stringify({ ...copy, metadata: { name: metadata.name } }).replace("/mine", "/theirs"),
+  );
+  const listWarnings = async () =>
+    (await runJson("check")).findings.filter(({ severity }: { severity: string }) => severity !== "hint");
+  expect(await runJson("resolve --choose workingDir=leave --write")).toMatchObject({ resolved: true });
+  expect(await listWarnings()).toEqual([]);
+  commit();
+  await apply();
+  expect((await get("Deployment")).spec.template.spec.containers[0].workingDir).toBe("/theirs");
+  expect(await listWarnings()).toEqual([]);
+});
+
 test("a key that was removed from an atomic map is reported, and take-theirs keeps it out", async () => {
   const service = {
     apiVersion: "v1",
