@@ -227,22 +227,25 @@ test("a removed variable that a copy of the whole object keeps is removed by the
   expect((await get("Deployment")).spec.template.spec.containers[0].env).toEqual([region]);
 });
 
-test("a field that was changed in a copy of the whole object can be left to that program", async () => {
-  const object = createDeployment({ workingDir: "/mine" });
-  const { apply, commit, get, kubectl, runJson } = await deploy("changed-copy", [object], "--server-side");
-  const { metadata, ...copy } = await get("Deployment");
+test.each([
+  ["changed-line", "skip=yes", "size=9"],
+  ["uncommitted", "skip=all", "size=1"],
+])("a removed text that a copy keeps is reported, although no commit has it: %s", async (name, ownLine, theirLine) => {
+  const data = { a: "1", b: "2", c: "3", conf: "skip=yes\nsize=1\n" };
+  const object = { apiVersion: "v1", kind: "ConfigMap", data };
+  const { apply, commit, edit, get, kubectl, runJson } = await deploy(`copy-${name}`, [object], "--server-side");
+  edit("skip=yes", ownLine);
+  await apply();
+  const conf = `${ownLine}\n${theirLine}\n`;
   await kubectl(
     "apply --server-side --force-conflicts --field-manager=kube-green -f -",
-    JSON.stringify({ ...copy, metadata: { name: metadata.name } }).replace("/mine", "/theirs"),
+    JSON.stringify({ ...object, metadata: { name: "web" }, data: { ...data, conf } }),
   );
-  const listWarnings = async () =>
-    (await runJson("check")).findings.filter(({ severity }: { severity: string }) => severity !== "hint");
-  expect(await runJson("resolve --choose workingDir=leave --write")).toMatchObject({ resolved: true });
-  expect(await listWarnings()).toEqual([]);
+  edit(/ {2}conf:.*\n.*\n.*\n/, "");
   commit();
   await apply();
-  expect((await get("Deployment")).spec.template.spec.containers[0].workingDir).toBe("/theirs");
-  expect(await listWarnings()).toEqual([]);
+  expect((await get("ConfigMap")).data.conf).toBe(conf);
+  expect((await runJson("check")).findings).toMatchObject([{ code: "left-behind", severity: "warning" }]);
 });
 
 test("a key that was removed from an atomic map is reported, and take-theirs keeps it out", async () => {

@@ -154,11 +154,11 @@ function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): 
 }
 
 /** Whether the user has removed a field that now holds only another manager's value, and nothing of the files'. */
-export function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
+function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, written, result = null } = row;
   if (written !== undefined || listOtherHolders(snapshot, row).length === 0) return false;
   const base = findFieldBase(snapshot, path);
-  const ownValues = base.kind === "proven" && base.value !== null ? [base.value] : listKnownValues(snapshot, path);
+  const ownValues = base.kind === "proven" ? [base.value] : listKnownValues(snapshot, path);
   const stayingLeaves = new Set(listLeaves(result));
   const stays = (value: Value): boolean =>
     isSameValue(snapshot, path, value, result) || listLeaves(value).some((leaf) => stayingLeaves.has(leaf));

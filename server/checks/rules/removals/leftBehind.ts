@@ -27,7 +27,7 @@ import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/e
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { isHandedOver, isLeftToItsWriter } from "../ledger/severity.ts";
+import { isLeftToItsWriter } from "../ledger/severity.ts";
 import { describeStaying, locateMissingFields, selectUnsuppressed } from "../missingFields.ts";
 import { planRetirement, type Retirement } from "../retirement/planRetirement.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
@@ -123,7 +123,7 @@ export function mayHaveOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry
 
 function hasOnlyCopied(snapshot: Snapshot, holder: ManagedFieldsEntry, row: LedgerRow): boolean {
   if (!mayHaveOnlyCopied(snapshot, holder, row)) return false;
-  if (holder.operation === "Apply") return !isHandedOver(snapshot, row);
+  if (holder.operation === "Apply") return true;
   const lastWritten = listKnownValues(snapshot, row.path).find((value) => value !== null);
   return lastWritten !== undefined && isOnlyNormalized(snapshot, row.path, lastWritten, row.theirs ?? null);
 }
