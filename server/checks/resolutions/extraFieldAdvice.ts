@@ -31,7 +31,8 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
   const { snapshot, leftovers, habit } = dispute;
   const { purpose, instruction } = describeAddingFields(dispute);
   const guide = pointToGuide(chooseGuide(dispute));
-  const keepAdvice = listProposals(dispute, "take-theirs").length > 0 ? `To ${purpose}, ${instruction}` : guide;
+  const addAdvice = `To ${purpose}, ${instruction}`;
+  const keepAdvice = listProposals(dispute, "take-theirs").length > 0 ? addAdvice : guide;
   const findProposal = (intent: Intent): Proposal | undefined =>
     proposals.find((proposal) => proposal.intent === intent);
   const adviseOn = (proposal: Proposal | undefined): Advice => ({
@@ -44,10 +45,9 @@ export function adviseOnExtraFields(dispute: Dispute, proposals: readonly Propos
       canBeCopiedIntoFile(snapshot, { path, others: [owner, ...otherHolders] }),
     );
     const copying = canBeCopied ? findProposal("take-theirs") : undefined;
-    if (copying?.displaced === undefined) return composeAdvice(copying === undefined ? guide : keepAdvice);
-    return {
-      advice: `To ${purpose}, ${instruction}, in place of ${formatList(copying.displaced.map(formatShortFieldPath))}`,
-    };
+    if (copying === undefined) return composeAdvice(guide);
+    const displacedNames = copying.displaced && formatList(copying.displaced.map(formatShortFieldPath));
+    return composeAdvice(displacedNames === undefined ? addAdvice : `${addAdvice}, in place of ${displacedNames}`);
   }
   if (leftovers.some(({ fate }) => fate !== "stays")) return composeAdvice(...new Set([keepAdvice, guide]));
   if (habit === "hand" || leftovers[0]?.role === "copy") {
