@@ -186,6 +186,16 @@ test("one finding names all fields on which two tools disagree", async () => {
   const template = "chart/templates/web.yaml";
   const project = createProject({ [template]: `${print("3m", "mine")}  mode: slow\n` });
   await project.helm("install web chart --create-namespace -f prod.yaml");
+  // Argo CD's write must be in a later second than Helm's. The server drops a patch that changes only an entry's time.
+  const installTime = "2020-01-01T00:00:00Z";
+  const backdating = JSON.stringify([
+    { op: "replace", path: "/metadata/managedFields/0/time", value: installTime },
+    { op: "add", path: "/metadata/annotations/backdated", value: "yes" },
+  ]);
+  const timeOfHelm = '{.metadata.managedFields[?(@.manager=="helm")].time}';
+  expect(await project.kubectl(`patch cm web --type=json -p ${backdating} -o jsonpath=${timeOfHelm}`)).toBe(
+    installTime,
+  );
   const tracking = `  annotations: {argocd.argoproj.io/tracking-id: "settings:/ConfigMap:${project.namespace}/web"}\n`;
   project.write("theirs.txt", print("3m", "theirs", tracking));
   await project.kubectl("apply --field-manager=argocd-controller -f theirs.txt");
