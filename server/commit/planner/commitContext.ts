@@ -43,9 +43,9 @@ export function createCommitContext(
       // If the repository has the object, a unit outside this run may create it.
       if ((await files.index.getRepository(file)).findObjects(kind, name).length > 0) return false;
       const resource = { apiVersion, kind, plural: `${kind.toLowerCase()}s`, usualNamespace: namespace };
-      const keys = (await getSession().listLiveObjects(file, resource))
-        .map(readObjectKey)
-        .filter((key) => key.namespace === namespace);
+      const list = await getSession().listLiveObjects(file, resource);
+      if ("problem" in list) return false;
+      const keys = list.objects.map(readObjectKey).filter((key) => key.namespace === namespace);
       return keys.length > 0 && !keys.some((key) => key.name === name);
     },
   };

@@ -23,8 +23,9 @@ export async function findLiveController(
     usualNamespace: namespace,
     isWhole: true,
   } as const;
-  const objects = await session.listLiveObjects(file, resource);
-  return objects.find(
+  const list = await session.listLiveObjects(file, resource);
+  if ("problem" in list) return undefined;
+  return list.objects.find(
     (object) =>
       stringAt(object, "metadata", "name") === name && stringAt(object, "metadata", "namespace") === namespace,
   );

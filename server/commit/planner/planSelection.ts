@@ -81,8 +81,16 @@ export async function planSelectedUnit(
   if (skippedPlan) return { plan: skippedPlan, childUnits: [] };
   const stopPrefetch = startHelmReleasePrefetch(planner, selection, options);
   return renderAndPlan(planner, selection, selection.runsHere ? { ...options, runsHere: true } : options)
+    .then((planned) => ({ ...planned, plan: withUnknownDeployerGap(planned.plan, selection) }))
     .catch((error: unknown) => ({ plan: createCrashPlan(selection, error), childUnits: [] }))
     .finally(stopPrefetch);
+}
+
+/** A plan in which nothing was checked needs no second reason. */
+function withUnknownDeployerGap(plan: PredictedUnit, { unknownDeployer }: UnitSelection): PredictedUnit {
+  const checked = unknownDeployer && plan.objects.find(({ action }) => action !== "notChecked");
+  if (unknownDeployer === undefined || checked === undefined) return plan;
+  return { ...plan, gaps: [...plan.gaps, { ...unknownDeployer, file: checked.file, range: checked.range }] };
 }
 
 /** Sends the requests that need no rendering while Helm runs. Returns a function that stops them. */

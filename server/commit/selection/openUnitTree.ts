@@ -8,9 +8,10 @@ import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
 import { isPodPolicy, toPodPolicyChange } from "../../../shared/ownership/model/admission.ts";
 import type { Cluster } from "../../io/cluster/ports.ts";
 import type { HistoryReader, Revision } from "../../io/files/public.ts";
-import { getUnitEntryFile, type Workspace } from "../../repository/catalog/public.ts";
-import type { ApplyUnit } from "../../repository/deployers/public.ts";
+import { getUnitEntryFile, type ListLiveObjects, type Workspace } from "../../repository/catalog/public.ts";
+import { type ApplyUnit, getToolProfile, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import { createChartTargets, createSessionEnvironment } from "../../unit/liveState/public.ts";
+import { describeUnansweredList } from "../../unit/plan/public.ts";
 import { createUnitSession } from "../../unit/session/session.ts";
 import type { InputFileText, SessionOptions } from "../../unit/types/public.ts";
 import { createOtherClusterTest } from "../placement/environments.ts";
@@ -124,15 +125,21 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
       await indexFiles([...inputTexts.keys(), ...(only === undefined ? [] : listEntryFiles(only))]);
       if (only !== undefined) return [{ unit: only, inputs: namedInputs, isWhole: true, isRequested: true }];
       const session = tree.openSession(undefined);
-      await catalog
-        .discover({ open: inputTexts, listLiveObjects: session.listLiveObjects })
-        .finally(() => session.dispose());
+      let unknownDeployer: NotCheckedReason | undefined;
+      const listLiveObjects: ListLiveObjects = async (file, resource) => {
+        const list = await session.listLiveObjects(file, resource);
+        unknownDeployer ??= describeUnansweredList(list, resource, `an ${resource.kind} of the cluster may deploy it`);
+        return list;
+      };
+      await catalog.discover({ open: inputTexts, listLiveObjects }).finally(() => session.dispose());
       const selections = await selectUnits(workspace, namedInputs, {
         isSingleApply: options.applySetMode === "applied",
         isSimulated,
       });
       await tree.index(selections.map(({ unit }) => unit));
-      return selections;
+      return selections.map((selection) =>
+        unknownDeployer && getToolProfile(selection.unit).isAssumed ? { ...selection, unknownDeployer } : selection,
+      );
     },
   };
   return tree;

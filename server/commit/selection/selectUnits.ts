@@ -6,7 +6,7 @@ import path from "node:path";
 import { groupBy } from "../../../shared/util/collections.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import { findInnerUnits, type InnerUnit, type Workspace } from "../../repository/catalog/public.ts";
-import { type ApplyUnit, createPlainFilesUnit } from "../../repository/deployers/public.ts";
+import { type ApplyUnit, createPlainFilesUnit, type NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { InputFileText } from "../../unit/types/public.ts";
 import {
   findUnrenderedSource,
@@ -38,6 +38,8 @@ export interface UnitSelection {
   readonly runsHere?: boolean;
   /** Tells the user why this unit was selected and others were not. */
   readonly note?: string;
+  /** Set if the cluster may have a deployer of these files that could not be looked up. */
+  readonly unknownDeployer?: NotCheckedReason;
 }
 
 interface SelectionOptions {

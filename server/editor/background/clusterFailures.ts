@@ -178,12 +178,11 @@ function findObjectFailure(answer: ObjectReadResult): ReadFailure | undefined {
     : undefined;
 }
 
-/**
- * Only a denied LIST counts as a failure. A LIST also fails if the user has not connected or the result is too large,
- * and a real outage shows in the reads of single objects.
- */
+/** A LIST that was not sent, or whose result is too large, would fail again, so it does not count. */
 function findListFailure(list: ObjectList): ReadFailure | undefined {
-  return "problem" in list && list.isDenied ? { state: "refused", message: list.problem } : undefined;
+  if (!("problem" in list)) return undefined;
+  if (list.isDenied) return { state: "refused", message: list.problem };
+  return list.isUnanswered ? { state: "unreachable", message: list.problem } : undefined;
 }
 
 function findSearchFailure(found: ReleaseObjects): ReadFailure | undefined {

@@ -26,7 +26,8 @@ export async function listObjects(
     );
     if (response.state === "notFound" && page === 0 && !isProbe) return { objects };
     if (response.state === "denied") return { problem: response.message, isDenied: true };
-    if (response.state !== "ok") return { problem: signal.aborted ? "it took too long" : response.message };
+    if (response.state !== "ok")
+      return { problem: signal.aborted ? "it took too long" : response.message, isUnanswered: true };
     const items = listAt(response.body, "items").filter(isMap);
     if (isProbe && items.length > 0) return { objects: [new Map()] };
     for (const item of items) {

@@ -225,6 +225,8 @@ export interface ListFailure {
   readonly problem: string;
   /** Set if the user lacks permission, so that listing a single namespace may still work. */
   readonly isDenied?: true;
+  /** Set if the cluster was asked and gave no usable answer, so that another attempt may succeed. */
+  readonly isUnanswered?: true;
 }
 
 /** A kind that can be listed, at its preferred version. */

@@ -232,12 +232,14 @@ export function createIndirectUnitDiscovery(
         [...(openTexts ?? [])].find((entry) => isWithin(entry[0], root) && hasUnknownDeployer(entry)) ?? [];
       if (file === undefined) continue;
       const { apiVersion, kind } = generation.resource;
-      const listedObjects = await listLiveObjects(file, generation.resource);
+      const list = await listLiveObjects(file, generation.resource);
       // If the cluster lists no such objects, use the saved live objects that a generator owns instead.
       const isGenerated = (object: Value): boolean =>
         stringAt(object, "kind") === kind && listAt(object, "metadata", "ownerReferences").length > 0;
       const liveObjects =
-        listedObjects.length > 0 ? listedObjects : files.findSavedMentioning(apiVersion).filter(isGenerated);
+        "objects" in list && list.objects.length > 0
+          ? list.objects
+          : files.findSavedMentioning(apiVersion).filter(isGenerated);
       for (const object of liveObjects) {
         const template = templates.find((candidate) => isInstanceOf(object, candidate));
         const owner = template ?? generators.find(({ value }) => isOwnedBy(object, value));

@@ -3,17 +3,16 @@
  * layers above.
  */
 
-import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
-import type { ListableCustomResource } from "../../io/cluster/ports.ts";
+import type { ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import type { WorkspaceFiles } from "../../io/files/public.ts";
 import type { ApplyUnit, ReleaseRequest } from "../deployers/applyUnit.ts";
 import type { LastReleaseRead, RenderContext } from "../render/renderer.ts";
 import type { KeptParents } from "./keptParents.ts";
 import type { ChartClusterLookup, RenderedUnit } from "./renderings.ts";
 
-/** Lists all objects of a kind in the file's target cluster. Resolves to an empty list if they cannot be read. */
-export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<readonly Value[]>;
+/** Lists all objects of a kind in the file's target cluster. */
+export type ListLiveObjects = (file: string, resource: ListableCustomResource) => Promise<ObjectList>;
 
 export interface UnitRenderContext extends RenderContext {
   /** Caches the renderings of parent units across runs. */

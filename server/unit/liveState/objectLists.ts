@@ -6,8 +6,9 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { computeBackoffMs } from "../../io/async/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
-import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
+import type { ClusterTarget, ListableCustomResource, ListFailure, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 
@@ -19,27 +20,39 @@ export interface LiveObjectListCache {
     namespace: string | undefined,
   ): Promise<ObjectList>;
   /**
-   * Lists a resource in all namespaces or, if the user may not do that, in its `usualNamespace`, such as "argocd".
-   * Returns no objects if listing fails. This is meant for a single run: each list is requested once and never
-   * refreshed.
+   * Lists a resource in all namespaces or, if the user may not do that, in its `usualNamespace`, such as "argocd". This
+   * is meant for a single run: each list is requested once and never refreshed.
    */
-  listAccessibleObjects(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
-  /** Returns the cached result of `search`, and refreshes it in the background if it is too old. */
-  getCachedAndRefresh(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]>;
+  listAccessibleObjects(target: ClusterTarget, resource: ListableCustomResource): Promise<ObjectList>;
+  /**
+   * Returns the cached list of the accessible objects, and refreshes it in the background if it is too old. A list
+   * outlasts a refresh that the cluster does not answer.
+   */
+  getCachedAndRefresh(target: ClusterTarget, resource: ListableCustomResource): Promise<ObjectList>;
+  /** Makes the next use of each cached list refresh it. */
+  expire(): void;
 }
 
+interface CachedList {
+  list: ObjectList;
+  refreshAt: number;
+  /** How many refreshes in a row the cluster has not answered. */
+  failureCount: number;
+}
+
+const firstRetryMs = 5_000;
 const maxAgeMs = 5 * 60_000;
 const timeoutMs = 30_000;
 const maxCachedLists = 8;
+const notConnectedFailure: ListFailure = { problem: "no cluster is connected" };
+const notReadFailure: ListFailure = { problem: "the list has not been read yet" };
 
 export function createLiveObjectListCache(
   { clusters, now }: SessionEnvironment,
   onChange: () => void,
 ): LiveObjectListCache {
-  const listCache = new LRUCache<string, { readonly objects: readonly Value[]; readonly readAt: number }>({
-    max: maxCachedLists,
-  });
-  const listsOfRun = new Map<string, Promise<readonly Value[]>>();
+  const listCache = new LRUCache<string, CachedList>({ max: maxCachedLists });
+  const listsOfRun = new Map<string, Promise<ObjectList>>();
 
   async function read(
     target: ClusterTarget,
@@ -47,19 +60,29 @@ export function createLiveObjectListCache(
     namespace: string | undefined,
   ): Promise<ObjectList> {
     const cluster = await clusters.loadAllowed();
-    if (cluster === undefined) return { problem: "no cluster is connected" };
+    if (cluster === undefined) return notConnectedFailure;
     return cluster
       .listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs))
-      .catch(() => ({ problem: "the request failed" }));
+      .catch(() => ({ problem: "the request failed", isUnanswered: true }));
   }
 
-  async function search(target: ClusterTarget, resource: ListableCustomResource): Promise<readonly Value[]> {
+  async function search(target: ClusterTarget, resource: ListableCustomResource): Promise<ObjectList> {
     const clusterList = await read(target, resource, undefined);
-    const list =
-      "problem" in clusterList && clusterList.isDenied
-        ? await read(target, resource, resource.usualNamespace)
-        : clusterList;
-    return "problem" in list ? [] : list.objects;
+    return "problem" in clusterList && clusterList.isDenied
+      ? read(target, resource, resource.usualNamespace)
+      : clusterList;
+  }
+
+  async function refresh(cached: CachedList, target: ClusterTarget, resource: ListableCustomResource): Promise<void> {
+    cached.refreshAt = now() + maxAgeMs;
+    const list = await search(target, resource);
+    const isUnanswered = "problem" in list && list.isUnanswered === true;
+    cached.failureCount = isUnanswered ? cached.failureCount + 1 : 0;
+    if (isUnanswered) cached.refreshAt = now() + computeBackoffMs(cached.failureCount - 1, firstRetryMs, maxAgeMs);
+    if (isUnanswered && "objects" in cached.list) return;
+    const hasChanged = !equalValues(listKnownObjects(list), listKnownObjects(cached.list));
+    cached.list = list;
+    if (hasChanged) onChange();
   }
 
   return {
@@ -68,16 +91,20 @@ export function createLiveObjectListCache(
       getOrCompute(listsOfRun, `${getTargetId(target)} ${JSON.stringify(resource)}`, () => search(target, resource)),
     async getCachedAndRefresh(target, resource) {
       const resolvedTarget = await clusters.resolveTarget(target);
-      if ("problem" in resolvedTarget || !resolvedTarget.connected) return [];
+      if ("problem" in resolvedTarget) return { problem: resolvedTarget.problem };
+      if (!resolvedTarget.connected) return notConnectedFailure;
       const cacheKey = `${resolvedTarget.identity} ${resource.apiVersion} ${resource.plural}`;
-      const { objects = [], readAt = Number.NEGATIVE_INFINITY } = listCache.get(cacheKey) ?? {};
-      if (now() - readAt < maxAgeMs) return objects;
-      listCache.set(cacheKey, { objects, readAt: now() });
-      void search(target, resource).then((freshObjects) => {
-        listCache.set(cacheKey, { objects: freshObjects, readAt: now() });
-        if (!equalValues(freshObjects, objects)) onChange();
-      });
-      return objects;
+      const cached = listCache.get(cacheKey) ?? { list: notReadFailure, refreshAt: 0, failureCount: 0 };
+      listCache.set(cacheKey, cached);
+      if (now() >= cached.refreshAt) void refresh(cached, target, resource);
+      return cached.list;
+    },
+    expire() {
+      for (const cached of listCache.values()) cached.refreshAt = 0;
     },
   };
+}
+
+function listKnownObjects(list: ObjectList): readonly Value[] {
+  return "objects" in list ? list.objects : [];
 }

@@ -31,7 +31,9 @@ import {
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { LiveObjectListCache } from "../liveState/objectLists.ts";
 import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
+import type { Gap } from "../types/plan.ts";
 import { createFindingAt, type LinkedObject } from "./linkedObjects.ts";
+import { describeUnansweredList } from "./unansweredList.ts";
 
 export interface Collision {
   readonly finding: ObjectFinding<PlanFinding>;
@@ -55,15 +57,16 @@ export async function findCollisions(
   objects: readonly LinkedObject[],
   getSequence: () => ApplySequence | undefined,
   { live, objectLists }: { readonly live: LiveObjectStore; readonly objectLists: LiveObjectListCache },
-): Promise<readonly Collision[]> {
+): Promise<{ readonly collisions: readonly Collision[]; readonly gaps: readonly Gap[] }> {
   const removals = objects.filter(({ planned, key }) => planned.removal !== undefined && holderKinds.has(key.kind));
   // kubectl keeps no inventory of what it applied, so the predecessor can be found only by listing the cluster.
   const { keepsInventory, prunesOnRequest } = getToolProfile(unit);
   const copies = findCopiedNodePorts(unit, objects);
-  if (keepsInventory && removals.length === 0) return copies;
+  if (keepsInventory && removals.length === 0) return { collisions: copies, gaps: [] };
   const removalsByKey = groupByEachKey(removals, ({ getLive }) => listKeyIds(getLive()));
   const plannedNames = new Set(objects.map(({ key }) => formatObjectKey(key)));
   const lists = new Map<string, Promise<readonly Value[]>>();
+  const gapsByKind = new Map<string, Gap>();
 
   function list(
     { file: { target }, planned }: LinkedObject,
@@ -79,6 +82,14 @@ export async function findCollisions(
       if (savedKeys.length > 0 || planned.action === "notChecked")
         return savedKeys.flatMap((key) => getUpToDateLiveObject(live.answer(target, key)) ?? []);
       const answer = await objectLists.listObjects(target, { ...resource, usualNamespace: "" }, namespace);
+      const reason = describeUnansweredList(answer, resource, `it may collide with another ${planned.object.kind}`);
+      if (reason !== undefined)
+        gapsByKind.set(resource.kind, {
+          ...reason,
+          kinds: [planned.object.kind],
+          file: planned.file,
+          range: planned.range,
+        });
       return "objects" in answer ? answer.objects : [];
     });
   }
@@ -179,7 +190,8 @@ export async function findCollisions(
     }
     return [];
   }
-  return [...copies, ...(await Promise.all(objects.map(check))).flat()];
+  const collisions = [...copies, ...(await Promise.all(objects.map(check))).flat()];
+  return { collisions, gaps: [...gapsByKind.values()] };
 }
 
 /**

@@ -52,6 +52,7 @@ export {
 } from "./summary.ts";
 export { createSyntaxFinding, locateSyntaxError } from "./syntaxErrors.ts";
 export { toPlan } from "./toPlan.ts";
+export { describeUnansweredList } from "./unansweredList.ts";
 export { formatUnitCounts } from "./unitCounts.ts";
 export { getReferentId, satisfies } from "./unitLinks.ts";
 export {

@@ -48,14 +48,15 @@ export async function relateObjects(
       : build?.release && createHelmSequence(listSteps()));
   const links = withEarlierHooks(writtenLinks, objects, getSequence);
   // A reinstall has no collisions, because its uninstall deletes the old objects before the new ones are created.
-  const collisions = config.decision?.uninstall
-    ? []
+  const { collisions, gaps } = config.decision?.uninstall
+    ? { collisions: [], gaps: [] }
     : await findCollisions(plan.unit, objects, getSequence, { live, objectLists });
   const findings = [
     ...collisions.map(({ finding }) => finding),
     ...(await findEarlyReferences(objects, links, getSequence, live, plan.unit.name)),
   ];
-  if (findings.length === 0) return { ...plan, links };
+  const relatedPlan = { ...plan, links, gaps: [...plan.gaps, ...gaps] };
+  if (findings.length === 0) return relatedPlan;
   const findingsByName = groupBy(findings, ({ object }) => object.name);
   const collidingKeys = new Set(
     collisions.flatMap(({ finding, predecessor }) => [finding.object, predecessor?.planned.object]),
@@ -64,5 +65,5 @@ export async function relateObjects(
     (findingsByName.get(planned.object.name) ?? [])
       .filter(({ object }) => object === planned.object)
       .reduce(withFinding, collidingKeys.has(planned.object) ? { ...planned, collides: true } : planned);
-  return { ...plan, links, objects: plan.objects.map(addFindings) };
+  return { ...relatedPlan, objects: plan.objects.map(addFindings) };
 }

@@ -262,6 +262,7 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
     },
     refresh() {
       sources.openReleases?.clear();
+      sources.objectLists.expire();
       void resetClusterBackoff().then(scheduler.revalidateVisibleSchemas);
       filesChanged();
       scheduler.scheduleAllLiveReads(maxLiveAgeMs.save);

@@ -15,8 +15,8 @@ test.each<[string, Record<string, object>, object]>([
     { objects: [expect.anything(), expect.anything()] },
   ],
   ["a denial", { [firstPage]: { state: "denied", message: "no" } }, { problem: "no", isDenied: true }],
-  ["an outage", { [firstPage]: { state: "unreachable", message: "down" } }, { problem: "down" }],
-  ["a missing second page", { [firstPage]: unfinishedPage }, { problem: "404 page not found" }],
+  ["an outage", { [firstPage]: { state: "unreachable", message: "down" } }, { problem: "down", isUnanswered: true }],
+  ["a missing second page", { [firstPage]: unfinishedPage }, { problem: "404 page not found", isUnanswered: true }],
   [
     "endless pages",
     { [firstPage]: unfinishedPage, [nextPage]: unfinishedPage },
@@ -35,7 +35,7 @@ test("an invalid namespace is never sent", async () => {
 test.each<[string, object | undefined, object]>([
   ["no object", { items: [] }, { objects: [] }],
   ["many objects", { ...unfinishedPage, items: [{ spec: { token: "x" } }] }, { objects: [new Map()] }],
-  ["a 404", undefined, { problem: "404 page not found" }],
+  ["a 404", undefined, { problem: "404 page not found", isUnanswered: true }],
 ])("a probe is empty only if the server lists nothing: %s", async (_, page, expected) => {
   const connection = fakeConnection(page && { "/apis/a.test/v1/apps?limit=1": page });
   const probe = { ...resource, isProbe: true } as const;

@@ -216,7 +216,7 @@ test("the cluster's Applications count only if they point at this repository and
     application("foreign", "other", "in-cluster"),
     application("far", "platform", "edge"),
   ];
-  const it = await openCatalog(folder, { listLiveObjects: async () => live });
+  const it = await openCatalog(folder, { listLiveObjects: async () => ({ objects: live }) });
   const rendered = await Promise.all(it.using("app/a.yaml").map((unit) => it.catalog.render(unit, {})));
   expect(rendered.map(({ rendering }) => stringAt(rendering.objects[0]?.value, "metadata", "namespace"))).toEqual([
     "own",

@@ -90,7 +90,10 @@ test("below an Application that only the cluster has, the repository's Applicati
       },
     });
   const live = [application("root", "system/argocd"), application("shop", "apps/shop")];
-  const it = await openCatalog(charts("apps/*"), { env: { PATH: pathWithHelm() }, listLiveObjects: async () => live });
+  const it = await openCatalog(charts("apps/*"), {
+    env: { PATH: pathWithHelm() },
+    listLiveObjects: async () => ({ objects: live }),
+  });
   expect(it.using("apps/shop/Chart.yaml")).toMatchObject([{ name: "shop", parent: { name: "root" } }]);
 });
 
