@@ -6,6 +6,7 @@
 import type {
   ConsequenceGroup,
   Review,
+  ReviewDifference,
   ReviewProgress,
   ReviewStep,
   VerdictAfterEdits,
@@ -28,13 +29,14 @@ const maxRowsBesideConsequences = 3;
 const headingsByProgress: Readonly<Record<ReviewProgress, string>> = {
   pending: "Left for you, in a terminal",
   applied: "Applied",
+  differs: "Not as you chose",
   filesChanged: "Out of date",
   clusterChanged: "Out of date",
   unknown: "Not checked",
 };
 
 /** These replace the verdict of an accepted review. */
-const verdictsByProgress: Readonly<Record<Exclude<ReviewProgress, "pending">, string>> = {
+const verdictsByProgress: Readonly<Record<Exclude<ReviewProgress, "pending" | "differs">, string>> = {
   applied: "The cluster has what you chose",
   filesChanged: "Your files or settings have changed since this review. Do not run its command",
   clusterChanged: "The cluster has changed since this review. Do not run its command",
@@ -46,6 +48,7 @@ export function renderReview(state: ReviewState): string {
   const heading = phase === "done" ? headingsByProgress[progress] : review.heading;
   const header = `<header><h1>${escapeHtml(heading)}</h1> <span>${escapeHtml(review.subject)}</span></header>`;
   if (phase === "outdated") return renderFooter(state);
+  if (progress === "differs") return header + renderLosses(state);
   // No empty space above the footer, which has all that is left to say.
   if (progress !== "pending") return header + renderFooter(state);
   const body =
@@ -54,6 +57,27 @@ export function renderReview(state: ReviewState): string {
       : renderRows(review.rows) + renderOtherChoices(review);
   const content = `<div class="content" data-key="content" tabindex="-1">${body}</div>`;
   return header + renderFolderWarning(state) + renderApplierQuestion(state) + content + renderFooter(state);
+}
+
+/** The lost values take the place of the verdict, each with the command that restores it. */
+function renderLosses(state: ReviewState): string {
+  const losses = (state.differences ?? []).map(renderLoss).join("");
+  const actions = `<div class="actions">${renderMainButton(state)}</div>`;
+  return `<footer class="losses"><div class="outlook" data-key="outlook">${losses}</div>${actions}</footer>`;
+}
+
+function renderLoss({ text, line, note }: ReviewDifference, index: number): string {
+  const verdict = `<div class="verdict fails">${renderSymbol("✗")}<span class="text">${escapeHtml(text)}</span></div>`;
+  if (line === undefined) return `${verdict}<p class="remedy remark">${escapeHtml(note ?? "")}</p>`;
+  const button = renderButton("link", `restore ${index}`, { kind: "copyRestore", difference: index }, "Copy");
+  return `${verdict}<div class="remedy"><pre>${renderWithFlags(line)}</pre>${button}</div>`;
+}
+
+/** What other managers have made of the values that were left to them. */
+function renderLaterChanges({ differences = [] }: ReviewState): string {
+  return differences
+    .map(({ text, note }) => `<p class="remark">${escapeHtml(note === undefined ? text : `${text}. ${note}`)}</p>`)
+    .join("");
 }
 
 function renderOtherChoices({ removal }: Review): string {
@@ -106,13 +130,17 @@ function renderCommand({ line, note }: ReviewStep): string {
   return `<pre>${renderWithFlags(line)}</pre>${note === undefined ? "" : `<p class="remark">${escapeHtml(note)}</p>`}`;
 }
 
-function renderFooter(state: ReviewState): string {
-  const { review, phase, progress = "pending" } = state;
+function renderMainButton(state: ReviewState): string {
   const { label, action, isPrimary } = describeButton(state);
   // A button with the `disabled` attribute would lose the focus while a choice is checked.
-  const button = renderButton(isPrimary ? "main primary" : "main", "accept", { kind: "accept" }, escapeHtml(label), {
+  return renderButton(isPrimary ? "main primary" : "main", "accept", { kind: "accept" }, escapeHtml(label), {
     "aria-disabled": String(action === "none"),
   });
+}
+
+function renderFooter(state: ReviewState): string {
+  const { review, phase, progress = "pending" } = state;
+  const button = renderMainButton(state);
   const hasEdits = phase === "open" && review.files.length > 0;
   const diffLink = hasEdits ? renderButton("link", "diff", { kind: "diff" }, "Show the edits") : "";
   const consequences =
@@ -120,7 +148,7 @@ function renderFooter(state: ReviewState): string {
   // The user may have run the first step already, and must still be able to take it back.
   const undo = isOvertaken(state) ? renderUndo(review) : "";
   const steps = phase === "open" ? renderComingSteps(review) : "";
-  const outlook = `<div class="outlook" data-key="outlook">${consequences}${steps}${undo}</div>`;
+  const outlook = `<div class="outlook" data-key="outlook">${consequences}${steps}${undo}${renderLaterChanges(state)}</div>`;
   return `<footer>${renderVerdict(state)}${outlook}<div class="actions">${button}${diffLink}</div></footer>`;
 }
 
@@ -130,7 +158,8 @@ function renderVerdict({ review: { verdict, caution }, phase, notice, progress =
   if (phase === "checking" || phase === "writing") return render("notChecked", "", "Checking the apply…");
   if (phase === "outdated") return render("notChecked", "", escapeHtml(notice ?? ""));
   if (progress === "applied") return render("succeeds", renderSymbol("✓"), verdictsByProgress[progress]);
-  if (progress !== "pending") return render("caution", renderSymbol("⚠\ufe0e"), verdictsByProgress[progress]);
+  if (progress !== "pending" && progress !== "differs")
+    return render("caution", renderSymbol("⚠\ufe0e"), verdictsByProgress[progress]);
   const noticeHtml = notice === undefined ? "" : ` <span class="notice">${escapeHtml(notice)}</span>`;
   const { outcome, text } = verdict;
   if (caution !== undefined)

@@ -1,6 +1,6 @@
 /** The state of an open review panel, and what the panel's main button does in each phase. */
 
-import type { Review, ReviewProgress, ReviewStep } from "../../shared/protocol/review.ts";
+import type { Review, ReviewDifference, ReviewProgress, ReviewStep } from "../../shared/protocol/review.ts";
 import { getShellSyntax } from "../../shared/util/shellQuoting.ts";
 import { capitalize, formatCount } from "../../shared/util/text.ts";
 
@@ -19,11 +19,12 @@ export interface ReviewState {
   readonly notice?: string;
   /** What has become of the review since it is `done`. Absent until the server has been asked. */
   readonly progress?: ReviewProgress;
+  readonly differences?: readonly ReviewDifference[];
 }
 
 /** Whether the review is accepted, and its verdict and commands no longer hold. */
 export function isOvertaken({ progress = "pending" }: ReviewState): boolean {
-  return progress !== "pending" && progress !== "applied";
+  return progress !== "pending" && progress !== "applied" && progress !== "differs";
 }
 
 /** What a click in the review asks for. */
@@ -36,7 +37,8 @@ export type ReviewAction =
   | { readonly kind: "choose"; readonly row: string; readonly choice: string }
   | { readonly kind: "compare"; readonly row: string }
   | { readonly kind: "guide"; readonly row: string }
-  | { readonly kind: "copy"; readonly step: number };
+  | { readonly kind: "copy"; readonly step: number }
+  | { readonly kind: "copyRestore"; readonly difference: number };
 
 export interface ReviewButton {
   readonly label: string;

@@ -15,6 +15,7 @@ import {
   type Review,
   type ReviewProgress,
   type ReviewScope,
+  type ReviewStatus,
   reviewCommand,
   reviewProgressRequest,
   reviewRequest,
@@ -120,14 +121,16 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
   async function refreshProgress(open: OpenReview): Promise<ReviewProgress> {
     const requestCount = ++open.requestCount;
     const { fingerprint } = open.state.review;
-    const progress = await host.request(reviewProgressRequest, { fingerprint }).catch((error: unknown) => {
-      host.logError(error);
-      return "unknown" as const;
-    });
-    if (current === open && open.requestCount === requestCount && open.state.progress !== progress) {
-      show(open, { ...open.state, progress });
-      announceView(open.scope);
-    }
+    const { progress, differences = [] } = await host
+      .request(reviewProgressRequest, { fingerprint })
+      .catch((error: unknown): ReviewStatus => {
+        host.logError(error);
+        return { progress: "unknown" };
+      });
+    if (current !== open || open.requestCount !== requestCount) return progress;
+    const hasProgressed = open.state.progress !== progress;
+    show(open, { ...open.state, progress, differences });
+    if (hasProgressed) announceView(open.scope);
     return progress;
   }
 
@@ -207,6 +210,7 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     if (action.kind === "showAllChoices") return widen(open, { removal: undefined, choices: listTicks(open) });
     if (action.kind === "chooseApplier") return askForApplier(scope, state.review.applierQuestion);
     if (action.kind === "copy") return copyStep(open, action.step);
+    if (action.kind === "copyRestore") return copyLine(state.differences?.[action.difference]?.line);
     await vscode.window.showTextDocument(await openDocument(scope.uri), { viewColumn: column, preview: false });
     if (action.kind === "guide") return openGuide(state.review.rows.find(({ id }) => id === action.row)?.guide);
     if (action.kind === "diff") {

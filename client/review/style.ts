@@ -58,6 +58,9 @@ footer { display: flex; flex: none; flex-direction: column; box-sizing: border-b
 .verdict.succeeds .symbol { color: var(--vscode-testing-iconPassed); }
 .verdict.losesData .symbol, .verdict.caution .symbol { color: var(--caution); }
 .verdict.fails .symbol { color: var(--error); }
+footer.losses { max-height: 85%; }
+.remedy { display: flex; align-items: baseline; gap: 8px; margin: 0 0 6px 1.2em; }
+.remedy pre { flex: 1; max-height: 9em; overflow-y: auto; }
 .notice { display: block; font-weight: normal; }
 .outlook { overflow-y: auto; }
 .consequences, footer .steps { margin-top: 3px; }

@@ -203,14 +203,31 @@ export interface AcceptReviewParams extends ReviewScope {
 /** Asks what has become of the review that was accepted last. The client sends it first when it has saved the edits. */
 export const reviewProgressRequest: RequestType<
   Pick<Review, "fingerprint">,
-  ReviewProgress
+  ReviewStatus
 > = "fieldOwnership/reviewProgress";
+
+export interface ReviewStatus {
+  readonly progress: ReviewProgress;
+  /** For `differs`, the chosen values that are lost. For `applied`, those that their other manager has changed since. */
+  readonly differences?: readonly ReviewDifference[];
+}
+
+/** A live value that is not the chosen one. */
+export interface ReviewDifference {
+  /** Such as "replicas is 1, and you chose to keep 6". */
+  readonly text: string;
+  /** The command that restores the chosen value. */
+  readonly line?: string;
+  /** Stands in place of a command. */
+  readonly note?: string;
+}
 
 /**
  * The verdict and the commands of an accepted review hold only while it is `pending`. `filesChanged` includes a change
- * of who applies the files, and where. `unknown`: the file is closed, or the cluster does not answer.
+ * of who applies the files, and where. `unknown`: the file is closed, or the cluster does not answer. `differs`:
+ * a live value is not the chosen one, as after an apply without the step before it.
  */
-export type ReviewProgress = "pending" | "applied" | "filesChanged" | "clusterChanged" | "unknown";
+export type ReviewProgress = "pending" | "applied" | "differs" | "filesChanged" | "clusterChanged" | "unknown";
 
 export interface FieldParams extends ReviewFocus {
   readonly uri: string;

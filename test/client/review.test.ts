@@ -141,6 +141,16 @@ test("an applied review says so, and has no command", () => {
   expect(markup).not.toContain("kubectl patch");
 });
 
+test("a lost value replaces the tick and the steps, and stays text", () => {
+  const differences = [
+    { text: "replicas is 1, and you chose to keep 6", line: "kubectl scale deployment/web" },
+    { text: "<img> is gone", note: "<img>" },
+  ];
+  const markup = renderReview({ ...toState({ steps: [command] }), phase: "done", progress: "differs", differences });
+  expect(markup).toMatch(/✗.*replicas is 1, and you chose to keep 6.*kubectl scale.*>Copy<.*is gone/s);
+  expect(markup).not.toMatch(/✓|kubectl patch|<img/);
+});
+
 test("a verdict that is being checked again is not shown", () => {
   expect(renderReview({ ...toState({}), phase: "checking" })).not.toContain("will succeed");
 });

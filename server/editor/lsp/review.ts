@@ -8,8 +8,8 @@ import {
   type FieldParams,
   type Review,
   type ReviewProblem,
-  type ReviewProgress,
   type ReviewScope,
+  type ReviewStatus,
   resolveFieldRequest,
   reviewProgressRequest,
   reviewRequest,
@@ -23,6 +23,7 @@ import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
 import { narrowToRemovals } from "../views/removalReview.ts";
 import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
+import { toReviewDifference } from "../views/reviewDifferences.ts";
 import { listReviewSteps } from "../views/reviewSteps.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
@@ -35,9 +36,11 @@ interface PlannedReview {
   readonly removal: UnownedFieldRemoval;
 }
 
+const unknownStatus: ReviewStatus = { progress: "unknown" };
+
 export function handleReviews(context: LspHandlerContext, listRoots: () => readonly string[]): void {
   const { documents, contestedFields } = context;
-  let lastAccepted: { readonly fingerprint: string; readProgress(): Promise<ReviewProgress> } | undefined;
+  let lastAccepted: { readonly fingerprint: string; readStatus(): Promise<ReviewStatus> } | undefined;
 
   /**
    * VS Code starts a terminal in the workspace folder. With several, it is not known where a command is pasted. Below a
@@ -102,7 +105,12 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
       return session.getUnownedFields(uri, { unit: removal.unit, review: { choices: new Map(), includesSiblings } });
     }
     const readProgress = followAcceptedReview(removal, { readText: getStore(session).readText, planAgain });
-    lastAccepted = { fingerprint: review.fingerprint, readProgress };
+    const namesObjects = (removal.basis?.snapshotsById.size ?? 0) > 1;
+    async function readStatus(): Promise<ReviewStatus> {
+      const { progress, unmet = [] } = await readProgress();
+      return { progress, differences: unmet.map((choice) => toReviewDifference(choice, namesObjects)) };
+    }
+    lastAccepted = { fingerprint: review.fingerprint, readStatus };
   }
 
   handleRequest(context, reviewRequest, requestFailed, async (session, scope) => {
@@ -128,8 +136,8 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     return { ...review, steps: listReviewSteps(removal, written.commands) };
   });
 
-  handleRequest(context, reviewProgressRequest, "unknown", async (_, { fingerprint }) =>
-    lastAccepted?.fingerprint === fingerprint ? lastAccepted.readProgress() : "unknown",
+  handleRequest(context, reviewProgressRequest, unknownStatus, async (_, { fingerprint }) =>
+    lastAccepted?.fingerprint === fingerprint ? lastAccepted.readStatus() : unknownStatus,
   );
 
   handleRequest(context, resolveFieldRequest, null, async (session, params) => {

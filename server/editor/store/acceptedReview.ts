@@ -10,9 +10,16 @@ import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
 import { getCommandContext } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { ReviewProgress } from "../../../shared/protocol/review.ts";
+import { identifyPath } from "../../../shared/typed/atPath.ts";
 import { listConsequencesOfApply, withApplyOptions } from "../../checks/resolutions/public.ts";
 import { listConsequences } from "../../checks/rules/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
+import { listChosenValues, listUnmetParts, type UnmetChoice } from "./chosenValues.ts";
+
+export interface AcceptedReviewStatus {
+  readonly progress: ReviewProgress;
+  readonly unmet?: readonly UnmetChoice[];
+}
 
 interface ProgressSources {
   readText(file: string): Promise<string>;
@@ -27,40 +34,58 @@ interface ProgressSources {
 export function followAcceptedReview(
   accepted: UnownedFieldRemoval,
   { readText, planAgain }: ProgressSources,
-): () => Promise<ReviewProgress> {
+): () => Promise<AcceptedReviewStatus> {
   const files = [...(accepted.basis?.files ?? []), ...accepted.files.map(({ path }) => path)];
+  const chosenValues = listChosenValues(accepted);
   let savedTexts: readonly (string | undefined)[] | undefined;
   let wasApplied = false;
+  let lostIds: ReadonlySet<string> = new Set();
 
   return async () => {
     // Some inputs, such as the templates of a packed chart, are no files of their own, and never have a text.
     const texts = await Promise.all(files.map((file) => readText(file).catch(() => undefined)));
     savedTexts ??= texts;
-    if (savedTexts.some((text, index) => text !== texts[index])) return "filesChanged";
+    if (savedTexts.some((text, index) => text !== texts[index])) return { progress: "filesChanged" };
     const current = await planAgain();
     const progress = current === undefined ? "unknown" : judgeProgress(accepted, current);
+    if (progress === "unknown" || progress === "filesChanged") return { progress };
+    const unmet = chosenValues.flatMap((chosen) => {
+      const snapshot = current?.basis?.snapshotsById.get(chosen.objectId);
+      return snapshot !== undefined && (chosen.isKept || progress === "applied")
+        ? listUnmetParts(chosen, snapshot)
+        : [];
+    });
+    // A field's other manager is free to change it. That does not make up for a loss, unless the value is back.
+    const lost = unmet.filter((each) => !each.isKept || each.writers.length === 0 || lostIds.has(identifyChoice(each)));
+    lostIds = new Set(lost.map(identifyChoice));
     wasApplied ||= progress === "applied";
+    if (lost.length > 0) return { progress: "differs", unmet: lost };
+    if (progress === "applied") return { progress, unmet };
     // A value that comes back after the apply is a new change, even if it equals the one that was overwritten.
-    return wasApplied && progress === "pending" ? "clusterChanged" : progress;
+    return { progress: wasApplied ? "clusterChanged" : progress };
   };
 }
 
+function identifyChoice({ objectId, path }: UnmetChoice): string {
+  return `${objectId}:${identifyPath(path)}`;
+}
+
 function judgeProgress(accepted: UnownedFieldRemoval, current: UnownedFieldRemoval): ReviewProgress {
-  const snapshots = [...(current.basis?.snapshotsById ?? [])];
-  if (snapshots.length === 0) return "unknown";
-  for (const [id, snapshot] of snapshots) {
+  const snapshotsById = current.basis?.snapshotsById;
+  if (snapshotsById === undefined || snapshotsById.size === 0) return "unknown";
+  for (const [id, snapshot] of snapshotsById) {
     const reviewed = accepted.basis?.snapshotsById.get(id);
     if (isLiveStateKnown(reviewed ?? snapshot) && !isLiveStateKnown(snapshot)) return "unknown";
     if (reviewed === undefined || identifyApply(reviewed) !== identifyApply(snapshot)) return "filesChanged";
     if (undoesUnseenChange(reviewed, snapshot)) return "clusterChanged";
   }
-  const decidedIds = accepted.disputes
-    .filter(({ finding }) => finding.dispute.chosen !== undefined)
-    .map(({ id }) => id);
+  const decided = accepted.disputes.filter(({ finding }) => finding.dispute.chosen !== undefined);
   const isApplied =
     changesCluster(accepted) &&
-    !current.disputes.some(({ id }) => decidedIds.includes(id)) &&
-    snapshots.every(([, snapshot]) => predict(snapshot).verdict === "unchanged");
+    // An object that the files no longer have is not read, so nothing shows that it has survived.
+    decided.every(({ objectId }) => snapshotsById.has(objectId)) &&
+    !current.disputes.some(({ id }) => decided.some((dispute) => dispute.id === id)) &&
+    [...snapshotsById.values()].every((snapshot) => predict(snapshot).verdict === "unchanged");
   return isApplied ? "applied" : "pending";
 }
 

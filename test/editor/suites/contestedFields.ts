@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { keepMine, takeOver, takeTheirs } from "../../support/intentLabels.ts";
+import { keepMine, leaveToThem, takeOver, takeTheirs } from "../../support/intentLabels.ts";
 import {
   findings,
   inTheme,
@@ -26,6 +26,7 @@ import {
   chooseInReview,
   clickReviewLink,
   closeReview,
+  openWholeReview,
   showsChosen,
   showsInReview,
   showsVerdict,
@@ -121,6 +122,27 @@ export const contestedFieldSteps: Tests = {
     await showsVerdict("will fail until you choose for containers[web].image");
     await closeReview();
     await vscode.workspace.fs.delete(workspaceFile("hotfixed"), { recursive: true });
+  },
+
+  "skip a printed step once, and see no tick": async () => {
+    await writeFile("skipped/web.yaml", deployment.replace("moved", "skipped"));
+    await runInShell("kubectl apply -f skipped && kubectl scale deployment/skipped --replicas=6");
+    await open("skipped/web.yaml");
+    await showsDecoration(/live: 6/);
+    await openWholeReview();
+    await chooseInReview("replicas", leaveToThem);
+    await acceptReviewAndCopy("copy the command");
+    await runInShell("kubectl apply -f skipped");
+    await showsVerdict("replicas is 1, and you chose to keep 6");
+    assert.doesNotMatch((await textsInWebView("main")).join(), /✓/);
+    await pictureInBothThemes("review-step-skipped");
+
+    await clickReviewLink("Copy");
+    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl scale/));
+    await runInShell(await vscode.env.clipboard.readText());
+    await showsVerdict("The cluster has what you chose");
+    await closeReview();
+    await vscode.workspace.fs.delete(workspaceFile("skipped"), { recursive: true });
   },
 
   "a choice that edits an overlay shows that file at the edit, where Undo takes it back": async () => {

@@ -4,6 +4,7 @@ import {
   acceptReviewRequest,
   type Review,
   type ReviewProgress,
+  type ReviewStatus,
   reviewProgressRequest,
 } from "../../../../shared/protocol/review.ts";
 import { editRepository } from "../../../support/changes.ts";
@@ -11,7 +12,7 @@ import { appliers, type Json } from "../../../support/modelCluster.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { applyFileEdits, requestReview } from "../../../support/review.ts";
 import { manifest } from "../../../support/shop.ts";
-import { startWatchedCluster } from "../../../support/watchedCluster.ts";
+import { startWatchedCluster, type WatchedCluster } from "../../../support/watchedCluster.ts";
 
 const file = "deploy/web.yaml";
 const setReplicas = (replicas: number) => (object: Json) => void Object.assign(object.spec, { replicas });
@@ -19,22 +20,28 @@ const setImage = (image: string) => (object: Json) =>
   void Object.assign(object.spec.template.spec.containers[0], { image });
 
 /** Another manager scales the Deployment, and the user accepts a review with this choice. */
-async function acceptChoice(choice: string, manager = "kubectl-edit", applier?: string) {
+function acceptChoice(choice: string, manager = "kubectl-edit", applier?: string) {
   const cluster = startWatchedCluster();
   cluster.apply(manifest, applier);
   cluster.write("web", manager, setReplicas(5), manager === "kubectl-edit" ? "" : "scale");
-  const workspace = await editRepository(repositoryWith({ [file]: manifest }), cluster.wireOptions);
+  return acceptReview(cluster, manifest, { "Deployment/shop/web:.spec.replicas": choice });
+}
+
+async function acceptReview(cluster: WatchedCluster, text: string, choices: Readonly<Record<string, string>>) {
+  const workspace = await editRepository(repositoryWith({ [file]: text }), cluster.wireOptions);
   const { editor, open, type, save, uriOf } = workspace;
   await open(file);
-  const scope = { uri: uriOf(file), choices: { "Deployment/shop/web:.spec.replicas": choice } };
+  const scope = { uri: uriOf(file), choices };
   const { fingerprint } = await requestReview(editor, scope);
   const review = await editor.connection.sendRequest<Review>(acceptReviewRequest, { ...scope, fingerprint });
   for (const edited of review.files) await type(file, edited.text, applyFileEdits(edited));
   await save(file);
-  const readProgress = () => editor.connection.sendRequest<ReviewProgress>(reviewProgressRequest, { fingerprint });
-  const waitFor = (wanted: ReviewProgress) => editor.until(readProgress, (progress) => progress === wanted);
+  const readStatus = () => editor.connection.sendRequest<ReviewStatus>(reviewProgressRequest, { fingerprint });
+  const readProgress = async () => (await readStatus()).progress;
+  const waitFor = (wanted: ReviewProgress) => editor.until(readStatus, ({ progress }) => progress === wanted);
+  const applyEditedFile = () => cluster.apply(review.files.map(applyFileEdits).join(), appliers.clientSide);
   expect(await readProgress()).toBe("pending");
-  return { ...workspace, cluster, review, readProgress, waitFor };
+  return { ...workspace, cluster, review, readStatus, readProgress, waitFor, applyEditedFile };
 }
 
 test("a forced apply has a path from the workspace folder, is seen as applied, and is withdrawn by a hotfix", async () => {
@@ -95,4 +102,56 @@ test("a review's own edit and command do not overtake it", async () => {
   cluster.run(review.steps[0]?.line ?? "");
   cluster.apply(review.files.map(applyFileEdits).join(), appliers.clientSide);
   await waitFor("applied");
+});
+
+const leaveToAutoscaler = () => acceptChoice("leave", "kube-controller-manager", appliers.clientSide);
+
+test("an apply without the step before it gets no tick until the value is restored", async () => {
+  const { cluster, waitFor, applyEditedFile } = await leaveToAutoscaler();
+  applyEditedFile();
+  expect((await waitFor("differs")).differences).toEqual([
+    {
+      // Unlike a real server, the model does not fill in the default.
+      text: "replicas is gone, and you chose to keep 5",
+      line: expect.stringMatching(/^kubectl scale deployment\/web --replicas=5 --context=\S+ --namespace=shop$/),
+    },
+  ]);
+  cluster.write("web", "kubectl", setReplicas(5), "scale");
+  expect((await waitFor("applied")).differences).toEqual([]);
+});
+
+test("another value does not make up for a loss, and gets no command", async () => {
+  const { cluster, editor, readStatus, waitFor, applyEditedFile } = await leaveToAutoscaler();
+  applyEditedFile();
+  await waitFor("differs");
+  cluster.write("web", "kube-controller-manager", setReplicas(2), "scale");
+  expect(await editor.until(readStatus, ({ differences }) => differences?.[0]?.line === undefined)).toEqual({
+    progress: "differs",
+    differences: [{ text: "replicas is 2, and you chose to keep 5", note: "Set by the HPA since" }],
+  });
+});
+
+test("the manager to which a field was left may change it", async () => {
+  const { cluster, review, waitFor, applyEditedFile } = await leaveToAutoscaler();
+  cluster.write("web", "kube-controller-manager", setReplicas(8), "scale");
+  cluster.run(review.steps[0]?.line ?? "");
+  applyEditedFile();
+  expect((await waitFor("applied")).differences).toMatchObject([{ note: "Set by the HPA since" }]);
+});
+
+test.each([
+  ["ConfigMap", "mode", /^data\.mode is gone, and you chose to keep "dGhlaXJz" kubectl patch .*"add".*"dGhlaXJz"/],
+  ["ConfigMap", "password", /^data\.password is gone, and you chose to keep it The value may be secret/],
+  ["Secret", "mode", /^data\.mode is gone, and you chose to keep it The value may be secret/],
+])("a deleted value of a %s, named %s, is shown only if it is no secret", async (kind, key, expected) => {
+  const text = `apiVersion: v1\nkind: ${kind}\nmetadata:\n  name: web\n  namespace: shop\ndata:\n  a: Yg==\n  ${key}: bWluZQ==\n`;
+  const cluster = startWatchedCluster();
+  cluster.apply(text, appliers.clientSide);
+  cluster.write("web", "tuner", ({ data }) => void Object.assign(data, { [key]: "dGhlaXJz" }));
+  const { waitFor, applyEditedFile } = await acceptReview(cluster, text, {
+    [`${kind}/shop/web:.data.${key}`]: "leave",
+  });
+  applyEditedFile();
+  const { differences = [] } = await waitFor("differs");
+  expect(differences.flatMap(Object.values).join(" ")).toMatch(expected);
 });

@@ -1,0 +1,112 @@
+/** Words the live values that differ from those of an accepted review, and builds the commands that restore them. */
+
+import { equalPaths, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { isCollection, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { isMultiLineText } from "../../../shared/hunks/lines.ts";
+import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
+import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
+import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
+import { containsMaskToken } from "../../../shared/masking/tokens.ts";
+import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { holdsPrivateValue, isLiveValueMarked } from "../../../shared/ownership/prediction/valueMarks.ts";
+import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
+import {
+  buildPatchCommand,
+  composeKubectlCommand,
+  createMergeKeyTests,
+  createPatchOperation,
+  getCommandContext,
+  type KubectlObjectTarget,
+  toKubectlObjectTarget,
+} from "../../../shared/ownership/wording/kubectlCommands.ts";
+import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
+import type { ReviewDifference } from "../../../shared/protocol/review.ts";
+import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { withLiveValue } from "../../checks/resolutions/public.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import type { UnmetChoice } from "../store/chosenValues.ts";
+
+/** `namesObject` is set if the review covers several objects. */
+export function toReviewDifference(unmet: UnmetChoice, namesObject: boolean): ReviewDifference {
+  const { current, path, writers } = unmet;
+  const name = formatShortFieldPath(path) + (namesObject ? ` of ${current.object.kind} ${current.object.name}` : "");
+  const isSecret = mayBeSecret(unmet);
+  const text = toSanitizedLine(`${name} ${describeValues(unmet, isSecret)}`);
+  // Another manager's value is newer than the choice, so it may well be the right one.
+  if (writers.length > 0) return { text, note: toSanitizedLine(`Set by ${formatOwnerNames(current, writers)} since`) };
+  const line = isSecret ? undefined : composeRestoringLine(unmet);
+  if (line !== undefined) return { text, line };
+  return {
+    text,
+    note: isSecret ? "The value may be secret: restore it from its source" : "Restore it with kubectl edit",
+  };
+}
+
+function mayBeSecret({ reviewed, current, path, value, liveValue, isKept }: UnmetChoice): boolean {
+  const looksSecret = (each: Value | undefined): boolean =>
+    each !== undefined &&
+    (containsMaskToken(maskLikelySecrets(each, path, hashWithProcessKey)) || holdsPrivateValue(current, each));
+  return (
+    [value, liveValue].some(looksSecret) ||
+    isLiveValueMarked(current, path) ||
+    (isKept && isLiveValueMarked(reviewed, path))
+  );
+}
+
+function describeValues({ value, liveValue, isKept }: UnmetChoice, isSecret: boolean): string {
+  const isShown = (each: Value): boolean => !isSecret && !isCollection(each) && !isMultiLineText(each);
+  const chose = isKept ? "you chose to keep" : "you chose";
+  if (value === undefined) return "is set, and you chose to be without it";
+  if (liveValue === undefined) return `is gone, and ${chose} ${isShown(value) ? formatShortValue(value) : "it"}`;
+  if (!isShown(value) || !isShown(liveValue)) return `differs from what ${chose}`;
+  const [liveText, chosenText] = shortenDifferingValues(liveValue, value);
+  return `is ${liveText}, and ${chose} ${chosenText}`;
+}
+
+/** The kinds whose scale is `spec.replicas`. A custom kind's `scale` subresource may write any field. */
+const scaledKinds: readonly string[] = ["Deployment", "StatefulSet", "ReplicaSet"];
+
+function composeRestoringLine(unmet: UnmetChoice): string | undefined {
+  const { current, path, value } = unmet;
+  const target = toKubectlObjectTarget(current);
+  if (target === undefined) return undefined;
+  const { apiVersion, kind, name } = current.object;
+  const isScale =
+    apiVersion === "apps/v1" && scaledKinds.includes(kind) && equalPaths(path, fieldPath("spec", "replicas"));
+  // Only a patch can test that it has reached the intended object, which a command without a context must.
+  if (isScale && value !== undefined && getCommandContext(target.source).context !== undefined)
+    return composeKubectlCommand(target, ["scale", `${kind.toLowerCase()}/${name}`, `--replicas=${value}`]);
+  const operations = listRestoringOperations(unmet, target);
+  return operations && buildPatchCommand(target, "restore the value", operations)?.line;
+}
+
+/** The patch first tests what it replaces, so that a late run fails and overwrites nothing newer. */
+function listRestoringOperations(unmet: UnmetChoice, { live }: KubectlObjectTarget): readonly Value[] | undefined {
+  const { reviewed, current, path, value, liveValue } = unmet;
+  const { type } = current.kind;
+  const existingPath = findExistingPathPrefix(live.object, path, type);
+  const existingKeys = toKeyPath(live.object, existingPath, type) ?? [];
+  const itemTests = createMergeKeyTests(live.object, existingPath, existingKeys);
+  if (liveValue !== undefined)
+    return [
+      ...itemTests,
+      createPatchOperation("test", existingKeys, liveValue),
+      createPatchOperation(value === undefined ? "remove" : "replace", existingKeys, value),
+    ];
+  // A list item that is gone needs its other fields too, and nobody chose those.
+  if (path.slice(existingPath.length, -1).some(({ kind }) => kind !== "field")) return undefined;
+  const restored = withLiveValue(live.object, { path, live: value }, type, getUpToDateLiveObject(reviewed.live));
+  const addedPath = path.slice(0, existingPath.length + 1);
+  const addedKeys = toKeyPath(restored, addedPath, type);
+  if (addedKeys === undefined) return undefined;
+  const absenceTest =
+    addedPath.at(-1)?.kind === "field" ? createPatchOperation("test", addedKeys, null) : createVersionTest(live.object);
+  return [...itemTests, absenceTest, createPatchOperation("add", addedKeys, valueAtKeyPath(restored, addedKeys))];
+}
+
+/** Stands in for the test that a list lacks an item, which a JSON patch has not. `generation` ignores the status. */
+function createVersionTest(object: Value): Value {
+  const key = valueAt(object, "metadata", "generation") === undefined ? "resourceVersion" : "generation";
+  return createPatchOperation("test", ["metadata", key], valueAt(object, "metadata", key));
+}
