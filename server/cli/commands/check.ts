@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { getErrorCode } from "../../io/files/public.ts";
-import { writeAtomically } from "../../io/files/writeAtomically.ts";
+import { writeWholeFile } from "../../io/files/writeAtomically.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { planFlags } from "../flags/ciFlags.ts";
 import type { CliCommand } from "../flags/flags.ts";
@@ -85,7 +85,7 @@ async function runCheck(options: CheckCommandOptions, environment: CliEnvironmen
   logFindings(planRun, options, environment);
   try {
     if (markdownFile !== undefined)
-      writeAtomically(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));
+      await writeWholeFile(path.resolve(environment.cwd, markdownFile), printMarkdown(planRun, diffs, options));
   } catch (error) {
     return failWith(environment, `cannot write ${markdownFile} (${getErrorCode(error)})`, exitCodes.unwritten);
   }

@@ -6,7 +6,7 @@ import { statSync } from "node:fs";
 import path from "node:path";
 import { formatCount } from "../../../shared/util/text.ts";
 import { getErrorCode } from "../../io/files/public.ts";
-import { writeAtomically } from "../../io/files/writeAtomically.ts";
+import { writeWholeFile } from "../../io/files/writeAtomically.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { type CheckOptions, defaultCheckOptions } from "../flags/arguments.ts";
 import { applyMethodFlags, clusterFlags, inputFlags, managerFlags } from "../flags/flagGroups.ts";
@@ -75,7 +75,7 @@ async function runSave(options: SaveOptions, environment: CliEnvironment): Promi
     return fail(`${options.file} is one of the inputs. Give --to another file`, exitCodes.usage);
   try {
     if (options.file === undefined) environment.stdout(printSavedCluster(saved));
-    else writeAtomically(path.resolve(environment.cwd, options.file), printSavedCluster(saved), 0o600);
+    else await writeWholeFile(path.resolve(environment.cwd, options.file), printSavedCluster(saved), 0o600);
   } catch (error) {
     return fail(`cannot write ${options.file} (${getErrorCode(error)})`, exitCodes.unwritten);
   }

@@ -8,6 +8,7 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import { createDiffLineRedactor } from "../../../shared/masking/rewriteDiffs.ts";
 import { encodeLikeOriginal, getErrorCode, readRegularFile } from "../../io/files/public.ts";
 import { type StagedFile, stageFile } from "../../io/files/writeAtomically.ts";
+import { withSignalsCaught } from "../../io/process/exitHandlers.ts";
 import type { Approved, FileEdits, ObjectFinding, PlanFinding } from "../../unit/types/public.ts";
 import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
 
@@ -97,7 +98,7 @@ export async function writeRewrites(rewrites: Approved): Promise<readonly WriteP
       problems.push(toWriteProblem(file, error));
     }
   }
-  return problems.length > 0 ? problems : replaceFiles([...replacementsByRealPath.values()]);
+  return problems.length > 0 ? problems : withSignalsCaught(() => replaceFiles([...replacementsByRealPath.values()]));
 }
 
 /**

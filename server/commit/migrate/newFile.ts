@@ -1,7 +1,8 @@
 /** Writes a file without ever overwriting one. */
-import { writeFile } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { getErrorCode, readRegularFile } from "../../io/files/public.ts";
+import { withSignalsCaught } from "../../io/process/exitHandlers.ts";
 
 export interface WriteProblem {
   readonly problem: string;
@@ -15,7 +16,7 @@ export async function writeNewFile(
 ): Promise<"written" | "taken" | WriteProblem> {
   const file = path.resolve(folder, name);
   try {
-    await writeFile(file, text, { flag: "wx" });
+    await withSignalsCaught(() => writeFileSync(file, text, { flag: "wx" }));
     return "written";
   } catch (error) {
     if (getErrorCode(error) !== "EEXIST")

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
+import { withSignalsCaught } from "../process/exitHandlers.ts";
 import { createErrorWithCode } from "./fileCalls.ts";
 import { findMountedPath } from "./mounts.ts";
 
@@ -16,6 +17,11 @@ export function writeAtomically(file: string, content: Uint8Array | string, newF
   } finally {
     stagedFile.discard();
   }
+}
+
+/** `writeAtomically` for a running command, which a signal could otherwise end before the temporary file is gone. */
+export function writeWholeFile(file: string, content: string, newFileMode?: number): Promise<void> {
+  return withSignalsCaught(() => writeAtomically(file, content, newFileMode));
 }
 
 /** A file's new content, in a temporary file beside it. */

@@ -1,6 +1,6 @@
 /** Runs a program without a terminal, within limits of time and output. Stopping it also stops its descendants. */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
-import { onExit } from "../../process/exitHandlers.ts";
+import { onExit, withSignalsCaught } from "../../process/exitHandlers.ts";
 import { getErrorCode } from "../readErrors.ts";
 import { findSystemProgram, toSpawnCommand } from "./spawnCommand.ts";
 
@@ -39,9 +39,11 @@ export async function runProgram(
   try {
     const { file, args: spawnArgs, windowsVerbatimArguments } = toSpawnCommand(program, args);
     const detached = process.platform !== "win32";
-    return await superviseProcess(
-      spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }),
-      options,
+    return await withSignalsCaught(() =>
+      superviseProcess(
+        spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }),
+        options,
+      ),
     );
   } catch (error) {
     return createFailedStartResult(getErrorCode(error));

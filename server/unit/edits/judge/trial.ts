@@ -38,6 +38,7 @@ import {
   withCommands,
   withLiveValues,
 } from "../../../checks/resolutions/public.ts";
+import { receiveSignals } from "../../../io/process/exitHandlers.ts";
 import { adjustApplierForDeployer } from "../../../repository/deployers/public.ts";
 import { withDryRunFacts } from "../../analysis/dryRunFacts.ts";
 import { createFailedDryRunReport } from "../../queries/sendDryRun.ts";
@@ -86,6 +87,7 @@ export async function tryChoices(
   earlier: Change = noChange,
   onDryRun: PlanOptions["onDryRun"] = undefined,
 ): Promise<Trial | SimulationFailure> {
+  await receiveSignals();
   const contradiction = findContradiction(choices);
   if (contradiction !== undefined) return { failure: contradiction };
   const edits = await writeChoices(choices, earlier.files);
