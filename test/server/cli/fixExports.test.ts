@@ -8,8 +8,11 @@ import { folderWith } from "../../support/folder.ts";
 
 const sameObject = "The file still creates the same object on a new cluster";
 
-async function fixExport(name: string, flags = "") {
-  const live = readFileSync(path.resolve(import.meta.dirname, `../../data/fixes/exports/${name}.yaml`), "utf8");
+function readExport(name: string): string {
+  return readFileSync(path.resolve(import.meta.dirname, `../../data/fixes/exports/${name}.yaml`), "utf8");
+}
+
+async function fixExport(name: string, flags = "", live = readExport(name)) {
   const exported = parse(live);
   delete exported.metadata.managedFields;
   const { root } = folderWith({ "live.yaml": live, "export.yaml": stringify(exported) });
@@ -52,4 +55,44 @@ test.each(["adopted", "daemonSet"])("the export %s becomes the file that was las
   );
   expect(manifest).toEqual({ ...applied, metadata: { name: metadata.name, namespace: "default" } });
   expect(stderr).toContain(sameObject);
+});
+
+test("an annotation that records an earlier export does not keep what the server assigned", async () => {
+  const { manifest, stderr } = await fixExport("reapplied");
+  expect(manifest.spec).toEqual({
+    ports: [{ name: "80-8080", port: 80, targetPort: 8080 }],
+    selector: { app: "s1" },
+    type: "NodePort",
+  });
+  expect(stderr).not.toContain(sameObject);
+});
+
+test("a status that no manager owns goes without a schema", async () => {
+  const { manifest, stderr } = await fixExport("defaultedStatus");
+  expect(Object.keys(manifest)).toEqual(["apiVersion", "kind", "metadata", "spec"]);
+  expect(stderr).not.toContain("kept");
+});
+
+test("the status of a claim template goes", async () => {
+  const { exported, manifest, stderr } = await fixExport("claimTemplate");
+  const { status, ...template } = exported.spec.volumeClaimTemplates[0];
+  expect(status).toEqual({ phase: "Pending" });
+  expect(manifest.spec.volumeClaimTemplates).toEqual([template]);
+  expect(stderr).toContain(sameObject);
+});
+
+test("the status of a claim template stays if server-side apply would conflict without it", async () => {
+  const { exported, manifest, stderr } = await fixExport("claimTemplate", " --server-side --field-manager=ci");
+  expect(manifest.spec.volumeClaimTemplates).toEqual(exported.spec.volumeClaimTemplates);
+  expect(stderr).toContain("kept volumeClaimTemplates[0].status of StatefulSet e/db: without it, server-side apply");
+});
+
+test("what an unknown manager added stays, since it may be a person", async () => {
+  const live = parse(readExport("claimTemplate"));
+  live.spec.minReadySeconds = 30;
+  const fieldsV1 = { "f:spec": { "f:minReadySeconds": {} } };
+  live.metadata.managedFields.push({ ...live.metadata.managedFields[0], manager: "portal", fieldsV1 });
+  const { manifest, stderr } = await fixExport("claimTemplate", "", stringify(live));
+  expect(manifest.spec.minReadySeconds).toBe(30);
+  expect(stderr).toMatch(/kept minReadySeconds .*portal.*not known to be a controller/);
 });

@@ -95,13 +95,21 @@ const listAuthors = memoize((snapshot: Snapshot): readonly ManagedFieldsEntry[] 
   return authors.length > 0 ? authors : entries;
 });
 
-/** A kind without the status subresource stores the status that is sent, so there it stays if the user sent it. */
+/**
+ * A kind without the status subresource stores the status that is sent, so there it stays if the user sent it. A live
+ * status that no manager owns is a default of its kind.
+ */
 export function hasReportedStatus(snapshot: Snapshot): boolean {
   const { live } = snapshot;
   const path = fieldPath("status");
   if (live.state !== "live" || !isExportedFromCluster(snapshot) || findLastAppliedValue(snapshot, path) !== undefined)
     return false;
   const owners = live.live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, path));
+  if (owners.length === 0)
+    return (
+      live.live.managedFields.length > 0 &&
+      equalValues(valueAt(snapshot.object.value, "status") ?? null, valueAt(live.live.object, "status") ?? null)
+    );
   const isAppliedByUser = (owner: ManagedFieldsEntry): boolean =>
     owner.operation === "Apply" && isUsersManagedFieldsEntry(snapshot, owner);
   return owners.some((owner) => !isWrittenByPerson(snapshot, owner)) && !owners.some(isAppliedByUser);

@@ -1,13 +1,14 @@
 /** Simulates what a manifest creates on a new cluster once fields are removed from it. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { toStoredManifest } from "../../../../shared/ownership/prediction/ledger/storedForm.ts";
 import { withoutFields } from "../../../../shared/ownership/prediction/predict.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { listServerSetPaths } from "./candidates.ts";
+import { listClaimStatusPaths } from "./claimStatuses.ts";
 
 /**
  * Returns the object that the server stores for the manifest without `removedPaths`. It has the known defaults, and
@@ -15,7 +16,10 @@ import { listServerSetPaths } from "./candidates.ts";
  */
 export function simulateCreation(snapshot: Snapshot, removedPaths: readonly FieldPath[]): Value {
   const { object, kind } = snapshot;
-  const manifest = withoutFields(object.value, [...listServerSetPaths(snapshot), ...removedPaths], kind.type);
+  // The server gives each claim template its status again.
+  const restoredPaths = listClaimStatusPaths(snapshot);
+  const lostPaths = removedPaths.filter((path) => !restoredPaths.some((restored) => equalPaths(path, restored)));
+  const manifest = withoutFields(object.value, [...listServerSetPaths(snapshot), ...lostPaths], kind.type);
   return toStoredManifest(snapshot, manifest, null);
 }
 

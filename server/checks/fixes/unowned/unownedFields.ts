@@ -45,6 +45,7 @@ import { explainNotLeaving } from "../../resolutions/unasked.ts";
 import { toWrittenPath } from "../../resolutions/writeLiveValue.ts";
 import { buildLastAppliedRemoval } from "../../rules/advice/lastApplied.ts";
 import { findUnownedFieldCandidates, isAtomic, isBookkeeping, type UnownedFieldCandidate } from "./candidates.ts";
+import { explainNeededClaimStatus, listClaimStatusPaths } from "./claimStatuses.ts";
 import { isClusterRecord } from "./clusterRecords.ts";
 import { simulateCreation } from "./creation.ts";
 import {
@@ -73,8 +74,31 @@ export interface UnownedField extends Pick<UnownedFieldCandidate, "path" | "caus
   readonly isUsersContent: boolean;
 }
 
-/** The fields of a manifest that its applier does not own, in text order. */
+/** The fields of a manifest that its applier does not own. */
 export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] = memoize((snapshot) => {
+  const fields = judgeCandidates(snapshot);
+  const isListed = (path: FieldPath): boolean => fields.some((field) => isAtOrBelow(path, field.path));
+  return [...fields, ...listClaimStatuses(snapshot).filter(({ path }) => !isListed(path))];
+});
+
+function listClaimStatuses(snapshot: Snapshot): readonly UnownedField[] {
+  return listClaimStatusPaths(snapshot).map((path) => {
+    const reason = explainNeededClaimStatus(snapshot);
+    return {
+      path,
+      cause: "default",
+      owners: [],
+      state: reason === undefined ? "ticked" : "unticked",
+      reason: reason ?? "",
+      lack: undefined,
+      command: undefined,
+      changesLiveValue: false,
+      isUsersContent: false,
+    };
+  });
+}
+
+function judgeCandidates(snapshot: Snapshot): readonly UnownedField[] {
   const candidates = findUnownedFieldCandidates(snapshot);
   if (candidates.length === 0) return [];
   const risksByCandidate = new Map(
@@ -114,7 +138,7 @@ export const findUnownedFields: (snapshot: Snapshot) => readonly UnownedField[] 
       lack: missingFields.get(path),
     };
   });
-});
+}
 
 /**
  * Explains why another manager's field counts as the user's content. A manifest's last-applied field that another
@@ -154,9 +178,10 @@ function describeRemovalRisk(snapshot: Snapshot, candidate: UnownedFieldCandidat
     const isUpdatedItem = path.at(-1)?.kind === "key" && listDisputesIn(snapshot, candidate).length > 0;
     if (!isUpdatedItem && !equalValues(value, valueAtPath(live.live.object, path, kind.type) ?? null))
       return "the file has a different value";
-    if (wasAddedByOwner(snapshot, candidate)) return undefined;
     // A user who names the applier has said whose fields to keep. Otherwise only a known controller's field goes.
-    if (applier.decided && !isDeployerDeclared(applier) && !areControllers(snapshot, owners)) return changedFieldReason;
+    const mayBePerson = applier.decided && !isDeployerDeclared(applier) && !areControllers(snapshot, owners);
+    if (wasAddedByOwner(snapshot, candidate)) return mayBePerson ? "it is not known to be a controller" : undefined;
+    if (mayBePerson) return changedFieldReason;
   }
   if (owners.some((owner) => getManagerRole(snapshot, owner) === "hand")) return changedFieldReason;
   return isOwnedAtomically && path.at(-1)?.kind === "field"

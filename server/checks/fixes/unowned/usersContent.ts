@@ -34,14 +34,15 @@ export function isExportedFromCluster({ object }: Snapshot): boolean {
 
 /**
  * Returns the manifest that was last applied, if it is recorded. Helm's release counts only for an export, because a
- * chart's release holds every field of the chart. An export's own annotation serves if the cluster has none.
+ * chart's release holds every field of the chart. An export's own annotation serves if the cluster has none. An
+ * annotation that records an earlier export holds every manager's fields, and so shows nothing about a later one.
  */
 export const findLastAppliedRecord: (snapshot: Snapshot) => Value | undefined = memoize((snapshot) => {
   const { live, object, released } = snapshot;
   const liveRecord = "live" in live ? readLastAppliedObject(live.live) : undefined;
-  const record = isExportedFromCluster(snapshot)
-    ? (released ?? liveRecord ?? parseLastApplied(object.value).value)
-    : liveRecord;
+  if (!isExportedFromCluster(snapshot)) return liveRecord && mergeStringDataIntoData(liveRecord);
+  const annotated = liveRecord ?? parseLastApplied(object.value).value;
+  const record = released ?? (annotated === undefined || hasServerMetadata(annotated) ? undefined : annotated);
   return record === undefined ? undefined : mergeStringDataIntoData(record);
 });
 
