@@ -2,7 +2,20 @@
  * Label selectors in their text form, such as `app=web,tier notin (db)`. Counterpart in Go: apimachinery's
  * `labels.Parse`.
  */
-import { stringAt, type Value } from "../fieldpath/value.ts";
+import { asMap, listAt, stringAt, stringsAt, type Value, valueAt } from "../fieldpath/value.ts";
+
+/** Prints a workload's `spec.selector` in this form. */
+export function printLabelSelector(selector: Value | undefined): string {
+  const labels = [...asMap(valueAt(selector, "matchLabels"))].map(([key, value]) => `${key}=${value}`);
+  const expressions = listAt(selector, "matchExpressions").map((expression) => {
+    const key = stringAt(expression, "key") ?? "";
+    const operator = stringAt(expression, "operator") ?? "";
+    if (operator === "Exists") return key;
+    if (operator === "DoesNotExist") return `!${key}`;
+    return `${key} ${operator.toLowerCase()} (${stringsAt(expression, "values").join(",")})`;
+  });
+  return [...labels, ...expressions].join(",");
+}
 
 /** Checks the syntax, but not the lengths of keys and values. */
 export function isValidLabelSelector(selector: string): boolean {

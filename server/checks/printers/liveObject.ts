@@ -22,6 +22,8 @@ import { findFieldOwners, isAtomicCollection } from "../../../shared/ownership/o
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
+import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
+import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -31,6 +33,7 @@ import type { YamlNode } from "../../../shared/yaml/node.ts";
 import { parseYaml } from "../../../shared/yaml/parseYaml.ts";
 import { describeEntryOrigin } from "./entryOrigin.ts";
 import { toStoredEntries } from "./fieldOwners.ts";
+import { describeLastChange } from "./lastChange.ts";
 
 export interface PrintedLiveObject {
   readonly text: string;
@@ -47,6 +50,8 @@ export interface LiveObjectWithSchema
   readonly object: Pick<Snapshot["object"], "apiVersion" | "kind" | "name" | "namespace">;
   readonly live: Extract<LiveLookupResult, { readonly live: LiveObject }>;
   readonly findAdmissionChange?: (path: FieldPath) => AdmissionChange | undefined;
+  /** Only `blame` reads them. */
+  readonly rollouts?: readonly Rollout[] | undefined;
 }
 
 /**
@@ -84,7 +89,7 @@ export function printLiveObjectWithOwners(
   ): string | undefined {
     const childValues = isAtomicCollection(type, value) ? [] : listValueChildren(value, type);
     if (childValues.length === 0 || node === undefined || !("entries" in node))
-      return describeOwners(path, value, siblings);
+      return withLastChange(describeOwners(path, value, siblings), subject, path, recordedType);
     const children = childValues.map((part, index) => {
       const entry = node.entries[index];
       const lineIndex = positionAt(entry?.start ?? 0).line;
@@ -237,6 +242,17 @@ function createOwnerDescriber(
       ? "default"
       : unownedComment;
   };
+}
+
+function withLastChange(
+  comment: string,
+  { live: { live }, rollouts = [] }: LiveObjectWithSchema,
+  path: FieldPath,
+  type: SchemaType,
+): string {
+  const change = findLastChange(live, rollouts, path, type);
+  if (change === undefined || comment === "") return comment;
+  return `${comment} · ${describeLastChange(change, (time) => formatTime(Date.parse(time)))}`;
 }
 
 /** Whether an unowned value was defaulted or allocated by Kubernetes, such as a cluster IP. */

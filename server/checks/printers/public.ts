@@ -8,6 +8,7 @@ export { extractManifestOfManager, listExtractableManagers } from "./extractMani
 export { listFieldOwners, type OwnedField, toStoredEntries } from "./fieldOwners.ts";
 export { limitInformationFindings } from "./foldFindings.ts";
 export { escapeInvisibleCharacters } from "./invisible.ts";
+export { maskLastChange } from "./lastChange.ts";
 export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners } from "./liveObject.ts";
 export { escapeMarkdown, formatBold, formatLink } from "./markdown.ts";
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";

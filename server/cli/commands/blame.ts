@@ -7,12 +7,14 @@ import { findValueOrigin } from "../../../shared/ownership/owners/origin/findOri
 import { getRecordedType } from "../../../shared/ownership/owners/recordedType.ts";
 import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvidence.ts";
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
+import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";
+import { withClusterRecords } from "../objects/clusterRecords.ts";
 import { type LiveObjectOptions, liveObjectFlags, readLiveObjects } from "../objects/liveObjects.ts";
 import { type ReleaseReadFlags, releaseReadFlags } from "../objects/namedObjects.ts";
-import { withDeployingUnits } from "../objects/objectDeployers.ts";
+import { toJsonLastChange } from "../reports/jsonLastChange.ts";
 import { toJsonOrigin } from "../reports/jsonOrigin.ts";
 import { toJsonManager } from "../reports/jsonReport.ts";
 import { printLine, printSafeJson, sanitizeLine } from "../terminal/printable.ts";
@@ -64,7 +66,7 @@ export const blameCommand: CliCommand<BlameOptions> = {
       return objects.length === 0 ? exitCode : watchObjects(objects, options, environment);
     }
     const evidentControllers = [...new Set(objects.flatMap(({ live }) => listEvidentControllers(live.live)))];
-    const deployed = await withDeployingUnits(objects, options, environment);
+    const deployed = await withClusterRecords(objects, options, environment);
     const judged = deployed.map((object) => ({ ...object, evidentControllers }));
     environment.stdout(
       options.output === "json"
@@ -90,17 +92,20 @@ function toBlameJson({
   evidentControllers,
   findAdmissionChange,
   units,
+  rollouts = [],
 }: LiveObjectWithSchema): object {
   const context = { names, live, kind: kindInfo, evidentControllers, units };
   const toManagerWithRole = (entry: ManagedFieldsEntry): object => {
     const { role, evidence, isGuess } = classifyManager(context, entry);
     return { ...toJsonManager(entry), role, evidence, isGuess };
   };
-  const fields = [...listFieldOwners(live, getRecordedType(live, kindInfo.type))]
+  const type = getRecordedType(live, kindInfo.type);
+  const fields = [...listFieldOwners(live, type)]
     .map(({ path, managers }) => {
       const change = findAdmissionChange?.(path);
       const admission = change && (change.recurs ? "probable" : "possible");
-      return { path: printPath(path), managers: managers.map(toManagerWithRole), admission };
+      const lastChange = toJsonLastChange(findLastChange(live, rollouts, path, type));
+      return { path: printPath(path), managers: managers.map(toManagerWithRole), admission, lastChange };
     })
     .filter(({ path }) => path !== ".metadata.managedFields");
   const origins = live.managedFields.map((entry) => toJsonOrigin(findValueOrigin(context, entry)));

@@ -7,21 +7,25 @@ import type { ListableCustomResource, ObjectList } from "./ports.ts";
 const pageSize = 100;
 const maxPages = 50;
 
-/** Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure. */
+/**
+ * Lists a resource's objects in `namespace`, or else in all namespaces. A partial list is a failure, unless
+ * `maxItems` asks for one.
+ */
 export async function listObjects(
   connection: Pick<ApiServerConnection, "get">,
-  { apiVersion, kind, plural, isWhole, keepsManagedFields, isProbe }: ListableCustomResource,
+  { apiVersion, kind, plural, isWhole, keepsManagedFields, isProbe, labelSelector, maxItems }: ListableCustomResource,
   namespace: string | undefined,
   signal: AbortSignal,
 ): Promise<ObjectList> {
   if (namespace !== undefined && !isValidPathSegment(namespace))
     return { problem: "the namespace is not a valid name" };
   const namespacePrefix = namespace === undefined ? "" : `namespaces/${encodeURIComponent(namespace)}/`;
+  const query = `limit=${isProbe ? 1 : (maxItems ?? pageSize)}${labelSelector ? `&labelSelector=${encodeURIComponent(labelSelector)}` : ""}`;
   const objects: Value[] = [];
   let continueToken = "";
   for (let page = 0; page < maxPages; page++) {
     const response = await connection.get(
-      `${toGroupVersionPath(apiVersion)}/${namespacePrefix}${plural}?limit=${isProbe ? 1 : pageSize}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
+      `${toGroupVersionPath(apiVersion)}/${namespacePrefix}${plural}?${query}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`,
       signal,
     );
     if (response.state === "notFound" && page === 0 && !isProbe) return { objects };
@@ -30,7 +34,7 @@ export async function listObjects(
       return { problem: signal.aborted ? "it took too long" : response.message, isUnanswered: true };
     const items = listAt(response.body, "items").filter(isMap);
     if (isProbe && items.length > 0) return { objects: [new Map()] };
-    for (const item of items) {
+    for (const item of items.slice(0, maxItems)) {
       const fields = isWhole ? item : new Map([["spec", item.get("spec") ?? null], ...listEnforcedBounds(kind, item)]);
       const metadata = asMap(item.get("metadata"));
       objects.push(
@@ -43,6 +47,7 @@ export async function listObjects(
       );
     }
     continueToken = stringAt(response.body, "metadata", "continue") ?? "";
+    if (maxItems !== undefined) return { objects, isPartial: continueToken !== "" || items.length > maxItems };
     if (continueToken === "") return { objects };
   }
   return { problem: `there are more than ${pageSize * maxPages}` };

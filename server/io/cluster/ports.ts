@@ -216,10 +216,13 @@ export interface ListableCustomResource {
   readonly keepsManagedFields?: true;
   /** Asks only whether an object exists. The list has at most one, without content, and a 404 proves nothing. */
   readonly isProbe?: true;
+  readonly labelSelector?: string;
+  /** Asks for one page of this size. The list may then be partial. */
+  readonly maxItems?: number;
 }
 
-/** The complete list of a resource's objects, or why it could not be read. */
-export type ObjectList = { readonly objects: readonly Value[] } | ListFailure;
+/** A resource's objects, or why they could not be read. Only a list with `maxItems` can be partial. */
+export type ObjectList = { readonly objects: readonly Value[]; readonly isPartial?: boolean } | ListFailure;
 
 export interface ListFailure {
   readonly problem: string;

@@ -15,6 +15,7 @@ import { createLiveObjectListCache, type LiveObjectListCache } from "./objectLis
 import { createOpenReleases, type OpenReleases } from "./openReleases.ts";
 import { createHelmReleaseStore, type HelmReleaseStore } from "./releases.ts";
 import { createResourcePolicyStore, type ResourcePolicyStore } from "./resourcePolicies.ts";
+import { createRolloutStore, type RolloutStore } from "./rollouts.ts";
 
 export interface SessionSources extends SessionEnvironment {
   readonly crds: CrdLookup;
@@ -27,6 +28,7 @@ export interface SessionSources extends SessionEnvironment {
   readonly inventories: InventoryLookup;
   readonly resourcePolicies: ResourcePolicyStore;
   readonly objectLists: LiveObjectListCache;
+  readonly rollouts: RolloutStore;
   readonly history: ObjectHistory;
   readonly commits: CommitStore;
 }
@@ -46,6 +48,7 @@ export function createSessionSources(options: SessionOptions, listeners: SourceL
   const kinds = createKindSchemaResolver(environment, crds, listeners.onSchemaChange);
   const live = createLiveObjectStore(environment, kinds);
   const releases = createHelmReleaseStore(environment, live);
+  const objectLists = createLiveObjectListCache(environment, listeners.onObjectListChange);
   return {
     ...environment,
     crds,
@@ -59,7 +62,8 @@ export function createSessionSources(options: SessionOptions, listeners: SourceL
         : undefined,
     inventories: createInventoryLookup(environment, live, releases),
     resourcePolicies: createResourcePolicyStore(environment),
-    objectLists: createLiveObjectListCache(environment, listeners.onObjectListChange),
+    objectLists,
+    rollouts: createRolloutStore(environment, objectLists),
     history: createObjectHistory(environment.documentCache),
     commits: createCommitStore(environment),
   };

@@ -13,7 +13,7 @@ export function createUnitQueries(
   context: QueryContext,
 ): ObjectQueries & Pick<UnitPlanner, "planUnit" | "planUngenerated" | "readRelease"> {
   const { withFile, withObjectAt } = context;
-  const { clusters, releases } = context.sources;
+  const { clusters, releases, rollouts } = context.sources;
   const noObject = { problem: noObjectHereMessage };
   return {
     getPlans: (uri, planOptions = {}) => withFile(uri, [], (file) => planOpenFile(context, file, planOptions)),
@@ -35,6 +35,7 @@ export function createUnitQueries(
       withFile(uri, [], ({ target }) =>
         readDeployingUnits(context, target, object, () => AbortSignal.timeout(maxLiveReadWaitMs)),
       ),
+    readRollouts: (uri, { live }) => withFile(uri, [], ({ target }) => rollouts.read(target, live)),
     explainWriteAt: (uri, offset, write) =>
       withObjectAt(uri, offset, noObject, (object) => explainUserWriteRequest(context, object, write)),
   };

@@ -261,6 +261,7 @@ function createSettingHandlers({ sources, refresher, scheduler, filesChanged }: 
       scheduler.scheduleAllLiveReads(maxLiveAgeMs.save);
     },
     refresh() {
+      sources.rollouts.clear();
       sources.openReleases?.clear();
       sources.objectLists.expire();
       void resetClusterBackoff().then(scheduler.revalidateVisibleSchemas);

@@ -11,6 +11,7 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import type { NextStep } from "../../../shared/ownership/model/nextStep.ts";
 import type { DeployingUnit } from "../../../shared/ownership/model/origin.ts";
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import type { HoverAction } from "../../checks/hovers/public.ts";
 import type { LiveObjectWithSchema, WriteExplanation } from "../../checks/printers/public.ts";
@@ -294,6 +295,8 @@ export interface ObjectQueries {
   explainWriteAt(uri: string, offset: number, write: UserWriteRequest): Promise<ExplainedWrite>;
   /** Finds who deploys a live object, with their records in the file's target cluster. */
   readDeployingUnits(uri: string, object: LiveObjectWithSchema): Promise<readonly DeployingUnit[]>;
+  /** Reads a live workload's rollouts from its revisions in the file's target cluster. */
+  readRollouts(uri: string, object: LiveObjectWithSchema): Promise<readonly Rollout[]>;
 }
 
 /** A code lens above an object: the apply summary or the dry-run check. */

@@ -41,3 +41,13 @@ test.each<[string, object | undefined, object]>([
   const probe = { ...resource, isProbe: true } as const;
   expect(await listObjects(connection, probe, undefined, new AbortController().signal)).toEqual(expected);
 });
+
+test("a list with `maxItems` takes one request, also if the server ignores the limit", async () => {
+  const query = { ...resource, labelSelector: "a=b,!c", maxItems: 1 };
+  for (const page of [unfinishedPage, { items: [{}, {}] }]) {
+    const connection = fakeConnection({ "/apis/a.test/v1/apps?limit=1&labelSelector=a%3Db%2C!c": page });
+    const list = await listObjects(connection, query, undefined, new AbortController().signal);
+    expect(list).toEqual({ objects: [expect.anything()], isPartial: true });
+    expect(connection.requests).toHaveLength(1);
+  }
+});
