@@ -2,12 +2,12 @@
 
 import { stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { printLabelSelector } from "../../../shared/manifest/labelSelector.ts";
+import { revisionAnnotation } from "../../../shared/ownership/owners/deployers.ts";
 import {
   findRevisionKind,
   listRollouts,
   type RevisionKind,
   type Rollout,
-  revisionAnnotation,
 } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";

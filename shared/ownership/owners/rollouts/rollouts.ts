@@ -11,6 +11,7 @@ import { fieldPath } from "../../../fieldpath/pathElement.ts";
 import { has } from "../../../fieldpath/set.ts";
 import { asMap, isMap, stringAt, type Value, valueAt, withEntry } from "../../../fieldpath/value.ts";
 import { groupBy } from "../../../util/collections.ts";
+import { revisionAnnotation } from "../deployers.ts";
 import { findControllerReference } from "../origin/owningResource.ts";
 
 export interface Rollout {
@@ -29,7 +30,6 @@ const revisionKindsByWorkload: ReadonlyMap<string, RevisionKind> = new Map([
   ["DaemonSet", "ControllerRevision"],
 ]);
 
-export const revisionAnnotation = "deployment.kubernetes.io/revision";
 const revisionHistoryAnnotation = "deployment.kubernetes.io/revision-history";
 
 /** The controller drops the oldest numbers from a ReplicaSet's history to keep it within 2,000 characters. */
