@@ -222,7 +222,7 @@ test("only findBase reads commits and records to learn what was applied", () => 
   expect(listMatching(/\.findVersion\(/)).toEqual([`${history}/appliedCommits.ts`, base]);
   expect(listMatching(/\b(?:committed|earlier)\?\.\(/)).toEqual([base, ...historyCaches].sort());
   expect(listMatching(/import \{[^}]*\b(?:readLastAppliedObject|parseLastApplied)\b/)).toEqual(
-    [base, ...Object.values(annotationReadersByReason).flat()].sort(),
+    ["shared/ownership/owners/toolRecord.ts", ...Object.values(annotationReadersByReason).flat()].sort(),
   );
 });
 

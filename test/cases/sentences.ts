@@ -31,8 +31,8 @@ export const sentences: readonly Sentence[] = [
   ],
   [
     "C01d",
-    "an HTTP library is no controller: raw name, operation and subresource",
-    "`node-fetch` (Update, scale)",
+    "an HTTP library is no controller: quoted name, operation and subresource",
+    "//- hover |replicas\nUpdate, scale",
     "!ontroller",
     "!utoscaler",
   ],
@@ -66,7 +66,7 @@ export const sentences: readonly Sentence[] = [
     "C05",
     "a hover deep inside the schema names the enclosing atomic list",
     "//- hover |every:\n",
-    "`versions` is an atomic",
+    "sets versions as a whole**",
   ],
   [
     "C05",
@@ -134,7 +134,7 @@ export const sentences: readonly Sentence[] = [
     "left over from kubectl apply",
     '"unused", owned by kubectl-client-side-apply (Update)',
   ],
-  ["C13a", "the hover names two owners", "Also set by kubectl apply", "`kubectl-client-side-apply` (Update)"],
+  ["C13a", "the hover names two owners", "Also set by kubectl apply", "kubectl-client-side-apply (Update)"],
   [
     "C13b",
     "the key is deleted only if kubectl applies, since it takes the fields over",
@@ -147,7 +147,7 @@ export const sentences: readonly Sentence[] = [
     "an older managedFields entry of Helm still owns",
     "Merge the old entry",
   ],
-  ["C15", "the hover does not call an update an apply", "`helm` (Update)", "!· applied"],
+  ["C15", "the hover does not call an update an apply", "helm (Update)", "!· applied"],
   [
     "C17a",
     "no conflict; a hint that status is ignored, with a fix that removes it",
@@ -199,7 +199,7 @@ export const sentences: readonly Sentence[] = [
     "7 [selector]:\nerror apply-conflict",
     "using v1: .spec.selector\n",
   ],
-  ["C23a", "the hover of one key: it is set with the whole map", "`selector` is an atomic"],
+  ["C23a", "the hover of one key: it is set with the whole map", "sets selector as a whole**"],
   ["C23a", "using the live value is offered", "- take-theirs: "],
   [
     "C23b",
@@ -211,7 +211,7 @@ export const sentences: readonly Sentence[] = [
     "C23c",
     "a nodeSelector too",
     'conflict with "pool-controller" using apps/v1: .spec.template.spec.nodeSelector',
-    "`nodeSelector` is an atomic",
+    "sets nodeSelector as a whole**",
   ],
   [
     "C24a",
@@ -219,7 +219,7 @@ export const sentences: readonly Sentence[] = [
     "9 [managedFields]:\nerror server-set-field",
     "★ clean-export: ",
   ],
-  ["C24a", "owners come from the live object, not from the file's managedFields", "`kubectl` (Apply)"],
+  ["C24a", "owners come from the live object, not from the file's managedFields", "**Set by kubectl apply**"],
   [
     "C24b",
     "a stale resourceVersion is no ownership conflict",
@@ -260,7 +260,7 @@ export const sentences: readonly Sentence[] = [
     "managedFields are invalid",
     "!has no managedFields",
   ],
-  ["C26e", "an entry without a time is still shown", "`widget-operator` (Update) · test/shop\n"],
+  ["C26e", "an entry without a time is still shown", "\nUpdate · test/shop\n"],
   [
     "C30a",
     "a warning on the overridden duplicate key",
@@ -323,6 +323,6 @@ export const sentences: readonly Sentence[] = [
     "15 [replicas]: 2\nerror apply-conflict",
     "from line 1: a template",
     "from line 25: a template",
-    "//- hover |replicas\n`kube-controller-manager` (Update, scale)",
+    "//- hover |replicas\nkube-controller-manager (Update, scale)",
   ],
 ];

@@ -28,7 +28,8 @@ test.each([
     environment: { HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig },
   });
   const nextRun = tool === "kubectl" ? "The next apply" : "The next upgrade";
-  expect(stdout).toMatch(new RegExp(`sent: .* also sets it\\. ${nextRun} ${verb} this`));
+  const effect = verb === "undoes" ? "puts back" : "conflicts with this: it sets";
+  expect(stdout).toMatch(new RegExp(`sent: .*${nextRun}${tool === "kubectl" ? "" : " of shop"} ${effect} "file"`));
   expect(stdout).toMatch(new RegExp(`extra: .* does not set it\\. ${nextRun} leaves it`));
 
   if (verb === "undoes") await deploy();

@@ -87,7 +87,7 @@ export function testInstalledFiles(openShell: ShellOpener): void {
         () => client.diagnostics(uri),
         (diagnostics) => diagnostics.some(({ code }) => code === "apply-conflict"),
       );
-      expect(JSON.stringify(await client.hover(uri, { line: 13, character: 12 }))).toContain("kubectl");
+      expect(JSON.stringify(await client.hover(uri, { line: 13, character: 12 }))).toContain("last write");
       await client.stop();
       expect(await closed).toEqual([0, null]);
     } finally {

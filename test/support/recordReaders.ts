@@ -1,4 +1,4 @@
-/** The files beside `findBase` that may touch the history or the last-applied annotation. None asks for the base. */
+/** The files beside `findBase` and `readToolRecord` that may touch the history or the last-applied annotation. None asks for the base. */
 
 /** They use the history only as a cache key. */
 export const historyCaches: readonly string[] = [
@@ -24,7 +24,6 @@ export const annotationReadersByReason: Readonly<Record<string, readonly string[
     "server/checks/rules/advice/secrets.ts",
     "server/checks/rules/deployment/sharedObject.ts",
     "server/cli/audit/significantFields.ts",
-    "shared/ownership/owners/origin/sentValues.ts",
     "shared/ownership/prediction/fields/leftovers.ts",
   ],
   "works before the deployer is known": [

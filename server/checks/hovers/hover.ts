@@ -23,19 +23,14 @@ import { formatList } from "../../../shared/util/text.ts";
 import { findStoredSecretPath } from "../printers/fieldOwners.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../printers/markdown.ts";
 import { describeFlips } from "./hoverFlips.ts";
-import {
-  describeField,
-  describeObject,
-  type HoverLines,
-  type HoverRequest,
-  listOwnerLines,
-  noApplier,
-} from "./hoverLines.ts";
+import { describeField, describeObject, type HoverRequest, listOwnerLines, noApplier } from "./hoverLines.ts";
 import type { OriginDetails, OwnerDescriptionContext } from "./originLines.ts";
 import {
   describeFieldCountsByOwner,
   describeFieldOwners,
   describeMissingManagedFields,
+  describeObjectRun,
+  type HoverLines,
   type TracedField,
 } from "./ownerLines.ts";
 
@@ -49,6 +44,8 @@ export interface Hover {
   readonly linesAboveDiff?: number | undefined;
   /** Set if `OriginDetails` about this field would make the hover more exact. */
   readonly traced?: TracedField | undefined;
+  /** Set if the records of the object's deployer would add its last run. */
+  readonly mayNameRun?: boolean | undefined;
 }
 
 /**
@@ -83,7 +80,7 @@ export function buildHover(
   );
   // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
   const messageLines = isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(repeatFinding);
-  const { lines: fieldLines, traced } = buildHoverLines(snapshot, hoveredField, fieldFindings, request);
+  const { lines: fieldLines, traced, mayNameRun } = buildHoverLines(snapshot, hoveredField, fieldFindings, request);
   const lines = [
     ...messageLines,
     ...describeFlips(snapshot, isIdentityFieldPath(path) ? [] : ownedPath),
@@ -103,6 +100,7 @@ export function buildHover(
     actions: isContested ? ["resolve", ...actions.filter((action) => action !== "allFields")] : actions,
     findings: fieldFindings,
     traced,
+    mayNameRun,
   };
 }
 
@@ -120,7 +118,7 @@ function buildHoverLines(
   findings: readonly Finding[],
   request: HoverRequest,
 ): HoverLines {
-  if (isIdentityFieldPath(hoveredField.path)) return { lines: describeObject(snapshot, findings, request) };
+  if (isIdentityFieldPath(hoveredField.path)) return describeObject(snapshot, findings, request);
   if (!isOverriddenByDuplicate(snapshot.object, hoveredField, snapshot.kind.type))
     return describeField(snapshot, hoveredField.path, findings, request);
   return { lines: findings.length > 0 ? [] : [formatBold("Not sent: the same key appears again below")] };
@@ -150,8 +148,8 @@ export function buildLiveObjectHover(
     live,
     applier: noApplier,
   };
-  const { lines, traced }: HoverLines = isIdentityFieldPath(hoveredField.path)
-    ? { lines: [formatBold(describeFieldCountsByOwner(managedObject, []) ?? describeMissingManagedFields(live))] }
+  const { lines, traced, mayNameRun } = isIdentityFieldPath(hoveredField.path)
+    ? describeLiveObject(managedObject)
     : listOwnerLines(describeFieldOwners(managedObject, recorded.path));
   return {
     range: findHoverRange(object, kind.type, hoveredField, document.text),
@@ -159,7 +157,14 @@ export function buildLiveObjectHover(
     actions: listOriginActions(traced),
     findings: [],
     traced,
+    mayNameRun,
   };
+}
+
+function describeLiveObject(subject: OwnerDescriptionContext): HoverLines {
+  const ownersLine = describeFieldCountsByOwner(subject, []) ?? describeMissingManagedFields(subject.live);
+  const { lines, mayNameRun } = describeObjectRun(subject);
+  return { lines: [formatBold(ownersLine), ...lines], mayNameRun };
 }
 
 /** Identity fields have no owner, so their hover describes the whole object. */

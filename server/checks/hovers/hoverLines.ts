@@ -23,6 +23,7 @@ import { listContestedChanges } from "../../../shared/ownership/owners/ownership
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { findAdmissionChange } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
+import { findValueMark, holdsPrivateValue } from "../../../shared/ownership/prediction/valueMarks.ts";
 import { findOutdatedCrdCaveat } from "../../../shared/ownership/refusals/outcome.ts";
 import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
 import { describeValueChange } from "../../../shared/ownership/wording/changeText.ts";
@@ -42,10 +43,12 @@ import { findCounterpartValue } from "./counterpartValue.ts";
 import { joinParts, type OriginDetails, type OwnerDescriptionContext } from "./originLines.ts";
 import {
   describeCoOwners,
+  describeEntries,
   describeFieldCountsByOwner,
   describeFieldOwners,
   describeMissingManagedFields,
-  describeRivals,
+  describeObjectRun,
+  type HoverLines,
   type OwnerLines,
 } from "./ownerLines.ts";
 
@@ -63,8 +66,8 @@ export interface HoverRequest extends OriginDetails {
   readonly describeVerdict?: () => string | undefined;
 }
 
-/** Describes the whole object: the apply's effect, field counts per owner, and where and when it was read. */
-export function describeObject(snapshot: Snapshot, findings: readonly Finding[], request: HoverRequest): string[] {
+/** Describes the whole object: the apply's effect, its owners, its last deployment, and where it was read. */
+export function describeObject(snapshot: Snapshot, findings: readonly Finding[], request: HoverRequest): HoverLines {
   const { now, readAt, describeVerdict } = request;
   const { live, namespaceProblem } = snapshot;
   const appliedBy = describeApplierOfObject(snapshot);
@@ -72,9 +75,10 @@ export function describeObject(snapshot: Snapshot, findings: readonly Finding[],
   const verdict = findings.length > 0 ? undefined : describeVerdict?.();
   const verdicts = verdict === undefined ? [] : [verdict];
   if (live.state === "absent" && namespaceProblem === undefined) {
-    return [...verdicts, [describeMissingLiveObject(snapshot), ...appliedByNotes].join(" · ")].map(escapeMarkdown);
+    const placeLine = [describeMissingLiveObject(snapshot), ...appliedByNotes].join(" · ");
+    return { lines: [...verdicts, placeLine].map(escapeMarkdown) };
   }
-  if (live.state !== "live") return [escapeMarkdown(describeMissingLiveObject(snapshot))];
+  if (live.state !== "live") return { lines: [escapeMarkdown(describeMissingLiveObject(snapshot))] };
   const verdictLine =
     live.stale === undefined
       ? escapeMarkdown(capitalize([...verdicts, ...listUncheckedAspects(snapshot)].join(" · ")))
@@ -84,7 +88,9 @@ export function describeObject(snapshot: Snapshot, findings: readonly Finding[],
   let sourceText = `Compared with ${describeLiveSource(live.source)}`;
   if (live.stale === undefined) sourceText += `, ${describeReadTime({ ...live, readAt: readAt ?? live.readAt }, now)}`;
   const sourceLine = escapeMarkdown([sourceText, ...appliedByNotes].join(" · "));
-  return verdictLine === "" ? [formatBold(ownersLine), sourceLine] : [formatBold(verdictLine), ownersLine, sourceLine];
+  const firstLines = verdictLine === "" ? [formatBold(ownersLine)] : [formatBold(verdictLine), ownersLine];
+  const { lines: runLines, mayNameRun } = describeObjectRun(request);
+  return { lines: [...firstLines, ...runLines, sourceLine], mayNameRun };
 }
 
 /**
@@ -98,11 +104,6 @@ function listUncheckedAspects(snapshot: Snapshot): string[] {
   if (kind.schemaSource === "deduced") aspects.push(`lists not checked: no schema found for ${object.kind}`);
   if (isPartialManifest) aspects.push(`removals are not checked: "${applier.manager}" sends more than this file`);
   return aspects;
-}
-
-/** A hover's lines in Markdown, and the field whose origin they state. */
-export interface HoverLines extends Pick<OwnerLines, "traced"> {
-  readonly lines: readonly string[];
 }
 
 /**
@@ -136,7 +137,9 @@ export function describeField(
   };
   const ignoredField = findIgnoredField(snapshot, path);
   const note = effect ?? (isReported && ignoredField?.isApplied ? escapeMarkdown(ignoredField.because) : undefined);
-  const rivalLines = findings.some(({ contested }) => contested !== undefined) ? describeRivals(subject, livePath) : [];
+  const rivalLines = findings.some(({ contested }) => contested !== undefined)
+    ? describeEntries(subject, livePath, true)
+    : [];
   if (rivalLines.length > 0) return { lines: [...staleLines, ...(note === undefined ? [] : [note]), ...rivalLines] };
   const isUnchanged = !isReported && effect === undefined;
   if (isUnchanged && isUnownedDefault(snapshot, path, findFieldOwners(subject.live, livePath, type)))
@@ -148,14 +151,14 @@ export function describeField(
   const ownerLines =
     (mayBeShared ? describeCoOwners(subject, livePath) : undefined) ??
     describeFieldOwners(subject, livePath, describeChartValue(snapshot, path, request));
-  const { lines, traced } = listOwnerLines(
-    note === undefined ? ownerLines : { ...ownerLines, follows: note, traced: undefined },
+  const hoverLines = listOwnerLines(
+    note === undefined ? ownerLines : { ...ownerLines, follows: note, traced: undefined, mayNameRun: false },
   );
-  return { lines: [...staleLines, ...lines], traced };
+  return { ...hoverLines, lines: [...staleLines, ...hoverLines.lines] };
 }
 
-export function listOwnerLines({ fact, follows, details, traced }: OwnerLines): HoverLines {
-  return { lines: [fact, ...(follows === undefined ? [] : [follows]), ...details], traced };
+export function listOwnerLines({ fact, follows, details, traced, mayNameRun }: OwnerLines): HoverLines {
+  return { lines: [fact, ...(follows === undefined ? [] : [follows]), ...details], traced, mayNameRun };
 }
 
 /** The applier of a live object's text, which nobody applies. */
@@ -174,6 +177,8 @@ function toOwnerContext(
     live: live.live,
     source: live.source,
     ownershipChanges: listContestedChanges(snapshot),
+    isPrivateValue: (path, value) =>
+      holdsPrivateValue(snapshot, value) || findValueMark(snapshot, { path, value }) !== undefined,
     now,
     units,
     sourceLine,

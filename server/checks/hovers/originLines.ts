@@ -4,18 +4,24 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
-import type { ValueOrigin } from "../../../shared/ownership/model/origin.ts";
+import type { FieldDeployment, ValueOrigin } from "../../../shared/ownership/model/origin.ts";
 import type { LiveSource, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import type { OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
 import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
 import { findImmutability } from "../../../shared/ownership/refusals/validation/immutable.ts";
-import type { FieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
-import { findPlaceOfChange, formatOriginSource, getOriginActor } from "../../../shared/ownership/wording/originText.ts";
+import type { FateContext, FieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import { describeLastRun } from "../../../shared/ownership/wording/lastRunText.ts";
+import {
+  findPlaceOfChange,
+  formatOriginSource,
+  formatUnitName,
+  getOriginActor,
+} from "../../../shared/ownership/wording/originText.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatAge, truncateStart } from "../../../shared/util/text.ts";
 import { describeOperation } from "../printers/liveObject.ts";
-import { escapeMarkdown, formatBold, formatCode, formatLink } from "../printers/markdown.ts";
+import { escapeMarkdown, formatCode, formatLink } from "../printers/markdown.ts";
 
 /** What only the editor can look up about an origin. */
 export interface OriginDetails extends Pick<OriginContext, "units"> {
@@ -24,7 +30,7 @@ export interface OriginDetails extends Pick<OriginContext, "units"> {
 }
 
 /** A live object with the context needed to describe its managers. */
-export interface OwnerDescriptionContext extends OriginContext, OriginDetails, Pick<Snapshot, "applier" | "now"> {
+export interface OwnerDescriptionContext extends FateContext, OriginDetails, Pick<Snapshot, "applier" | "now"> {
   /** Where the live object was read. Absent if it is the hovered text itself. */
   readonly source?: LiveSource | undefined;
 }
@@ -34,25 +40,40 @@ export function joinParts(...parts: readonly (string | undefined)[]): string {
   return parts.filter((part) => part !== undefined).join(" · ");
 }
 
-/** "**Set by Flux** · Kustomization flux-system/apps". */
-export function describeSetter(subject: OwnerDescriptionContext, origin: ValueOrigin, verb = "Set by"): string {
-  const { kind, source } = origin;
-  const actor = getOriginActor(origin, subject.names);
-  if (kind === "k3sAddon" && source !== undefined)
-    return formatBold(escapeMarkdown(`${verb} the ${actor} ${formatOriginSource(source)}`));
+/** The name under which a hover's first line has a manager: "release web", "Flux", `"node-fetch"`. */
+export function getSetterName(subject: OwnerDescriptionContext, origin: ValueOrigin): string {
+  const { kind, entry, source } = origin;
+  if (source !== undefined && isNamedAfterRelease(subject, origin)) return formatUnitName(source);
   // People copy the add-on manager's label along with its manifests, so the label does not tell who ran kubectl.
-  const name = kind === "addonManager" ? getManagerDisplayName(origin.entry, subject.names) : actor;
-  return joinParts(formatBold(escapeMarkdown(`${verb} ${name}`)), describeOriginSource(origin));
+  if (kind === "addonManager") return getManagerDisplayName(entry, subject.names);
+  const actor = getOriginActor(origin, subject.names);
+  return kind === "k3sAddon" && source !== undefined ? `the ${actor} ${formatOriginSource(source)}` : actor;
+}
+
+/** A program that embeds Helm keeps its own name. */
+function isNamedAfterRelease({ units }: OwnerDescriptionContext, { kind, entry }: ValueOrigin): boolean {
+  return kind === "helmRelease" && units?.some(({ applier }) => applier.manager === entry.manager) === true;
+}
+
+/** "Kustomization apps", "controlled by Database orders". Undefined if the setter's name has the source. */
+export function describeSourceOfSetter(subject: OwnerDescriptionContext, origin: ValueOrigin): string | undefined {
+  return origin.kind === "k3sAddon" || isNamedAfterRelease(subject, origin) ? undefined : describeOriginSource(origin);
 }
 
 export function describeOriginSource({ kind, source }: ValueOrigin): string | undefined {
   if (kind === "builtIn") return "a default object";
   if (source === undefined || source.isGuess) return undefined;
-  const name = escapeMarkdown(formatOriginSource(source));
-  return kind === "owningResource" ? `${source.isController ? "controlled by" : "made for"} ${name}` : name;
+  if (kind !== "owningResource") return escapeMarkdown(formatUnitName(source));
+  return `${source.isController ? "controlled by" : "made for"} ${escapeMarkdown(formatOriginSource(source))}`;
 }
 
-/** Says what becomes of a change in the cluster, and where to make it instead. Undefined if neither is known. */
+/** The last run of the tool that sends a field. `isNamed`: the line before it names the release. */
+export function describeRunOfSender(deployment: FieldDeployment | undefined, isNamed: boolean): string | undefined {
+  const text = deployment?.isSent === true ? describeLastRun(deployment.unit, isNamed) : undefined;
+  return text && escapeMarkdown(text);
+}
+
+/** Says what becomes of the value or of a change in the cluster, and where to make it. Undefined if neither is known. */
 export function describeWhatFollows(
   subject: OwnerDescriptionContext,
   writer: ValueOrigin,
@@ -65,15 +86,26 @@ export function describeWhatFollows(
   // The fields of a granular map or list each have a fate of their own.
   const isGranular = isCollection(value) && !isAtomicCollection(typeAtPath(subject.kind.type, path), value);
   const sentence = isGranular ? undefined : fate.sentence;
-  const sentences = [sentence && escapeMarkdown(sentence), describePlace(subject, fate)];
+  return joinSentences(sentence && escapeMarkdown(sentence), describePlace(subject, fate, sentence !== undefined));
+}
+
+export function joinSentences(...sentences: readonly (string | undefined)[]): string | undefined {
   return sentences.filter((text) => text !== undefined).join(". ") || undefined;
 }
 
-function describePlace({ sourceLine }: OwnerDescriptionContext, { origin, isHotfix }: FieldFate): string | undefined {
+/** A deployer's source is obvious, so it is named without a link only where a hotfix is about to be lost. */
+function describePlace(
+  { sourceLine }: OwnerDescriptionContext,
+  { origin, deployment, isHotfix }: FieldFate,
+  hasSentence: boolean,
+): string | undefined {
   const place = findPlaceOfChange(origin);
   if (place === undefined) return undefined;
-  const target = sourceLine === undefined ? escapeMarkdown(place) : formatLink(sourceLine.label, sourceLine.uri);
-  return isHotfix ? `To keep it, change ${target}` : `Change it in ${target}`;
+  const link = sourceLine && formatLink(sourceLine.label, sourceLine.uri);
+  const isLost = hasSentence && isHotfix === true && (deployment?.isSent === true || origin.undo?.isCertain === true);
+  if (link === undefined && deployment !== undefined && !isLost) return undefined;
+  const target = link ?? escapeMarkdown(place);
+  return hasSentence && isHotfix ? `To keep this, change ${target}` : `Change it in ${target}`;
 }
 
 function isImmutable({ live, kind }: OwnerDescriptionContext, path: FieldPath): boolean {
@@ -82,10 +114,22 @@ function isImmutable({ live, kind }: OwnerDescriptionContext, path: FieldPath): 
   return findImmutability({ object, kind, live: live.object }, path) !== undefined;
 }
 
-/** "`kube-controller-manager` (Update, scale)", with the API version if the object is now served at another one. */
-export function formatEntry({ live }: OwnerDescriptionContext, entry: ManagedFieldsEntry): string {
+/**
+ * "kube-controller-manager (Update, scale)", with the API version if the object is now served at another one. The raw
+ * name is left out if `shownName`, which is on screen already, spells it.
+ */
+export function formatEntry({ live }: OwnerDescriptionContext, entry: ManagedFieldsEntry, shownName?: string): string {
   const version = entry.apiVersion === stringAt(live.object, "apiVersion") ? "" : `, as ${entry.apiVersion}`;
-  return `${formatCode(entry.manager)} (${escapeMarkdown(describeOperation(entry) + version)})`;
+  const operation = escapeMarkdown(describeOperation(entry) + version);
+  const isSpelled = shownName !== undefined && toWords(shownName).includes(toWords(entry.manager));
+  if (isSpelled) return operation;
+  // At the start of a line, a name such as "- x" or "1. x" would begin a list.
+  const name = /^[a-z]/i.test(entry.manager) ? escapeMarkdown(entry.manager) : formatCode(entry.manager);
+  return `${name} (${operation})`;
+}
+
+function toWords(name: string): string {
+  return ` ${name.toLowerCase().replace(/[-"]/g, " ")} `;
 }
 
 /** The time is that of the manager's last write to the object, and not to this field. */

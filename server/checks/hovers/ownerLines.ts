@@ -5,7 +5,9 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isList } from "../../../shared/fieldpath/value.ts";
 import type { ValueOrigin } from "../../../shared/ownership/model/origin.ts";
 import type { LiveObject } from "../../../shared/ownership/model/snapshot.ts";
-import { findValueOrigin } from "../../../shared/ownership/owners/origin/findOrigin.ts";
+import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
+import { findFieldDeployment } from "../../../shared/ownership/owners/origin/fieldDeployment.ts";
+import { findValueOrigin, includesEntry } from "../../../shared/ownership/owners/origin/findOrigin.ts";
 import {
   describeMergeStrategy,
   findFieldOwners,
@@ -13,18 +15,22 @@ import {
   isEntryOfApplier,
 } from "../../../shared/ownership/owners/owners.ts";
 import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
+import { describeLastRun } from "../../../shared/ownership/wording/lastRunText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
-import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
+import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../printers/markdown.ts";
 import {
   describeLastWrite,
   describeOriginSource,
-  describeSetter,
+  describeRunOfSender,
+  describeSourceOfSetter,
   describeWhatFollows,
   formatEntry,
   formatPlace,
+  getSetterName,
   joinParts,
+  joinSentences,
   type OwnerDescriptionContext,
 } from "./originLines.ts";
 
@@ -43,6 +49,13 @@ export interface OwnerLines {
   readonly details: readonly string[];
   /** Set if `follows` is about this origin. */
   readonly traced?: TracedField | undefined;
+  /** Set if the records of the object's deployer would add its last run, although no origin is traced. */
+  readonly mayNameRun?: boolean | undefined;
+}
+
+/** A hover's lines in Markdown, and what a lookup could add to them. */
+export interface HoverLines extends Pick<OwnerLines, "traced" | "mayNameRun"> {
+  readonly lines: readonly string[];
 }
 
 /** Describes a field's owners, the most recent writer first. `ownFact` replaces "Set by this file". */
@@ -65,7 +78,7 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
   if (latestOwner === undefined)
     return applierEntries[0] === undefined
       ? { fact: formatBold("No field manager owns it"), details: listOwnerLines }
-      : describeApplierEntry(subject, applierEntries[0], atomicNote, ownFact);
+      : describeApplierEntry(subject, applierEntries[0], path, atomicNote, ownFact);
   const lines = describeOtherOwner(subject, latestOwner, path, atomicNote);
   return {
     ...lines,
@@ -95,20 +108,30 @@ export function describeCoOwners(subject: OwnerDescriptionContext, path: FieldPa
   const { otherOwners, atomicNote } = groupOwners(subject, path);
   const [latestOwner, ...earlierOwners] = otherOwners;
   if (!applier.decided || latestOwner === undefined) return undefined;
-  const { fact, follows, details, traced } = describeOtherOwner(subject, latestOwner, path, atomicNote, "Also set by");
+  const { fact, details, traced } = describeOtherOwner(subject, latestOwner, path, atomicNote, "Also set by");
   const lines = { fact, details: [...details, ...describeFurtherOwners(subject, earlierOwners)] };
   if (applier.with === "server-side" && applier.force !== true)
     return { ...lines, follows: "Another value here will conflict" };
-  const isUndoneByOther = traced?.origin.undo !== undefined && !isOwnEntry(subject, traced.origin.entry);
-  return isUndoneByOther ? { ...lines, follows, traced } : lines;
+  if (traced?.origin.undo === undefined || isOwnEntry(subject, traced.origin.entry)) return lines;
+  // The other owner would undo this file's next change.
+  const origin = findValueOrigin(subject, latestOwner, path);
+  const follows = describeWhatFollows(subject, origin, describeFieldFate(subject, origin, path), path);
+  return { ...lines, follows, traced };
 }
 
 /** Limits the entries below a conflict's diff, which takes several lines itself. */
 const maxRivalLines = 2;
 
-/** The exact entries that contest a field. The finding's message has named their managers. */
-export function describeRivals(subject: OwnerDescriptionContext, path: FieldPath): readonly string[] {
-  const { applierEntries, otherOwners, atomicNote } = groupOwners(subject, path);
+/**
+ * The exact entries of a field's other owners, or else of the applier. `isNamed`: a finding's message has named the
+ * others.
+ */
+export function describeEntries(
+  subject: OwnerDescriptionContext,
+  path: FieldPath,
+  isNamed: boolean,
+): readonly string[] {
+  const { applierEntries, otherOwners } = groupOwners(subject, path);
   const descendantOwners = findFieldOwners(subject.live, path, subject.kind.type).descendantOwners.map(
     ({ entry }) => entry,
   );
@@ -118,14 +141,17 @@ export function describeRivals(subject: OwnerDescriptionContext, path: FieldPath
     .slice(0, maxRivalLines)
     .map((entry) =>
       joinParts(
-        formatEntry(subject, entry),
+        formatEntry(
+          subject,
+          entry,
+          isNamed && allOthers.size === 1 ? getManagerDisplayName(entry, subject.names) : undefined,
+        ),
         describeOriginSource(findValueOrigin(subject, entry, path)),
         describeLastWrite(subject, entry),
         formatPlace(subject),
       ),
     );
-  const furtherLines = describeFurtherOwners(subject, rivals.slice(maxRivalLines));
-  return [...(atomicNote === undefined ? [] : [capitalize(atomicNote)]), ...lines, ...furtherLines];
+  return [...lines, ...describeFurtherOwners(subject, rivals.slice(maxRivalLines))];
 }
 
 function describeOtherOwner(
@@ -137,12 +163,25 @@ function describeOtherOwner(
 ): OwnerLines {
   const origin = findValueOrigin(subject, entry, path);
   const fate = describeFieldFate(subject, origin, path);
+  const name = getSetterName(subject, origin);
   // Any other verb says already that the field has further owners.
   const relation = verb === undefined ? fate?.relation : undefined;
+  // That a deployer would undo a change of its own value goes without saying, so its last run takes that line.
+  const isAsDeployed = fate?.deployment !== undefined && !fate.isHotfix && fate.origin.pauseReason === undefined;
+  const isSender = fate?.origin === origin;
+  const run = isAsDeployed ? describeRunOfSender(fate.deployment, isSender || relation !== undefined) : undefined;
+  // The revision of a Kustomization or Application completes its name.
+  const isRunInFact = isSender && run !== undefined && "revisions" in (fate.deployment?.unit.lastRun ?? {});
+  const follows = describeWhatFollows(subject, origin, isAsDeployed ? { ...fate, sentence: undefined } : fate, path);
   return {
-    fact: joinParts(describeSetter(subject, origin, verb), relation && escapeMarkdown(relation), atomicNote),
-    follows: describeWhatFollows(subject, origin, fate, path),
-    details: [joinParts(formatEntry(subject, entry), describeLastWrite(subject, entry), formatPlace(subject))],
+    fact: joinParts(
+      formatBold(escapeMarkdown(`${verb ?? "Set by"} ${name}`)),
+      isRunInFact ? run : describeSourceOfSetter(subject, origin),
+      relation && escapeMarkdown(relation),
+      atomicNote,
+    ),
+    follows: joinSentences(isRunInFact ? undefined : run, follows),
+    details: [joinParts(formatEntry(subject, entry, name), describeLastWrite(subject, entry), formatPlace(subject))],
     traced: { origin: fate?.origin ?? origin, path },
   };
 }
@@ -158,6 +197,7 @@ function describeFurtherOwners(
 function describeApplierEntry(
   subject: OwnerDescriptionContext,
   entry: ManagedFieldsEntry,
+  path: FieldPath,
   atomicNote: string | undefined,
   ownFact: string | undefined,
 ): OwnerLines {
@@ -167,9 +207,13 @@ function describeApplierEntry(
     entry.manager === applier.manager &&
     (entry.operation === "Apply" || applier.with !== "server-side");
   const lastWrite = describeLastWrite(subject, entry, isFromApply ? "applied" : undefined);
+  const deployment = findFieldDeployment(subject, path, entry);
+  const isDeployers = deployment !== undefined && includesEntry(deployment.unit.entries, entry);
   return {
     fact: joinParts(ownFact ?? joinParts(formatBold("Set by this file"), lastWrite), atomicNote),
+    follows: isDeployers ? describeRunOfSender(deployment, ownFact !== undefined) : undefined,
     details: [joinParts(formatEntry(subject, entry), formatPlace(subject))],
+    mayNameRun: isDeployers && deployment.origin.source !== undefined,
   };
 }
 
@@ -226,6 +270,13 @@ export function describeFieldCountsByOwner(subject: OwnerDescriptionContext, pat
     ([name, fields], index) => `${name} (${index === 0 ? formatCount(fields, "field") : fields})`,
   );
   return countTexts.length === 0 ? undefined : `Set by ${formatList(countTexts, 5)}`;
+}
+
+/** The last run of whoever deploys the object, for the hover of its kind. */
+export function describeObjectRun({ units = [] }: Pick<OwnerDescriptionContext, "units">): HoverLines {
+  const [unit] = units;
+  const run = unit && describeLastRun(unit);
+  return { lines: run === undefined ? [] : [escapeMarkdown(run)], mayNameRun: unit?.origin.source !== undefined };
 }
 
 /** Describes a live object that has no usable managedFields. */

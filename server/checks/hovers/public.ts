@@ -3,5 +3,5 @@
 export { buildHover, buildLiveObjectHover, type Hover, type HoverAction, hoverLineBreak } from "./hover.ts";
 export type { HoverRequest } from "./hoverLines.ts";
 export type { OriginDetails } from "./originLines.ts";
-export { describeFieldOwners, type TracedField } from "./ownerLines.ts";
+export { describeEntries, type TracedField } from "./ownerLines.ts";
 export { describeLineOwners } from "./ownerNote.ts";

@@ -28,15 +28,17 @@ export function describeEntryOrigin(context: OriginContext, entry: ManagedFields
 /** Bounds the work for an entry that owns a huge object. */
 const maxJudgedFields = 500;
 
-/** "image: release web also sets it. The next upgrade undoes this". */
+/** "image: The next upgrade of web puts back 1.27". */
 function describeDeployedFields(context: OriginContext, entry: ManagedFieldsEntry): readonly string[] {
   if (!context.units?.some(({ entries }) => !entries.includes(entry))) return [];
   const deployerEntries = context.units.flatMap(({ entries }) => entries).filter((other) => other !== entry);
   const fields = [...iteratePaths(leaves(entry.fields))].slice(0, maxJudgedFields).flatMap((path) => {
     // The field's own comment names a deployer that shares it.
     if (deployerEntries.some((other) => has(other.fields, path))) return [];
-    const { relation, sentence } = describeFieldFate(context, findValueOrigin(context, entry, path), path) ?? {};
-    return relation === undefined ? [] : { path, text: `${relation}. ${sentence}` };
+    const { relation, sentence, isHotfix } =
+      describeFieldFate(context, findValueOrigin(context, entry, path), path) ?? {};
+    if (relation === undefined && !isHotfix) return [];
+    return { path, text: [relation ?? [], sentence ?? []].flat().join(". ") };
   });
   return [...groupBy(fields, ({ text }) => text)].map(
     ([text, group]) => `${group.length > 1 ? "Each of " : ""}${formatFieldPaths(group)}: ${text}`,

@@ -29,8 +29,8 @@ import { renderWorkspaceRelease } from "./releaseSources.ts";
 /** Limits the builds for one hover, where each cluster has a Kustomization or Application of the same name. */
 const maxNamesakes = 4;
 
-/** Builds a hover again with each detail that arrives in time. One that states no origin waits for nothing. */
-export async function buildDetailedHover<Result extends Pick<Hover, "traced">>(
+/** Builds a hover again with each detail that arrives in time. One that names no origin or run waits for nothing. */
+export async function buildDetailedHover<Result extends Pick<Hover, "traced" | "mayNameRun">>(
   context: QueryContext,
   object: LocatedObject,
   read: ReadObject | undefined,
@@ -39,7 +39,7 @@ export async function buildDetailedHover<Result extends Pick<Hover, "traced">>(
 ): Promise<Result | undefined> {
   const now = context.sources.clock();
   const plainHover = buildHover({ units: read && listDeployingUnits(read.live.live, { names: read.names, now }) });
-  if (read === undefined || plainHover?.traced === undefined) return plainHover;
+  if (read === undefined || (plainHover?.traced === undefined && !plainHover?.mayNameRun)) return plainHover;
   const units = await readDeployingUnits(context, object.file.target, read, getDeadline);
   const hover = buildHover({ units });
   const sourceLine = hover?.traced && (await findOriginLine(context, object, hover.traced, getDeadline));

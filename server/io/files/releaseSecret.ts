@@ -3,6 +3,7 @@ import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
 import { parseJson } from "../../../shared/fieldpath/json.ts";
 import { asMap, stringAt, type Value, type ValueMap, valueAt } from "../../../shared/fieldpath/value.ts";
+import type { ReleaseRun } from "../../../shared/ownership/model/origin.ts";
 import { readStoredChart, type StoredChart } from "./storedChart.ts";
 
 /** What Helm stores of a revision, including Secret values. */
@@ -10,6 +11,7 @@ export interface StoredRelease {
   readonly manifest: string;
   /** Set if the release's `apply_method` is `ssa` (server-side apply). Helm 3 doesn't record an apply method. */
   readonly isServerSide?: true;
+  readonly run?: ReleaseRun | undefined;
   /** The release's Helm values, which may contain secrets. Present only if the query set `withValues`. */
   readonly values?: { readonly supplied: ValueMap; readonly chartDefaults: ValueMap };
   /** Present if `values` are, and as private as they. */
@@ -50,6 +52,7 @@ export async function decodeReleaseSecret(
   if (manifest === undefined) return undefined;
   return {
     manifest,
+    run: readRun(release),
     ...(stringAt(release, "apply_method") === "ssa" && { isServerSide: true }),
     ...(withValues && {
       chart: readStoredChart(release),
@@ -59,5 +62,18 @@ export async function decodeReleaseSecret(
         chartDefaults: asMap(valueAt(release, "chart", "values")),
       },
     }),
+  };
+}
+
+function readRun(release: Value | undefined): ReleaseRun | undefined {
+  const revision = Number(valueAt(release, "version"));
+  if (!Number.isInteger(revision)) return undefined;
+  // Only its description tells a rollback from an upgrade.
+  const laterAction = stringAt(release, "info", "description")?.startsWith("Rollback ") ? "rollback" : "upgrade";
+  return {
+    action: revision === 1 ? "install" : laterAction,
+    revision,
+    chartVersion: stringAt(release, "chart", "metadata", "version"),
+    isFailed: stringAt(release, "info", "status") === "failed",
   };
 }

@@ -6,6 +6,7 @@ import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts
 import type { KeyPath } from "../../../shared/manifest/setValue.ts";
 import type { ApplyPolicy, PrunePolicy, ReleaseUninstall } from "../../../shared/ownership/model/applyPolicy.ts";
 import type { AppliedRevisions } from "../../../shared/ownership/model/history.ts";
+import type { LastRun, ReleaseRun } from "../../../shared/ownership/model/origin.ts";
 import type { ApplyMethod, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReleaseMethod } from "../../../shared/ownership/owners/appliers/releaseMethod.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
@@ -96,6 +97,8 @@ export interface Deployer {
   inventory?(liveController: Value): readonly ObjectKey[];
   /** Returns the commits that the deployer last applied or tried to, from the status of its live controller object. */
   readAppliedRevisions?(liveController: Value): AppliedRevisions;
+  /** Returns the last run that the status of the live controller object reports. */
+  readLastRun?(liveController: Value): LastRun | undefined;
   /**
    * Returns the objects that are deleted along with `owner`. Undefined if there are none, or `owner` is not one of this
    * tool's objects.
@@ -355,6 +358,9 @@ export interface LastHelmRelease {
    */
   readonly method: "server-side" | "helm3" | undefined;
   readonly chartVersion?: string | undefined;
+  /** The run that made this revision, if the release's Secret was read. */
+  readonly run?: ReleaseRun | undefined;
+  readonly readAt?: number;
   readonly objectKeys: readonly ObjectKey[];
   findManifest(key: ObjectKey): Value | undefined;
 }

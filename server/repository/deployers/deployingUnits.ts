@@ -16,6 +16,7 @@ import { readMaskedByteLength } from "../../../shared/masking/tokens.ts";
 import type { ApplyPolicy } from "../../../shared/ownership/model/applyPolicy.ts";
 import type {
   DeployingUnit,
+  LastRun,
   OriginKind,
   OriginSource,
   Undo,
@@ -43,7 +44,7 @@ import { argoApplicationDeployer } from "./argo/application.ts";
 import { predictSelfHealing } from "./argo/sync/selfHealing.ts";
 import { guessTrackingApplication } from "./argo/tracking.ts";
 import type { Deployer } from "./deployer.ts";
-import { type DeployerConfig, type LastHelmRelease, toControllerObject } from "./deployer.ts";
+import { type DeployerConfig, type LastHelmRelease, type TrackingOwner, toControllerObject } from "./deployer.ts";
 import { readSameClusterInventory } from "./flux/controller.ts";
 import { fluxHelmRelease } from "./flux/helmRelease.ts";
 import { fluxKustomization } from "./flux/kustomization.ts";
@@ -55,14 +56,22 @@ import { findLabelledHelmRelease } from "./otherUnit.ts";
 export interface DeployerRecords extends Pick<Snapshot, "names" | "now"> {
   readonly findObject?: (key: ObjectKey) => Value | undefined;
   readonly findRelease?: (release: HelmRelease & { readonly storageNamespace: string }) => LastHelmRelease | undefined;
+  /** Whether the cluster has answered that it has no such object. */
+  readonly lacksObject?: (key: ObjectKey) => boolean;
+  readonly lacksRelease?: (release: TrackingOwner) => boolean;
 }
 
 interface RankedUnit extends DeployingUnit {
   /** Whether the unit's inventory or release has the object. Undefined if that was not read. */
   readonly listsObject?: boolean | undefined;
+  /** Whether the object's marks name the unit, and the cluster is not known to lack it. */
+  readonly isMarked?: boolean;
 }
 
-/** A unit that lists the object comes first, and otherwise the one that wrote last. */
+/**
+ * A unit that lists the object comes first, then one that its marks name, and otherwise the one that wrote last. So a
+ * hotfix with `kubectl apply` does not make kubectl the deployer of a release's object.
+ */
 export function listDeployingUnits(live: LiveObject, records: DeployerRecords): readonly DeployingUnit[] {
   // A controller that merely adds a finalizer or the status has deployed nothing, even under a deployer's name.
   let entries = live.managedFields
@@ -76,10 +85,14 @@ export function listDeployingUnits(live: LiveObject, records: DeployerRecords): 
     units.push(unit);
     entries = entries.filter((entry) => !unit.entries.includes(entry));
   }
-  const getRank = ({ listsObject }: RankedUnit): number => [true, undefined, false].indexOf(listsObject);
   return [...units, ...entries.flatMap((entry) => readManifestUnit(live, entry, records) ?? [])].sort(
     (a, b) => getRank(a) - getRank(b) || getEntryTime(b.origin.entry) - getEntryTime(a.origin.entry),
   );
+}
+
+function getRank({ listsObject, isMarked }: RankedUnit): number {
+  if (listsObject !== undefined) return listsObject ? 0 : 3;
+  return isMarked ? 1 : 2;
 }
 
 interface Tool extends Pick<DeployingUnit, "fullRun"> {
@@ -151,8 +164,19 @@ function readToolUnit(
     applier,
     policy,
     released: config.lastRelease?.findManifest(key),
+    lastRun: isGuess || listsObject === false ? undefined : findLastRun(deployer, config),
     listsObject: isGuess ? undefined : listsObject,
+    isMarked: source !== undefined && !isGuess && !isKnownAbsent(deployer, source, records),
   };
+}
+
+function isKnownAbsent(deployer: Deployer, { name, namespace }: OriginSource, records: DeployerRecords): boolean {
+  const key = deployer.getControllerKey?.({ name, namespace });
+  return (key === undefined ? records.lacksRelease?.({ name, namespace }) : records.lacksObject?.(key)) === true;
+}
+
+function findLastRun(deployer: Deployer, { liveController, lastRelease }: DeployerConfig): LastRun | undefined {
+  return (liveController === undefined ? undefined : deployer.readLastRun?.(liveController)) ?? lastRelease?.run;
 }
 
 function createEmptyEntry(manager: string, { apiVersion }: ObjectKey): ManagedFieldsEntry {

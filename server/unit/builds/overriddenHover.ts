@@ -10,7 +10,7 @@ import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import type { YamlNode } from "../../../shared/yaml/node.ts";
-import { describeFieldOwners } from "../../checks/hovers/public.ts";
+import { describeEntries } from "../../checks/hovers/public.ts";
 import { escapeMarkdown, formatBold } from "../../checks/printers/public.ts";
 import { hasSameElements } from "../../io/caching/graph.ts";
 import { type FieldSource, findFieldSource } from "../../repository/render/public.ts";
@@ -111,9 +111,9 @@ function findScalarEntry(
 function toHover(overrideText: string, range: Range, snapshot: Snapshot, path: FieldPath): LocatedHover {
   const { live, kind } = snapshot;
   const isLive = live.state === "live" && valueAtPath(live.live.object, path, kind.type) !== undefined;
-  const owners = isLive ? describeFieldOwners({ ...snapshot, live: live.live, source: live.source }, path) : undefined;
+  const entries = isLive ? describeEntries({ ...snapshot, live: live.live, source: live.source }, path, false) : [];
   return {
-    markdown: [formatBold(escapeMarkdown(overrideText)), ...(owners?.details ?? [])].join("  \n"),
+    markdown: [formatBold(escapeMarkdown(overrideText)), ...entries].join("  \n"),
     actions: [],
     range,
     fixes: [],

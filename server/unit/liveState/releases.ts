@@ -197,6 +197,8 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       const parsedRelease = {
         ...parseRelease(answer.manifest, answer.isServerSide ? "server-side" : "helm3"),
         chartVersion: answer.chart?.version,
+        run: answer.run,
+        readAt: environment.now(),
       };
       // Fall back on the release's manifest, since a live object may have lost Helm's release annotations.
       const findOwner = (object: ClusterObjectKey): TrackingOwner | undefined =>

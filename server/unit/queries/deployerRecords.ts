@@ -1,12 +1,12 @@
 /** Reads the Kustomizations, HelmReleases, Applications and Helm releases that a live object names. */
 
-import type { HelmRelease } from "../../../shared/manifest/helmMetadata.ts";
+import type { HelmRelease, ReleaseRevision } from "../../../shared/manifest/helmMetadata.ts";
 import type { DeployingUnit } from "../../../shared/ownership/model/origin.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { raceAbort } from "../../io/async/public.ts";
 import type { ClusterTarget } from "../../io/cluster/ports.ts";
-import { listDeployingUnits } from "../../repository/deployers/public.ts";
+import { type LastHelmRelease, listDeployingUnits } from "../../repository/deployers/public.ts";
 import type { LiveAnswerWithObject } from "../liveState/liveAnswers.ts";
 import { getReleaseId, type HelmReleaseStore } from "../liveState/releases.ts";
 import type { QueryContext } from "./context.ts";
@@ -16,7 +16,7 @@ export interface ReadObject extends Pick<Snapshot, "names"> {
   readonly live: Pick<LiveAnswerWithObject, "live" | "source">;
 }
 
-/** These objects are not watched, so one that is older is read again. */
+/** These objects and releases are not watched, so one that is older is read again. */
 const maxAgeMs = 30_000;
 /** A deployer's object names those that hold its settings. */
 const maxReadRounds = 2;
@@ -48,16 +48,31 @@ export async function readDeployingUnits(
         return "live" in answer && answer.source.from === source.from ? getUpToDateLiveObject(answer) : undefined;
       },
       findRelease(release) {
-        const isAnswered =
-          (sources.releases.findLast(target, release) ?? sources.releases.findProblem(target, release)) !== undefined;
-        if (mayRead && !isAnswered && sources.options.readsReleasesOfObjects)
+        const lastRelease = sources.releases.findLast(target, release);
+        const isDue =
+          lastRelease === undefined
+            ? sources.releases.findProblem(target, release) === undefined
+            : round === 0 && sources.clock() - (lastRelease.readAt ?? Number.POSITIVE_INFINITY) > maxAgeMs;
+        if (mayRead && isDue && sources.options.readsReleasesOfObjects)
           reads.push(readRelease(sources.releases, target, release));
-        return isFromCluster ? sources.releases.findLast(target, release) : undefined;
+        return isFromCluster && lastRelease
+          ? withLatestRun(lastRelease, sources.releases.getRevisions(target, release))
+          : undefined;
       },
+      lacksObject: (key) => isFromCluster && sources.live.answer(target, key).state === "absent",
+      lacksRelease: (release) => isFromCluster && sources.releases.findProblem(target, release)?.cause === "absent",
     });
     if (reads.length === 0) return units;
     await raceAbort(Promise.all(reads).then(onRead), getDeadline());
   }
+}
+
+/** The Secret that is read is that of the deployed revision. A later one that is pending or has failed is the last run. */
+function withLatestRun(release: LastHelmRelease, revisions: readonly ReleaseRevision[] = []): LastHelmRelease {
+  const latest = revisions.at(-1);
+  if (latest === undefined || release.run === undefined || latest.number <= release.run.revision) return release;
+  const run = { action: "upgrade", revision: latest.number, isFailed: true } as const;
+  return { ...release, run: latest.status === "failed" ? run : undefined };
 }
 
 const getPendingReads = memoize((_: HelmReleaseStore) => new Map<string, Promise<unknown>>());

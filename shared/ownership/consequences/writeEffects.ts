@@ -78,8 +78,13 @@ function createUnitPredictor(context: OriginContext, unit: DeployingUnit, writer
         ? predictFieldDeployment(context, unit, path, writer)
         : findFieldDeployment(context, path, writer);
     if (deployment?.unit !== unit) return ownOrigin && createEffect(ownOrigin, "none", path);
-    const writers = ownersBefore.map((owner) => findValueOrigin(context, owner, path));
-    if (entry === undefined && !isEvidentFor(deployment, writers)) return undefined;
+    // Server-side appliers share an object on purpose, so one's field is no sign that the other sends it.
+    const isSharer = ({ kind, entry: { operation } }: ValueOrigin): boolean =>
+      kind !== "hand" && operation === "Apply" && unit.applier.with === "server-side";
+    const writers = ownersBefore
+      .map((owner) => findValueOrigin(context, owner, path))
+      .filter((origin) => !isSharer(origin));
+    if (entry === undefined && !isEvidentFor(deployment, writers, path)) return undefined;
     const origin = { ...ownOrigin, ...deployment.origin, ...(entry && { entry }) };
     const isRemovalKept = after === undefined && deployment.isSent === false;
     if (origin.undo === undefined || isRemovalKept || isSame(deployment.sentValue, after))

@@ -95,6 +95,23 @@ export interface DeployingUnit {
   readonly policy?: ApplyPolicy | undefined;
   /** The object in Helm's last release, if that was read. */
   readonly released?: Value | undefined;
+  readonly lastRun?: LastRun | undefined;
+}
+
+/** A tool's last run, by its own record. It need not have changed the object. Its texts come from the cluster. */
+export type LastRun = ReleaseRun | SourceRun;
+
+export interface ReleaseRun {
+  readonly action: "install" | "upgrade" | "rollback";
+  readonly revision: number;
+  readonly chartVersion?: string | undefined;
+  readonly isFailed?: boolean;
+}
+
+export interface SourceRun {
+  readonly action: "apply" | "sync";
+  /** One for each source, as the tool reports it: "main@sha1:3f2a1c9…", a commit, or a chart's version. */
+  readonly revisions: readonly string[];
 }
 
 /** What a deploying unit does with one field, whoever wrote that field last. */

@@ -132,10 +132,11 @@ function listRows(
   return rows.map((row) => ({ source, ...common, ...(typeof row === "string" ? { name: row } : row) }));
 }
 
+const quotedName = '"*"';
 const autoscaler = { kind: "autoscaler", displayName: "the autoscaler" } as const;
 const podAutoscaler = { ...autoscaler, displayName: "the HPA", settingsPlace: "the HorizontalPodAutoscaler" } as const;
 const dashboard = { kind: "hand", displayName: "a dashboard" } as const;
-const library = { kind: "library", displayName: 'some "*" script or UI' } as const;
+const library = { kind: "library", displayName: quotedName } as const;
 const restore = { kind: "nobody", displayName: 'a restore by "*"', restoresBackups: true } as const;
 const terraform = {
   kind: "release",
@@ -145,7 +146,6 @@ const terraform = {
   forceConflictsOption: { tool: "terraform", text: "field_manager {\n  force_conflicts = true\n}" },
 } as const;
 export const helmForceFlags: readonly string[] = ["--server-side=true", "--force-conflicts"];
-const quotedName = '"*"';
 
 function describeKubectlCommand(command: string, more: Partial<Row> = {}): Pick<Row, "name"> & Partial<Row> {
   return { name: `kubectl-${command}`, displayName: `kubectl ${command}`, ...more };

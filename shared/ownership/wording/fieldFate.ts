@@ -2,17 +2,37 @@
 
 import { isSubsetOf } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { hasAtOrBelow } from "../../fieldpath/set.ts";
+import type { Value } from "../../fieldpath/value.ts";
+import { readObjectKey } from "../../manifest/objectKey.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
+import { differsOnlyInNotation } from "../model/compareValues.ts";
 import type { FieldDeployment, ValueOrigin } from "../model/origin.ts";
+import { getEntryTime } from "../owners/appliers/applierEvidence.ts";
 import { findFieldDeployment, isEvidentFor } from "../owners/origin/fieldDeployment.ts";
 import { includesEntry, type OriginContext } from "../owners/origin/findOrigin.ts";
-import { describeFateOfChange, formatOriginSource, getOriginActor, startSentence } from "./originText.ts";
+import { findAtomicAncestor } from "../owners/owners.ts";
+import {
+  describeFateOfChange,
+  describeFateOfHotfix,
+  formatUnitName,
+  getOriginActor,
+  startSentence,
+} from "./originText.ts";
+import { formatOtherValue } from "./otherValueText.ts";
 
-/** Its texts are plain, with names from the cluster. */
+export interface FateContext extends OriginContext {
+  /** Whether the open file shows that a value must stay hidden, such as one that was filled in for a placeholder. */
+  readonly isPrivateValue?: ((path: FieldPath, value: Value) => boolean) | undefined;
+}
+
+/** Its texts are plain, with names and values from the cluster. */
 export interface FieldFate {
   /** The origin that decides: the deployer's, or else the writer's own. */
   readonly origin: ValueOrigin;
-  /** "release web also sets it". Set if the deployer is not the writer. */
+  /** Set if the origin is the deployer's. */
+  readonly deployment?: FieldDeployment | undefined;
+  /** "deployed by release web". Set if the deployer is not the writer, unless the sentence names it. */
   readonly relation?: string | undefined;
   readonly sentence?: string | undefined;
   /** Set if the sentence is about the live value, and not about a change that somebody might make. */
@@ -20,41 +40,83 @@ export interface FieldFate {
 }
 
 /** `writer` is the origin of the field's value. Undefined if there is no evidence for a sentence or a place. */
-export function describeFieldFate(context: OriginContext, writer: ValueOrigin, path: FieldPath): FieldFate | undefined {
+export function describeFieldFate(context: FateContext, writer: ValueOrigin, path: FieldPath): FieldFate | undefined {
   if (writer.isTrackingMark) return undefined;
   const deployment = findFieldDeployment(context, path, writer.entry);
   const isDeployersOwn = deployment !== undefined && includesEntry(deployment.unit.entries, writer.entry);
   const fate = deployment && !isDeployersOwn ? describeOtherWriter(context, deployment, writer, path) : undefined;
   if (fate !== undefined || writer.isDefault) return fate;
   const clause = isDeployersOwn ? describeUndo(context, deployment) : describeFateOfChange(writer, context.names);
-  return { origin: writer, sentence: clause && startSentence(clause) };
+  return {
+    origin: writer,
+    deployment: isDeployersOwn ? deployment : undefined,
+    sentence: clause && startSentence(clause),
+  };
 }
 
 function describeOtherWriter(
-  context: OriginContext,
+  context: FateContext,
   deployment: FieldDeployment,
   writer: ValueOrigin,
   path: FieldPath,
 ): FieldFate | undefined {
-  const { unit, origin, isSent, sentValue } = deployment;
-  const { source, undo, pauseReason } = origin;
-  const isByHand = writer.kind === "hand";
-  if (!isEvidentFor(deployment, [writer])) return undefined;
-  const name = source && !source.isGuess ? formatOriginSource(source) : getOriginActor(origin, context.names);
+  const { unit, origin, isSent } = deployment;
+  const { kind, source, undo, pauseReason } = origin;
+  if (!isEvidentFor(deployment, [writer], path)) return undefined;
+  const name = source && !source.isGuess ? formatUnitName(source) : getOriginActor(origin, context.names);
   if (undo === undefined && pauseReason === undefined)
-    return isByHand && isSent === false
-      ? { origin, relation: `${name} does not set it`, sentence: `The next ${unit.fullRun} leaves it` }
+    return isSent === false && ["hand", "unknown"].includes(writer.kind)
+      ? {
+          origin,
+          deployment,
+          relation: `${name} does not set it`,
+          sentence: `The next ${unit.fullRun} leaves it`,
+          isHotfix: true,
+        }
       : undefined;
-  const liveValue = valueAtPath(context.live.object, path, context.kind.type) ?? null;
-  // The creator's value may be the deployer's in another notation.
-  const isHotfix =
-    sentValue === undefined
-      ? isByHand && isSent !== true
-      : writer.kind !== "manifest" && !isSubsetOf(sentValue, liveValue);
+  const isHotfix = differsFromDeployed(context, deployment, writer, path);
+  if (isHotfix && isSent === true && undo !== undefined) {
+    const clause = describeFateOfHotfix(origin, undo, context.names, formatSentValue(context, deployment, path));
+    const relation = kind === "helmRelease" ? undefined : `deployed by ${name}`;
+    return { origin, deployment, relation, sentence: startSentence(clause), isHotfix };
+  }
   const clause = describeUndo(context, deployment, isHotfix ? "this" : undefined);
   const sentence = clause && startSentence(clause);
-  if (undo === undefined) return { origin, sentence };
-  return { origin, relation: isSent ? `${name} also sets it` : `deployed by ${name}`, sentence, isHotfix };
+  if (undo === undefined) return { origin, deployment, sentence };
+  return { origin, deployment, relation: isSent ? `${name} also sets it` : `deployed by ${name}`, sentence, isHotfix };
+}
+
+/** Without a record, the order of the writes decides: a deployer leaves the values that it adopts with their creator. */
+function differsFromDeployed(
+  context: FateContext,
+  { unit, isSent, sentValue }: FieldDeployment,
+  writer: ValueOrigin,
+  path: FieldPath,
+): boolean {
+  const { live, kind } = context;
+  if (sentValue !== undefined) {
+    const change = { path, live: valueAtPath(live.object, path, kind.type), sent: sentValue };
+    return (
+      !isSubsetOf(sentValue, change.live) &&
+      !differsOnlyInNotation({ object: readObjectKey(live.object), kind }, change)
+    );
+  }
+  const isShared =
+    isSent === true &&
+    unit.entries.some(({ fields }) => hasAtOrBelow(fields, findAtomicAncestor(kind.type, path) ?? path));
+  const mayBeAdopted = writer.kind === "manifest" && getEntryTime(writer.entry) <= getEntryTime(unit.origin.entry);
+  return !isShared && !mayBeAdopted;
+}
+
+function formatSentValue(
+  { live, kind, isPrivateValue }: FateContext,
+  { sentValue }: FieldDeployment,
+  path: FieldPath,
+): string | undefined {
+  // In a list without keys, the record may have another item at the same position.
+  if (sentValue === undefined || path.some((element) => element.kind === "index") || isPrivateValue?.(path, sentValue))
+    return undefined;
+  return formatOtherValue(path, sentValue, valueAtPath(live.object, path, kind.type) ?? null);
 }
 
 /** Where no record tells whether the field is sent, the clause names that condition. */

@@ -15,6 +15,11 @@ export function formatOriginSource({ kind, namespace, name, isGuess }: OriginSou
   return `${isGuess ? "probably " : ""}${truncate(`${kind} ${prefix}${name}`, maxSourceNameLength)}`;
 }
 
+/** "Kustomization apps", where the object's own place is on screen too. */
+export function formatUnitName(source: OriginSource): string {
+  return formatOriginSource({ ...source, namespace: undefined });
+}
+
 /** Names who writes the value. A platform is named by the object's marks, since its field manager says little. */
 export function getOriginActor({ kind, entry }: ValueOrigin, names: Pick<ManagerNameSettings, "aliases">): string {
   if (kind === "k3sAddon") return "k3s";
@@ -60,9 +65,32 @@ export function describeFateOfChange(
   return `${actor} ${verb} ${change} ${describeUndoTime(undo)}`;
 }
 
+/**
+ * Says what the deployer's next run does with a value that differs from its own, as a clause. `sentText` is the value in
+ * its record, if that may be shown.
+ */
+export function describeFateOfHotfix(
+  origin: ValueOrigin,
+  undo: Undo,
+  names: Pick<ManagerNameSettings, "aliases">,
+  sentText: string | undefined,
+): string {
+  const { kind, source } = origin;
+  const { isCertain, conflicts, at } = undo;
+  const nextRun = `the next ${at}${kind === "helmRelease" && source ? ` of ${truncate(source.name, maxSourceNameLength)}` : ""}`;
+  if (conflicts) {
+    const reason = sentText === undefined ? "" : `: it sets ${sentText}`;
+    return `${nextRun} ${isCertain ? "conflicts" : "may conflict"} with this${reason}`;
+  }
+  const undoing = isCertain ? "undoes this" : "may undo this";
+  const effect = sentText === undefined ? undoing : `${isCertain ? "puts" : "may put"} back ${sentText}`;
+  if (at === "apply" || kind === "helmRelease") return `${nextRun} ${effect}`;
+  return `${getOriginActor(origin, names)} ${effect} ${describeUndoTime(undo)}`;
+}
+
 /** Capitalizes an ordinary word, but leaves a program's name as it is spelled. */
 export function startSentence(actor: string): string {
-  return /^(?:the|an?|some|somebody|this|if) /.test(actor) ? capitalize(actor) : actor;
+  return /^(?:the|an?|somebody|this|if) /.test(actor) ? capitalize(actor) : actor;
 }
 
 const placesByKind: Partial<Record<OriginKind, string>> = {

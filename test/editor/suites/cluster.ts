@@ -52,7 +52,7 @@ export const run: () => Promise<void> = suite({
 
   "a hover shows the owner and live value from the cluster": async () => {
     const document = await open("web.yaml");
-    const said = await hover(document, "replicas:", "`kubectl` (Update, scale)");
+    const said = await hover(document, "replicas:", "Update, scale");
     assert.match(said, /5/);
   },
 

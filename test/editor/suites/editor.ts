@@ -201,7 +201,9 @@ export async function applyFix(document: vscode.TextDocument, text: string, titl
 export async function openLiveObject(file: string, text: string): Promise<vscode.TextDocument> {
   const manifest = await open(file);
   putCaret(manifest, text);
-  await eventually("the owners", async () => assert.match(await hoverNow(manifest, text), /Set by|\((Apply|Update)/));
+  await eventually("the owners", async () =>
+    assert.match(await hoverNow(manifest, text), /Set by|\b(Apply|Update)(\)|,| ·)/),
+  );
   await vscode.commands.executeCommand("fieldOwnership.openLiveObject");
   return await eventually("the live object", () => {
     const shown = vscode.window.activeTextEditor?.document;

@@ -75,7 +75,7 @@ export const run: () => Promise<void> = suite({
     );
     await shows(statusItem, "saving changes 3 fields");
     assert.deepEqual(await fixes(document, "replicas: 3"), []);
-    await openHover(document, "replicas: 3", "Set by Helm");
+    await openHover(document, "replicas: 3", "Set by release desk");
     await pictures("kubectl-edit-helm");
     await press("Escape");
     assert.match(await finish(), /edited/);

@@ -57,7 +57,7 @@ export const run: () => Promise<void> = suite({
   "a finding is located in the kustomization": async () => {
     const document = await open("overlays/prod/kustomization.yaml");
     await eventually("the label", () => assert.deepEqual(squiggles(document), ["18: stage"]));
-    await hover(document, "stage:", "`kubectl-label` (Update)");
+    await hover(document, "stage:", "Update ·");
     await picture("kustomize-overlay");
   },
 

@@ -5,6 +5,7 @@ import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldp
 import type { ApplyPolicy, ObjectRecreationPolicy } from "../../../../shared/ownership/model/applyPolicy.ts";
 import type { FindingStatement } from "../../../../shared/ownership/model/finding.ts";
 import type { AppliedRevisions } from "../../../../shared/ownership/model/history.ts";
+import type { LastRun } from "../../../../shared/ownership/model/origin.ts";
 import type { ApplyMethod } from "../../../../shared/ownership/model/snapshot.ts";
 import { describeHelmOrArgoHook } from "../../../../shared/ownership/owners/deployers.ts";
 import { argoDefaultManager, argoManager } from "../../../../shared/ownership/owners/managerTable.ts";
@@ -75,6 +76,7 @@ export const argoApplicationDeployer: Deployer = {
   findTrackingOwner: findTrackingApplication,
   inventory: readInventory,
   readAppliedRevisions,
+  readLastRun,
   findCascadingDeletion: findArgoCascadingDeletion,
   findHelmValuesKeyPath,
   ignoreList: ignoreDifferences,
@@ -297,4 +299,13 @@ function readAppliedRevisions(liveController: Value): AppliedRevisions {
   ];
   const revisions = syncs.flatMap((sync) => [valueAt(sync, "revision"), ...listAt(sync, "revisions")]);
   return { tool: "Argo CD", commitIds: revisions.filter((revision) => typeof revision === "string") };
+}
+
+/** `status.sync.revision` is only what Argo CD has compared with. The history has what it has synced. */
+function readLastRun(liveController: Value): LastRun | undefined {
+  const lastSync = listAt(liveController, "status", "history").at(-1);
+  const revisions = [valueAt(lastSync, "revision"), ...listAt(lastSync, "revisions")].flatMap((revision) =>
+    typeof revision === "string" && revision !== "" ? revision : [],
+  );
+  return revisions.length === 0 ? undefined : { action: "sync", revisions };
 }

@@ -43,7 +43,7 @@ import { handOverFromHelmRelease } from "./fieldHandover.ts";
 import { helmReleaseDiscovery } from "./helmReleaseDiscovery.ts";
 import { createIgnoreList, selectIgnoredFields } from "./ignoreRules.ts";
 import { fluxInputs } from "./inputs.ts";
-import { decideRelease } from "./releaseDecision.ts";
+import { decideRelease, readLastRun } from "./releaseDecision.ts";
 import { runRelease } from "./releaseRun.ts";
 
 const apiGroup = "helm.toolkit.fluxcd.io";
@@ -82,6 +82,7 @@ export const fluxHelmRelease: Deployer = {
   findHelmValuesKeyPath: () => ["spec", "values"],
   ignoreList: createIgnoreList("spec", "driftDetection", "ignore"),
   handOverField: handOverFromHelmRelease,
+  readLastRun,
   getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v2`, kind: "HelmRelease", namespace, name }),
   migrationAdvice: {
     automaticMigrationNote: "Flux migrates its Helm releases when it next upgrades them, with serverSideApply: enabled",

@@ -97,6 +97,10 @@ export const fluxKustomization: Deployer = {
   findTrackingOwner: (live) => readOwnerLabels(apiGroup, live),
   inventory: readInventory,
   readAppliedRevisions,
+  readLastRun(liveController) {
+    const revision = stringAt(liveController, "status", "lastAppliedRevision");
+    return revision ? { action: "apply", revisions: [revision] } : undefined;
+  },
   ignoreList: createIgnoreList("spec", "ignore"),
   handOverField: handOverFromKustomization,
   getControllerKey: ({ name, namespace }) => ({ apiVersion: `${apiGroup}/v1`, kind: "Kustomization", namespace, name }),

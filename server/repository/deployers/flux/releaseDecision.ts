@@ -6,6 +6,7 @@
 import { equalValues, isSatisfiedByLive } from "../../../../shared/fieldpath/compare.ts";
 import { listAt, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { ReleaseUninstall } from "../../../../shared/ownership/model/applyPolicy.ts";
+import type { ReleaseRun } from "../../../../shared/ownership/model/origin.ts";
 import type { DecisionRequest, UnitDecision } from "../deployer.ts";
 import { readInventory } from "./controller.ts";
 import { composeReleaseName } from "./releaseName.ts";
@@ -168,6 +169,20 @@ const retriesExhausted: UnitDecision = {
   reason: "the last release failed with this chart version and these values, and no retries are left",
   nextStep: "Change one of them, or run flux reconcile helmrelease with --reset",
 };
+
+export function readLastRun(live: Value): ReleaseRun | undefined {
+  const snapshot = findLatestSnapshot(live);
+  const revision = Number(valueAt(snapshot, "version"));
+  const status = stringAt(snapshot, "status");
+  if (!Number.isInteger(revision) || (status !== "deployed" && status !== "failed")) return undefined;
+  const isRollback = listAt(live, "status", "conditions").some(
+    (condition) =>
+      stringAt(condition, "type") === "Remediated" && stringAt(condition, "reason")?.startsWith("Rollback"),
+  );
+  const laterAction = isRollback ? "rollback" : "upgrade";
+  const chartVersion = stringAt(snapshot, "chartVersion");
+  return { action: revision === 1 ? "install" : laterAction, revision, chartVersion, isFailed: status === "failed" };
+}
 
 function findLatestSnapshot(live: Value): Value | undefined {
   const getRevision = (snapshot: Value): number => Number(valueAt(snapshot, "version") ?? 0);

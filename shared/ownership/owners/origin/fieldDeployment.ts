@@ -9,9 +9,11 @@ import { selectPaths } from "../../model/ignoredFields.ts";
 import type { DeployingUnit, FieldDeployment, Undo, ValueOrigin } from "../../model/origin.ts";
 import type { LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../deployers.ts";
+import { getTypicalKind } from "../managers.ts";
+import { ownsLastAppliedAnnotation } from "../owners.ts";
 import { findSentValue } from "./sentValues.ts";
 
-export interface DeploymentContext extends Pick<Snapshot, "kind"> {
+export interface DeploymentContext extends Pick<Snapshot, "kind" | "names"> {
   readonly live: LiveObject;
   /** The present deployer comes first. `server/repository/deployers/deployingUnits.ts` lists them. */
   readonly units?: readonly DeployingUnit[] | undefined;
@@ -55,11 +57,14 @@ function predictUndo(
   if (isSent !== true && (applier.with === "replace" || isEntryAdoptedByApplier(unit, writer)))
     return { undo: undoByFullRun };
   if (isSent === false) return { undo: undefined };
+  // A client-side apply overwrites or deletes all that the annotation lists, whoever has put it there.
+  const isRecorded =
+    applier.with === "client-side" && ownsLastAppliedAnnotation(writer) && !unit.entries.includes(writer);
   const nextUndo = ignoreRule === undefined ? undo : undoByFullRun;
   const mayBeSkipped = ignoreRule !== undefined && policy?.comparison?.skipsEqualObjects === true;
   return limitToPatchedKinds(context.live, unit, {
     ...nextUndo,
-    isCertain: nextUndo.isCertain && isSent === true && !mayBeSkipped,
+    isCertain: nextUndo.isCertain && (isSent === true || isRecorded) && !mayBeSkipped,
   });
 }
 
@@ -88,13 +93,24 @@ function isIgnoredBy(
   return managers.includes(manager) || ignoredPaths.some((ignoredPath) => isAtOrBelow(path, ignoredPath));
 }
 
+/** Whether the deployment is worth stating for a field whose value has these origins. */
+export function isEvidentFor(
+  { isSent, origin }: FieldDeployment,
+  writers: readonly ValueOrigin[],
+  path: FieldPath,
+): boolean {
+  return isSent === true || origin.undo?.isCertain === true || writers.some((writer) => mayBeDeployed(writer, path));
+}
+
 /**
- * Whether the deployment is worth stating for a value with these origins. A program usually adds fields of its own, so
- * it takes a record to say that the deployer sends one too.
+ * Whether the deployer may send a field too, although no record says so. That is unlikely for a default, for a field
+ * that its writer keeps up itself, and for a controller's own labels and annotations.
  */
-export function isEvidentFor({ unit, isSent, origin }: FieldDeployment, writers: readonly ValueOrigin[]): boolean {
-  if (isSent === true || origin.undo?.isCertain) return true;
-  // A client-side tool leaves the unchanged fields of an object that it adopts with their first manager.
-  const mayBeAdopted = unit.applier.with !== "server-side";
-  return writers.some(({ kind, isDefault }) => kind === "hand" || (mayBeAdopted && kind === "manifest" && !isDefault));
+function mayBeDeployed({ kind, entry, undo, isDefault }: ValueOrigin, path: FieldPath): boolean {
+  if (kind === "hand") return true;
+  const typicalKind = getTypicalKind(entry);
+  if (isDefault || typicalKind === "nobody") return false;
+  if (kind === "manifest" || kind === "unknown") return true;
+  const isOwnMark = typicalKind !== "library" && isAtOrBelow(path, fieldPath("metadata"));
+  return kind === "controller" && undo === undefined && !isOwnMark;
 }

@@ -8,12 +8,14 @@
 import { serializeManagerIdentity } from "../../../apply/managedFields.ts";
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../fieldpath/pathElement.ts";
+import { has } from "../../../fieldpath/set.ts";
 import { replicasPath } from "../../model/defaults.ts";
 import type { ValueOrigin } from "../../model/origin.ts";
-import type { Snapshot } from "../../model/snapshot.ts";
+import type { LiveObject } from "../../model/snapshot.ts";
 import { isMarkOfEachRun, isMetadataAddedByManager, namesDeployerUnit } from "../deployers.ts";
 import { isKnownProduct } from "../managers.ts";
 import { helmManager } from "../managerTable.ts";
+import { holdsMostFields } from "../roleEvidence.ts";
 import { classifyManager, type ManagerClassification, type RoleContext } from "../roles.ts";
 import { type DeploymentContext, limitToPatchedKinds, predictFieldDeployment } from "./fieldDeployment.ts";
 import { readOwnerOrigin } from "./owningResource.ts";
@@ -23,7 +25,6 @@ import { compareWithDefault } from "./sentValues.ts";
 
 export interface OriginContext
   extends DeploymentContext,
-    Pick<Snapshot, "names">,
     Pick<RoleContext, "evidentControllers" | "ownershipChanges"> {}
 
 /** Without `path`, the origin is that of the entry as a whole. */
@@ -39,9 +40,22 @@ export function findValueOrigin(context: OriginContext, entry: ManagedFieldsEntr
   const origin = deployment === undefined ? readOrigin(context, entry, path) : { ...deployment.origin, entry };
   if (isTrackingMark(origin, path)) return { ...origin, isTrackingMark: true };
   const isDefault =
-    entry.operation === "Update" && deployment?.isSent !== true && compareWithDefault(context, path) === "default";
+    entry.operation === "Update" &&
+    deployment?.isSent !== true &&
+    (unit !== undefined || hasCreatedField(context.live, entry, path)) &&
+    compareWithDefault(context, path) === "default";
   if (!isDefault || origin.kind === "autoscaler") return origin;
   return { ...origin, isDefault, undo: origin.undo && { ...origin.undo, isCertain: false } };
+}
+
+/**
+ * The server fills in defaults when an object, a list item or a map is created. A manager that has taken such a field
+ * later has written over another value.
+ */
+function hasCreatedField(live: LiveObject, entry: ManagedFieldsEntry, path: FieldPath): boolean {
+  return (
+    holdsMostFields(entry, live) || path.some((_, length) => length > 0 && has(entry.fields, path.slice(0, length)))
+  );
 }
 
 /** Compares identities, because a Secret's entries are copied to rename `stringData`. */

@@ -10,10 +10,11 @@ import { isBuiltInKind } from "../../../schema/bundled.ts";
 import { valueAtPath } from "../../../typed/atPath.ts";
 import { findServerDefault } from "../../model/defaults.ts";
 import type { DeployingUnit, FieldDeployment } from "../../model/origin.ts";
-import type { KindInfo, LiveObject } from "../../model/snapshot.ts";
+import type { KindInfo, LiveObject, Snapshot } from "../../model/snapshot.ts";
 import { mergeStringDataIntoData } from "../../model/stringData.ts";
 import { getEntryTime } from "../appliers/applierEvidence.ts";
-import { findAtomicAncestor, listOwnersAtOrBelow, readLastAppliedObject } from "../owners.ts";
+import { findAtomicAncestor, listOwnersAtOrBelow } from "../owners.ts";
+import { readToolRecord } from "../toolRecord.ts";
 
 interface TypedLiveObject {
   readonly live: LiveObject;
@@ -21,16 +22,16 @@ interface TypedLiveObject {
 }
 
 export function findSentValue(
-  context: TypedLiveObject,
+  context: TypedLiveObject & Pick<Snapshot, "names">,
   unit: DeployingUnit,
   path: FieldPath,
 ): Pick<FieldDeployment, "isSent" | "sentValue"> {
-  const { live, kind } = context;
+  const { live, kind, names } = context;
   const { entries, applier } = unit;
   const ownedPath = findAtomicAncestor(kind.type, path) ?? path;
   const holders = entries.filter(({ fields }) => hasAtOrBelow(fields, ownedPath));
   if (holders.some(({ operation }) => operation === "Apply")) return { isSent: true };
-  const record = unit.released ?? (applier.with === "client-side" ? readLastAppliedObject(live) : undefined);
+  const record = readToolRecord({ names, live, applier }, live, unit.released);
   if (record !== undefined) {
     const manifest = mergeStringDataIntoData(record);
     const sentPath = applier.with === "server-side" ? ownedPath : cutAtReplacedList(kind, path);

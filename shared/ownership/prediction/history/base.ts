@@ -2,15 +2,13 @@
  * Finds an object's base: what its deployer last applied. That is the tool's own record, or else a commit that agrees
  * with the fields that the tool still owns, or else unknown. `fieldBase.ts` reads one field of the result.
  *
- * Invariant: no other function reads commits or records to learn what was applied.
+ * Invariant: no other function reads commits to learn what was applied, and only `readToolRecord` reads the record.
  */
 
-import { kubectlManager } from "../../../apply/lastApplied.ts";
 import { isMap, type Value } from "../../../fieldpath/value.ts";
 import { memoize } from "../../../util/collections.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
-import { ownsLastAppliedAnnotation, readLastAppliedObject } from "../../owners/owners.ts";
-import { getManagerRole } from "../../owners/roles.ts";
+import { readToolRecord } from "../../owners/toolRecord.ts";
 import { type AppliedVersions, findAppliedCommits, nothingFound } from "./appliedCommits.ts";
 import { fitsLastWrite } from "./lastWrite.ts";
 import { memoizeByHistory } from "./memoizeByHistory.ts";
@@ -36,16 +34,12 @@ export const findBase: (snapshot: Snapshot) => Base = memoize((snapshot) => ({
 }));
 
 function readRecord(snapshot: Snapshot): Value | undefined {
-  const { applier, live, released, isInLastRelease } = snapshot;
-  if (isInLastRelease) return released;
-  if (!applier.decided || live.state !== "live") return undefined;
-  // A manual edit that rewrote the last-applied annotation made it record that edit, and no longer the last apply.
-  const isRewritten = live.live.managedFields.some(
-    (entry) => ownsLastAppliedAnnotation(entry) && getManagerRole(snapshot, entry) === "hand",
+  const { live, released, isInLastRelease } = snapshot;
+  return readToolRecord(
+    snapshot,
+    live.state === "live" ? live.live : undefined,
+    isInLastRelease ? released : undefined,
   );
-  // Of server-side applies, only kubectl's keep the annotation current.
-  const isKeptCurrent = applier.with === "client-side" || applier.manager === kubectlManager;
-  return isKeptCurrent && !isRewritten ? readLastAppliedObject(live.live) : undefined;
 }
 
 const findAppliedVersions = memoizeByHistory((snapshot): AppliedVersions => {

@@ -69,7 +69,7 @@ data:
 data:
   a: "[click](http://evil.test) <img src=x> **b**"   # @evil\`[x](http://evil.test)\`=Update
 `).join("\n");
-  expect(markdown).toContain("`` evil`[x](http://evil.test)` ``");
+  expect(markdown).toContain("evil\\`\\[x\\]\\(http:&#47;&#47;evil.test\\)\\`");
   expect(markdown).toContain("\\[click\\]\\(http:&#47;&#47;evil.test\\) \\<img src=x\\>");
 });
 
@@ -85,7 +85,7 @@ data:
   a: old   # ${owners}
 `);
   expect(lines).toHaveLength(3);
-  expect(lines[0]).toContain("`m0`");
+  expect(lines[0]).toContain("m0 (Update)");
   expect(lines[2]).toMatch(/"m2".* 16 more/);
 });
 
@@ -112,7 +112,7 @@ data:
   const [given] = snapshots;
   if (given?.live.state !== "live") throw new Error("the fixture has no live object");
   const lines = buildLiveObjectHover(given, given.live.live, cursor)?.markdown.split("  \n");
-  expect(lines).toEqual(['**Set by "other"**', "`other` (Apply) · last write 3 hours ago", "Also set by kubectl edit"]);
+  expect(lines).toEqual(['**Set by "other"**', "Apply · last write 3 hours ago", "Also set by kubectl edit"]);
 });
 
 const printScaledFixture = (owners: string): string =>
@@ -126,8 +126,8 @@ test("the owner that wrote last comes first", () => {
     );
     return { ...given, live: { ...given.live, live: { ...given.live.live, managedFields } } };
   });
-  expect(lines[0]).toMatch(/^`kubectl-edit` \(Update\) · last write 1 h/);
-  expect(lines[1]).toMatch(/^`ops`/);
+  expect(lines[0]).toMatch(/^kubectl-edit \(Update\) · last write 1 h/);
+  expect(lines[1]).toMatch(/^ops /);
 });
 
 test("a configured manager alias is shown, escaped", () =>

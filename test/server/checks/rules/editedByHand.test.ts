@@ -82,7 +82,7 @@ describe("a manually added live value", () => {
 //- manifest ${options}
 kind: ConfigMap
 data:
-^^^^ information edited-by-hand 💡 Apply won't delete data.HOTFIX (live "on"), added in the cluster with some "curl" script or UI
+^^^^ information edited-by-hand 💡 Apply won't delete data.HOTFIX (live "on"), added in the cluster with "curl"
   mode: fast
 //- live
 data:

@@ -154,7 +154,7 @@ describe("an addition that the apply leaves", () => {
     "by %s, which may be a person's tool, is a plain note",
     (owner) => {
       expect(check(added(owner))).toEqual(["information keeps-field .data.b"]);
-      expect(checkSnapshot(added(owner))[0]?.message).toContain(`which some "${owner}" script or UI set`);
+      expect(checkSnapshot(added(owner))[0]?.message).toContain(`which "${owner}" set`);
       expect(checkSnapshot(added(owner))[0]?.command).toBeUndefined();
     },
   );

@@ -1,4 +1,4 @@
-/** A hover on a live value links to its source, and says when its deployer undoes a change. */
+/** A hover on a live value links to its source, and names its deployer's last run. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { MarkupContent } from "vscode-languageserver";
 import { startApiServer } from "../../../support/apiServer.ts";
@@ -38,6 +38,7 @@ function createKustomization(path: string) {
     kind: "Kustomization",
     metadata: { name: "apps", namespace: "flux-system" },
     spec: { interval: "10m", path, prune: true, sourceRef: { kind: "GitRepository", name: "flux-system" } },
+    status: { lastAppliedRevision: "main@sha1:3f2a1c9d4e5b6a7c8d9e0f1a2b3c4d5e6f7a8b9c" },
   };
 }
 
@@ -59,7 +60,8 @@ test("of two Kustomizations with one name, the link goes to the line of the one 
   const exportUri = await open("export.yaml");
   const link = `[prod/web.yaml:7](${uriOf("prod/web.yaml")}#L7)`;
   await vi.waitFor(
-    async () => expect(await readHover(editor, exportUri)).toContain(`within 10 minutes. Change it in ${link}`),
+    async () =>
+      expect(await readHover(editor, exportUri)).toContain(`last applied main&#64;3f2a1c9  \nChange it in ${link}`),
     { timeout: 20_000 },
   );
 }, 30_000);
@@ -78,5 +80,5 @@ test("the hover does not wait for a slow Kustomization", async () => {
     () => readHover(editor, uri),
     (text) => text.includes("Set by Flux"),
   );
-  expect(markdown).toContain("at its next run. Change it in the Kustomization's source");
+  expect(markdown).toContain("**Set by Flux** · Kustomization apps  \n");
 });

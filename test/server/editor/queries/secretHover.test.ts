@@ -34,8 +34,8 @@ const liveSecret = {
 };
 
 test.each([
-  ["user", /^\*\*Set by this file\*\* {2}\n`ci` \(Apply\)/],
-  ["token", /^`rotator` \(Update\)/],
+  ["user", /^\*\*Set by this file\*\* {2}\nci \(Apply\)/],
+  ["token", /^Update · /],
   ["region", /^\*\*Not in the cluster yet\*\*$/],
 ])("the hover on the stringData key %s describes the key of data that stores it", async (key, expected) => {
   const { session, open } = startSession(

@@ -128,13 +128,13 @@ test("findings, hovers and fixes are located at the value or the template line",
 
   const hover = async (name: string, text: string, word: string) =>
     (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
-  expect(await hover(environment, prod, "replicas")).toBe("`kube-controller-manager` (Update, scale) · live/shop.yaml");
-  expect(await hover(web, template, "replicas")).toBe("`kube-controller-manager` (Update, scale) · live/shop.yaml");
+  expect(await hover(environment, prod, "replicas")).toBe("kube-controller-manager (Update, scale) · live/shop.yaml");
+  expect(await hover(web, template, "replicas")).toBe("kube-controller-manager (Update, scale) · live/shop.yaml");
   expect((await it.session.hoverAt(environment, prod.indexOf("replicas")))?.actions).toContain("resolve");
-  expect(await hover(web, template, "minReady")).toBe("`kubectl-edit` (Update) · live/shop.yaml");
+  expect(await hover(web, template, "minReady")).toBe("Update · live/shop.yaml");
   expect(await hover(web, template, "Deployment")).toMatch(/^\*\*Apply will fail/);
   expect(await hover("shop/values.yaml", values, "replicas")).toBe(
-    "**store sets 3 instead \\(prod.yaml, line 1\\)**  \n`kube-controller-manager` (Update, scale) · live/shop.yaml",
+    "**store sets 3 instead \\(prod.yaml, line 1\\)**  \nkube-controller-manager (Update, scale) · live/shop.yaml",
   );
 
   const fixes = await listMenu(it.session, environment, rangeOf(prod, '"replicas"'));
@@ -349,7 +349,7 @@ test("the hover in a values file names the field that the line sets", async () =
   open(environment, prod);
   await session.waitForLiveReads(environment);
   expect((await session.hoverAt(environment, prod.indexOf("replicas")))?.markdown).toBe(
-    "**Sets replicas of Deployment store** · release store  \n`helm` (Update) · live/shop.yaml",
+    "**Sets replicas of Deployment store** · release store  \nhelm (Update) · live/shop.yaml",
   );
 });
 
@@ -405,5 +405,5 @@ ${printData("prod", "two.example.com")}`;
     expect.stringMatching(/^"url": Upgrade of store will fail/),
   ]);
   for (const key of ["mode", "url"])
-    expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain("`kubectl-edit` (Update)");
+    expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain("Update · live/shop.yaml");
 });

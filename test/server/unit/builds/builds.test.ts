@@ -147,7 +147,7 @@ test("hovers describe the rendered object, and fixes edit its sources", async ()
   const saidOf = async (name: string, text: string, word: string) =>
     (await it.session.hoverAt(name, text.indexOf(word)))?.markdown;
   expect(await saidOf(base, deployment, "image")).toBe(
-    '**overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)**  \n`kubectl-set` (Update) · live/shop.yaml',
+    '**overlays/prod sets "shop/web:1.5.0" instead \\(kustomization.yaml, line 5\\)**  \nkubectl-set (Update) · live/shop.yaml',
   );
   expect(await saidOf(prod, overlay("1.5.0", "shop"), "resources")).toBeUndefined();
   expect(await saidOf(base, deployment, "Deployment")).toMatch(/^\*\*Apply will fail.* · in overlays\/prod$/s);
@@ -376,7 +376,7 @@ spec:
     expect.stringMatching(/^newTag: Apply of shop will fail: containers\[web\].image was changed/),
   ]);
   const start = ks.indexOf("newTag");
-  expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toMatch(/kubectl/);
+  expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toBe("Update · live/shop.yaml");
   const edits = (await listMenu(it.session, "ks.yaml", { start, end: start })).flatMap((fix) => editsOf(fix));
   expect(applied(ks, edits)).toBe(ks.replace("1.5.0", "1.4.1"));
   it.session.dispose();

@@ -61,7 +61,7 @@ test.each([
   [identity("kubectl", "Update", "scale"), "kubectl scale"],
   [identity("kubectl", "Apply"), "kubectl apply"],
   [identity("kubectl-client-side-apply"), "kubectl apply"],
-  [identity("node-fetch"), 'some "node-fetch" script or UI'],
+  [identity("node-fetch"), '"node-fetch"'],
   [identity("manager"), 'the operator "manager"'],
   [identity("kube-vip"), '"kube-vip"'],
   [identity("my-sidecar-injector"), '"my-sidecar-injector"'],

@@ -273,7 +273,7 @@ describe("a hotfix is judged by the object's deployer", () => {
       "helm=Update",
       helmMarks,
       withRelease("helm3", sent),
-      "release web also sets it / The next upgrade undoes this. To keep it",
+      '**Set by kubectl edit** / The next upgrade of web puts back "old". To keep this',
       "undone",
     ],
     [
@@ -284,13 +284,25 @@ describe("a hotfix is judged by the object's deployer", () => {
       "none",
     ],
     ["helm=Update", helmMarks, {}, "If the chart sets it, the next upgrade undoes this", "undone"],
-    ["helm", helmMarks, withRelease("server-side", sent), "The next upgrade conflicts with this", "fails"],
-    ["kubectl-annotate=Update", helmMarks, withRelease("helm3", sent), "The next upgrade undoes this", "undone"],
+    [
+      "helm",
+      helmMarks,
+      withRelease("server-side", sent),
+      'The next upgrade of web conflicts with this: it sets "old"',
+      "fails",
+    ],
+    [
+      "kubectl-annotate=Update",
+      helmMarks,
+      withRelease("helm3", sent),
+      'The next upgrade of web puts back "old"',
+      "undone",
+    ],
     [
       "kubectl-client-side-apply=Update",
       withLastApplied(sent),
       {},
-      "The next apply undoes this. To keep it, change the manifest",
+      'The next apply puts back "old". To keep this, change the manifest',
       "undone",
     ],
     ["kubectl-client-side-apply=Update", withLastApplied({ a: "x" }), {}, "The next apply leaves it", "none"],
@@ -307,14 +319,14 @@ describe("a hotfix is judged by the object's deployer", () => {
       "argocd-controller=Update",
       withLastApplied(sent),
       withController(healing),
-      "Argo CD undoes this right away",
+      'Argo CD puts back "old" right away',
       "undone",
     ],
     [
       "argocd-controller=Update",
       withLastApplied(sent),
       withController(healing, ignoring),
-      "Argo CD undoes this at the next sync",
+      'Argo CD puts back "old" at the next sync',
       "undone",
     ],
     [
@@ -336,15 +348,15 @@ describe("a hotfix is judged by the object's deployer", () => {
       withRelease("helm3", sent),
     );
     expect(context.live.managedFields.flatMap((entry) => describeEntryOrigin(context, entry))).toContain(
-      "data.b: release web also sets it. The next upgrade undoes this",
+      'data.b: The next upgrade of web puts back "old"',
     );
   });
 });
 
 test("a field keeps its creator when Helm adopts the object, but the release decides", () => {
   const fixture = printConfigMap("helm=Update", helmMarks, "kubectl-create=Update");
-  expect(readHover(fixture, "b", withRelease("helm3", { b: "x" }))).toContain(
-    "**Set by kubectl create** · release web also sets it / The next upgrade undoes a change in the cluster",
+  expect(readHover(fixture, "b", withRelease("helm3", { b: "x" }))).toBe(
+    "**Set by kubectl create** · release web also sets it",
   );
 });
 
