@@ -7,9 +7,11 @@ import path from "node:path";
 import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts";
 import { deployment } from "../cluster/scenarios/deployments.ts";
 import { buildKubernetes, startServer, type TestServer } from "../cluster/server.ts";
+import { findKubernetes } from "../controllers/processes.ts";
 import type { Actions } from "./bridge.ts";
 import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareDay } from "./dayWorkspace.ts";
+import { prepareFormerValues } from "./formerValuesWorkspace.ts";
 import { commitAll, pretendPushed } from "./git.ts";
 import { installYamlServer } from "./installYamlServer.ts";
 import { findEditPrograms, prepareKubectlEdit } from "./kubectlEditWorkspace.ts";
@@ -331,6 +333,7 @@ export const launches: readonly Launch[] = [
   withTools("charts", prepareCharts),
   withTools("setup", prepareSetup),
   withTools("day", prepareDay),
+  { ...withTools("formerValues", prepareFormerValues), installers: [buildKubernetes, buildDeployers, findKubernetes] },
   {
     ...withTools("kubectlEdit", prepareKubectlEdit),
     installers: [buildKubernetes, buildDeployers, findEditPrograms],
