@@ -104,12 +104,11 @@ export function buildHover(
   };
 }
 
-/** A contested field's values and choices are left out, since its diff and links follow. */
+/** A contested field's advice is left out, since its choices follow. */
 function repeatFinding(finding: Finding): string {
-  if (finding.contested === undefined) return escapeMarkdown(finding.message);
-  return formatBold(
-    escapeMarkdown(composeFindingHeadline({ ...finding, detail: finding.briefDetail ?? finding.detail })),
-  );
+  return finding.contested === undefined
+    ? escapeMarkdown(finding.message)
+    : formatBold(escapeMarkdown(composeFindingHeadline(finding)));
 }
 
 function buildHoverLines(

@@ -10,7 +10,7 @@ export { limitInformationFindings } from "./foldFindings.ts";
 export { escapeInvisibleCharacters } from "./invisible.ts";
 export { maskLastChange } from "./lastChange.ts";
 export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners } from "./liveObject.ts";
-export { escapeMarkdown, formatBold, formatLink } from "./markdown.ts";
+export { escapeMarkdown, formatBold, formatCode, formatLink } from "./markdown.ts";
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
 export { toChangedObject } from "./rows/consequenceRows.ts";
 export {

@@ -1,6 +1,12 @@
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Range } from "../../../shared/manifest/model.ts";
-import type { Advice, Finding, FindingStatement, Severity } from "../../../shared/ownership/model/finding.ts";
+import type {
+  Advice,
+  DetailText,
+  Finding,
+  FindingStatement,
+  Severity,
+} from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { LedgerRow } from "../../../shared/ownership/prediction/ledger/rows.ts";
 import type { Prediction } from "../../../shared/ownership/prediction/predict.ts";
@@ -61,7 +67,7 @@ export interface RowFinding extends Omit<FindingBase, FreeAdviceKey>, Readonly<P
 
 type FreeAdviceKey = keyof Advice | "advise" | "adviceWithoutCommand" | "applyWarning";
 
-export type RowStatement = Pick<RowFinding, "verdict" | "detail" | "briefDetail">;
+export type RowStatement = Pick<RowFinding, "verdict" | keyof DetailText>;
 
 interface FindingBase
   extends FindingStatement,

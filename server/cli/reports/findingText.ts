@@ -95,7 +95,7 @@ function formatFindingGroup(printer: Printer, [first, ...repeats]: FindingGroup)
   const object = getSubject(finding);
   const frameStyle = { gutter: styles.faint, squiggle: (text: string) => styles.severity(finding.severity, text) };
   return [
-    ...formatHeading(printer, first, finding.detail, object && `${formatObjectKey(object)} ${printPath(finding.path)}`),
+    ...formatHeading(printer, first, object && `${formatObjectKey(object)} ${printPath(finding.path)}`),
     ...formatCodeFrame(plan.texts.redactedLines(finding.file), finding.range, frameStyle),
     ...formatDiffLines(finding.diff, { useColor }),
     ...formatHelp(printer, finding, "help:"),
@@ -114,7 +114,7 @@ function formatContestedFields(printer: Printer, block: FindingGroup): readonly 
   return groups.flatMap(([first, ...repeats], index) => [
     ...(isAtSamePlace(first, groups[index - 1]?.at(-1))
       ? [printer.styles.strong(sanitizeLine(`  also ${formatShortFieldPath(first.finding.path)}`))]
-      : formatHeading(printer, first, getBriefDetail(first.finding), nameObject(first))),
+      : formatHeading(printer, first, nameObject(first))),
     ...formatDiffLines(first.finding.diff, { useColor: printer.useColor }),
     ...(index === groups.length - 1
       ? formatHelp(printer, finding, index === 0 ? "help:" : `help for ${index === 1 ? "both" : `all ${index + 1}`}:`)
@@ -145,7 +145,7 @@ function summarizeFields(printer: Printer, block: FindingGroup): readonly string
     const isRepeated = objects === lastObjects;
     lastObjects = objects;
     const subject = isRepeated ? undefined : nameObject(first) + (others.length > 0 ? rest : "");
-    const heading = formatHeading(printer, first, getBriefDetail(first.finding), subject);
+    const heading = formatHeading(printer, first, subject);
     if (isRepeated && others.length > 0) return heading;
     return [
       ...heading,
@@ -157,11 +157,6 @@ function summarizeFields(printer: Printer, block: FindingGroup): readonly string
   return lines;
 }
 
-/** The detail to print beside the finding's diff lines, which replace its values. */
-function getBriefDetail({ detail, briefDetail, diff }: PlanFinding): string {
-  return diff === undefined ? detail : (briefDetail ?? detail);
-}
-
 function nameObject({ plan, finding }: FindingOccurrence): string {
   const object = getSubject(finding);
   return object === undefined ? describeUnit(plan) : formatObjectKey(object);
@@ -170,12 +165,11 @@ function nameObject({ plan, finding }: FindingOccurrence): string {
 function formatHeading(
   { run, styles }: Printer,
   { plan, finding }: FindingOccurrence,
-  detail: string,
   subject: string | undefined,
 ): readonly string[] {
   const { code, severity } = finding;
   const prefix = `${styles.strong(`${formatLocation(run, plan, finding)}:`)} ${styles.severity(severity, `${severity}:`)}`;
-  const headline = sanitizeLine(composeFindingHeadline({ ...finding, detail }));
+  const headline = sanitizeLine(composeFindingHeadline(finding));
   const lines = [`${prefix} ${styles.strong(headline)} ${styles.faint(`[${code}]`)}`];
   if (subject !== undefined) lines.push(styles.faint(`  ${sanitizeLine(subject)}`));
   if (plan.environment !== undefined) lines.push(styles.faint(`  in ${sanitizeLine(plan.environment)}`));

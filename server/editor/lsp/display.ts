@@ -13,7 +13,6 @@ import {
 } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { type StatusBarParams, type StatusBarState, statusNotification } from "../../../shared/messages.ts";
-import { composeMessageWithCommand } from "../../../shared/ownership/model/finding.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { limitInformationFindings } from "../../checks/printers/public.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
@@ -25,7 +24,7 @@ import { type ContestedFields, isContestedFinding } from "./contestedFields.ts";
 import { findForcedApply, toDocumentLenses } from "./documentLenses.ts";
 import { createConnectionLog } from "./log.ts";
 import { diagnosticSource, toDiagnostic, toRulesFileDiagnostic } from "./protocol.ts";
-import { composeSquiggle } from "./squiggles.ts";
+import { composeSquiggle, hasChoices } from "./squiggles.ts";
 import { createTurns } from "./turns.ts";
 
 export interface EditorResultPublisher {
@@ -96,13 +95,10 @@ export function createEditorResultPublisher(
     ];
   }
 
-  /**
-   * Adapts a finding's message to the editor. The VS Code extension gets a short message. Other editors have no code
-   * lens and no action to copy a command, so their message includes the whole advice and the command.
-   */
+  /** Other editors have no lens with choices, and get the advice in the hover. */
   function wordForClient(finding: FileFinding): FileFinding {
-    if (!client.isOwnExtension) return { ...finding, message: composeMessageWithCommand(finding) };
-    const { message, remarks } = composeSquiggle(finding, contestedFields.getOffers(finding));
+    const isAdvisedElsewhere = !client.isOwnExtension || hasChoices(finding, contestedFields.getOffers(finding));
+    const { message, remarks } = composeSquiggle(finding, isAdvisedElsewhere);
     const related = remarks.map((remark) => ({ message: remark, range: finding.range }));
     return { ...finding, message, related: [...related, ...finding.related] };
   }

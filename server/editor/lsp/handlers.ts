@@ -13,11 +13,9 @@ import {
   type DocumentDiagnosticReport,
   DocumentDiagnosticReportKind,
   type Hover,
-  MarkupKind,
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
-import { rangesTouch } from "../../../shared/manifest/model.ts";
 import {
   applyFixRequest,
   approvedClustersNotification,
@@ -48,7 +46,6 @@ import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { Session } from "../session/model.ts";
 import type { ClientAbilities } from "./abilities.ts";
 import { handleCodeActions } from "./codeActions.ts";
-import { insertHoverDiff } from "./conflictHover.ts";
 import { createContestedFields } from "./contestedFields.ts";
 import { createEditorResultPublisher } from "./display.ts";
 import {
@@ -69,20 +66,13 @@ import {
 } from "./feature.ts";
 import { listWatchedFiles, readFileEvents } from "./fileEvents.ts";
 import { toCodeAction } from "./fixActions.ts";
-import { formatHoverLinks, formatQuestion } from "./hoverLinks.ts";
+import { answerHover } from "./hoverResponse.ts";
 import { createConnectionLog } from "./log.ts";
 import { migrateFiles } from "./migration.ts";
 import { handleNavigation } from "./navigation.ts";
-import { listHoverCommands } from "./offers.ts";
 import { registerFieldOwnerHandlers } from "./owners.ts";
 import { handlePreviews } from "./preview.ts";
-import {
-  toBeforeAfterPreview,
-  toDryRunPlanResponse,
-  toDryRunResponse,
-  toProtocolRange,
-  toRulesFileEdits,
-} from "./protocol.ts";
+import { toBeforeAfterPreview, toDryRunPlanResponse, toDryRunResponse, toRulesFileEdits } from "./protocol.ts";
 import { handleReviews } from "./review.ts";
 import { handleUnitViews } from "./units.ts";
 
@@ -205,27 +195,7 @@ export function registerHandlers(
 
   // Standard LSP requests.
   connection.onHover(({ textDocument: { uri }, position }, token) =>
-    runWithFallback<Hover | null>(token, null, async (session) => {
-      const documentAtRequest = documents.get(uri);
-      const hover = documentAtRequest && (await session.hoverAt(uri, documentAtRequest.offsetAt(position)));
-      const document = documents.get(uri);
-      if (hover === undefined || document === undefined) return null;
-      const place = { start: hover.fixLinksOffset, end: hover.fixLinksOffset };
-      const contested = hover.actions.includes("resolve") ? await contestedFields.list(session, uri) : [];
-      const hovered = contested.filter(({ range }) => rangesTouch(range, place));
-      const offers = listHoverCommands(uri, hovered, contestedFields, client.isOwnExtension);
-      const location = { uri, position: document.positionAt(place.start) };
-      const links = trusted
-        ? formatHoverLinks(hover, location, client.isOwnExtension, offers, client.getRuleDocsUrl("controlled-object"))
-        : undefined;
-      const diff = hovered[0] && (await session.getConflictDiff(uri, hovered[0]));
-      const question = formatQuestion(hover, uri, trusted && client.isOwnExtension);
-      const text = [hover.markdown, question, links ?? ""].filter((part) => part !== "").join("  \n");
-      const value = diff?.lines.length ? insertHoverDiff(text, diff, hover.linesAboveDiff) : text;
-      if (value === "") return null;
-      const contents = { kind: MarkupKind.Markdown, value };
-      return hover.range === undefined ? { contents } : { contents, range: toProtocolRange(document, hover.range) };
-    }),
+    runWithFallback<Hover | null>(token, null, (session) => answerHover(context, session, { uri, position }, trusted)),
   );
   connection.languages.diagnostics.on(({ textDocument: { uri }, previousResultId }, token) =>
     runWithFallback<DocumentDiagnosticReport>(

@@ -42,7 +42,7 @@ export function formatHoverLinks(
   });
   const positionParams = { uri, position };
   const formatOffer = ({ title, tooltip, command, arguments: [argument] = [] }: Command): string =>
-    supportsCommands ? formatCommandLink(title, command, tooltip, argument) : escapeMarkdown(title);
+    formatCommandLink(title, command, tooltip, argument);
   const actionLinks = actions.flatMap((action) => {
     if (action === "howToChange") return guideUrl === undefined ? [] : formatLink("How to change it", guideUrl);
     if (action === "resolve" || !supportsCommands) return [];

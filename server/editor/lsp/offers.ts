@@ -54,15 +54,14 @@ export function toSharedCommand(uri: string, findings: readonly ContestedFinding
   return { title: `Choose for ${findings.length} fields…`, command: reviewCommand, arguments: [scope] };
 }
 
-/** All commands for the contested fields at one place. Editors without our commands get only the choices' names. */
+/** All commands for the contested fields at one place. */
 export function listHoverCommands(
   uri: string,
   findings: readonly ContestedFinding[],
   fields: ContestedFields,
-  supportsCommands: boolean,
 ): readonly Command[] {
   const [finding] = findings;
   if (finding === undefined) return [];
-  if (findings.length > 1) return supportsCommands ? [toSharedCommand(uri, findings)] : [];
-  return [...listChoiceCommands(uri, finding, fields), ...(supportsCommands ? [toCompareCommand(uri, finding)] : [])];
+  if (findings.length > 1) return [toSharedCommand(uri, findings)];
+  return [...listChoiceCommands(uri, finding, fields), toCompareCommand(uri, finding)];
 }

@@ -1,37 +1,34 @@
 /**
- * Shortens a finding's message for its squiggle. A summary of the offered resolutions replaces the advice that describes
- * them. The notes become related information, which the editor prints below the message in the hover and in the
- * Problems panel.
+ * Splits a finding for the editor. Its message is the terminal's, without advice. The remarks become related
+ * information, which the editor prints below the message in the hover and in the Problems panel.
  *
- * Invariant: each of the finding's `warnings` is in the message.
+ * Invariant: each of the finding's `warnings` is in the message or in a remark.
  */
 
-import { labelIntent, type Offer } from "../../../shared/intents.ts";
-import { composeFindingMessage, type Finding } from "../../../shared/ownership/model/finding.ts";
+import type { Offer } from "../../../shared/intents.ts";
+import { composeFindingHeadline, type Finding } from "../../../shared/ownership/model/finding.ts";
 
 export interface Squiggle {
   readonly message: string;
-  /** The notes that are left out of `message`. May be empty. */
+  /** What to do, or only the warnings against harm, and then the notes. May be empty. */
   readonly remarks: readonly string[];
 }
 
-export function composeSquiggle(finding: Finding, offers: readonly Offer[]): Squiggle {
-  const { warnings = [], notes = [] } = finding;
-  const hasChoices = finding.isFromResolutions === true && offers.length > 0;
-  const adviceWarnings = warnings.filter((warning) => !notes.includes(warning));
-  const message = composeFindingMessage({
-    ...finding,
-    advice: hasChoices ? [...adviceWarnings, summarizeOffers(offers)].join(". ") : finding.advice,
-    notes: notes.filter((note) => warnings.includes(note)),
-  });
+/** `isAdvisedElsewhere`: a lens has the choices that the advice describes, or the hover has the advice. */
+export function composeSquiggle(finding: Finding, isAdvisedElsewhere: boolean): Squiggle {
+  const { advice, warnings = [], notes = [] } = finding;
+  const message = composeFindingHeadline({ ...finding, notes: notes.filter((note) => warnings.includes(note)) });
+  const steps = isAdvisedElsewhere || advice === undefined ? listAdviceWarnings(finding) : [advice];
   const otherNotes = notes.filter((note) => !warnings.includes(note));
-  return { message, remarks: otherNotes.length === 0 ? [] : [otherNotes.join(". ")] };
+  const remarks = [steps, otherNotes].filter(({ length }) => length > 0).map((sentences) => sentences.join(". "));
+  return { message, remarks };
 }
 
-function summarizeOffers(offers: readonly Offer[]): string {
-  const labels = offers.map(({ intent }) => labelIntent(intent).toLowerCase());
-  if (offers[0]?.isRecommended) return `Recommended: ${labels[0]}`;
-  return labels.length === 1
-    ? `Possible: ${labels[0]}`
-    : `Choose: ${labels.slice(0, -1).join(", ")} or ${labels.at(-1)}`;
+export function listAdviceWarnings({ warnings = [], notes = [] }: Finding): readonly string[] {
+  return warnings.filter((warning) => !notes.includes(warning));
+}
+
+/** Whether our extension shows the finding's advice as the choices of a lens. */
+export function hasChoices(finding: Finding, offers: readonly Offer[]): boolean {
+  return finding.isFromResolutions === true && offers.length > 0;
 }

@@ -40,7 +40,7 @@ import { type PreviewedObject, selectPreviewObjects } from "../views/preview.ts"
 import { buildUnitTree, createNote } from "../views/unitTree.ts";
 import { toFilePath, toFilePaths } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, notifyClient, requestFailed } from "./feature.ts";
-import { composeSquiggle } from "./squiggles.ts";
+import { composeSquiggle, hasChoices } from "./squiggles.ts";
 
 export function handleUnitViews(context: LspHandlerContext): void {
   const { connection, clientAbilities } = context;
@@ -109,7 +109,8 @@ export function handleUnitViews(context: LspHandlerContext): void {
         )
         .map((finding): ApplyUnitDiagnostic => {
           const { code, severity, file, range } = finding;
-          const { message, remarks } = composeSquiggle(finding, context.contestedFields.getOffers(finding));
+          const offers = context.contestedFields.getOffers(finding);
+          const { message, remarks } = composeSquiggle(finding, hasChoices(finding, offers));
           const related = [...remarks.map((remark) => ({ message: remark, file, range })), ...finding.related];
           const ruleDocsUrl = clientAbilities.getRuleDocsUrl(code);
           return {

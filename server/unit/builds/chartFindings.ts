@@ -7,15 +7,14 @@ import { toJsonPointer } from "../../../shared/fieldpath/jsonPointer.ts";
 import { isCollection, stringAt } from "../../../shared/fieldpath/value.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { findUnsettledField } from "../../../shared/ownership/consequences/comparison/settling.ts";
-import type { Advice, Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
+import type { Advice, DetailText, Finding, FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { hasUnpassedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import { type FieldConflict, predict } from "../../../shared/ownership/prediction/predict.ts";
 import { findUnknownInputAffecting } from "../../../shared/ownership/prediction/unknownInputs.ts";
-import { compareCollections, explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
-import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
-import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../shared/ownership/wording/words.ts";
+import { explainEquivalentValues } from "../../../shared/ownership/wording/changeText.ts";
+import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import type { AdviceContext } from "../../checks/resolutions/public.ts";
 import { onlyAddsTo } from "../../checks/resolutions/public.ts";
@@ -23,6 +22,7 @@ import {
   adviseApplyingChartCrds,
   applyConflict,
   describeConflict,
+  describeFieldOverwrite,
   editedByHand,
   isSettledByDryRun,
   nullValue,
@@ -124,9 +124,9 @@ export function rewordChartFinding(traced: TracedFinding): Partial<FindingStatem
   const settlingAdvice = finding.code === staysOutOfSync.code ? adviseOnSettling(traced) : undefined;
   if (settlingAdvice !== undefined) return { advice: settlingAdvice };
   const conflict = findContestedField(snapshot, finding.path)?.conflict;
-  const detail = conflict && describeChartConflict(snapshot, finding, conflict);
+  const detailText = conflict && describeChartConflict(snapshot, finding, conflict);
   const advice = finding.isFromResolutions ? undefined : adviseOnHardCodedField(traced);
-  return { ...(detail !== undefined && { detail, briefDetail: finding.briefDetail }), ...advice };
+  return { ...detailText, ...advice };
 }
 
 /**
@@ -218,22 +218,17 @@ function isSetByRemoteOrPackedChart({
   );
 }
 
-/** Names the object, which the chart's line does not show, and attributes the applied value to the chart. */
-function describeChartConflict(snapshot: Snapshot, { code }: Finding, conflict: FieldConflict): string | undefined {
-  const { path, live, sent, managers } = conflict;
-  // For an absent value, a list or a map, keep the rule's own detail, which says more than two quoted values.
-  if (live === undefined || sent === undefined || compareCollections(live, sent) !== undefined) return undefined;
-  if (
-    explainEquivalentValues(snapshot, conflict) !== undefined ||
-    findUnknownInputAffecting(snapshot, path) !== undefined
-  )
-    return undefined;
-  const [liveText, chartText] = shortenDifferingValues(live, sent);
-  const fieldName = `${formatShortFieldPath(path)} of ${snapshot.object.kind} ${snapshot.object.name}`;
-  const valuesText = `live ${liveText}, chart ${chartText}`;
-  if (code === applyConflict.code) return describeConflict(snapshot, conflict, fieldName, valuesText);
+/** Names the object and the container, which the chart's line does not show. */
+function describeChartConflict(snapshot: Snapshot, finding: Finding, conflict: FieldConflict): DetailText | undefined {
+  const { code, briefDetail } = finding;
+  const { path, live, sent } = conflict;
+  if (live === undefined || sent === undefined || isCollection(live)) return undefined;
+  // These details explain a cause that the plain sentence lacks.
+  if (explainEquivalentValues(snapshot, conflict) || findUnknownInputAffecting(snapshot, path)) return undefined;
+  const field = `${formatShortFieldPath(path)} of ${snapshot.object.kind} ${snapshot.object.name}`;
+  if (code === applyConflict.code) return { detail: describeConflict(snapshot, conflict, field).detail, briefDetail };
   if (code !== takesOver.code && code !== editedByHand.code) return undefined;
-  return `overwrite ${fieldName}, which ${withVerbSet(formatOwnerNames(snapshot, managers))} (${valuesText})`;
+  return { detail: describeFieldOverwrite(snapshot, conflict, field).detail, briefDetail };
 }
 
 /** Replaces advice to correct the field's line with the way in which the unit's tool changes a chart's output. */

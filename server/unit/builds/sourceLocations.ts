@@ -208,13 +208,15 @@ export function mapFindingToSource(
     : locateObjectSource(build, finding.document);
   const outsideText = isOutside ? build.rendering.files.get(source.file) : undefined;
   const outsideNotes = source && outsideText !== undefined ? [`Set in ${formatSourceLine(source, outsideText)}`] : [];
-  const notes = [...outsideNotes, ...describeOtherUnitsUsingFile(build, file)];
+  const sharingNotes = describeOtherUnitsUsingFile(build, file);
+  const notes = [...outsideNotes, ...sharingNotes];
   const templateSource = isOutside ? undefined : (source?.writtenBy ?? (contestedValue && source));
   const wording = traced && { ...adaptAdvice(traced), ...rewordChartFinding(traced) };
   const templateVerb = traced && isHardCodedInChart(traced) ? "sets" : "uses";
   return {
     ...rewordFinding(finding, {
       unitName: build.name,
+      ...(finding.isAboutRows && { unitMention: sharingNotes.length > 0 ? "last" : "none" }),
       notes,
       ...(snapshot && nameUpgrade(build, snapshot)),
       ...wording,

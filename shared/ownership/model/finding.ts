@@ -86,10 +86,12 @@ export interface ObjectName {
 /** The parts of a finding's message. Code reads these; it never parses the message. */
 export interface FindingStatement {
   readonly verdict: FindingVerdict;
-  /** The message text that follows the verdict's prefix: "the HPA sets replicas (live 5, file 3)". */
+  /** The message text that follows the verdict's prefix: "the HPA sets replicas to 5". */
   readonly detail: string;
-  /** `detail` without the values, for an output that shows them as diff lines: "the HPA sets replicas". */
+  /** `detail` without the values, for a plan, whose rows show or hide them: "the HPA sets replicas". */
   readonly briefDetail?: string | undefined;
+  /** Set if `detail` has all that differs in the live value, so that a hover needs no diff. */
+  readonly holdsValues?: boolean | undefined;
   /**
    * Replaces `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,
    * which changes when lines move.
@@ -169,6 +171,11 @@ export interface FindingStatement {
   readonly projectRule?: ProjectRule;
   /** The name of the overlay or Helm release whose apply the finding is about. */
   readonly unitName?: string;
+  /**
+   * Where the message has `unitName`, if not as its subject. A finding at a field's line needs it only if several units
+   * apply that file, and then at the end.
+   */
+  readonly unitMention?: "none" | "last" | undefined;
   /** The tool's own word for the apply. */
   readonly operation?: "Apply" | "Install" | "Upgrade" | "Sync" | "Saving" | undefined;
   /** Set if the deployer does not make this change now, so that the finding is about a later apply. */
@@ -255,11 +262,13 @@ export type Advice = Pick<
 
 export type AdviceText = Pick<FindingStatement, "advice" | "guide" | "adviceWithoutGuide" | "warnings">;
 
-export type DetailText = Pick<FindingStatement, "detail" | "briefDetail">;
+export type DetailText = Pick<FindingStatement, "detail" | "briefDetail" | "holdsValues">;
 
-/** Words a detail with its values in parentheses, and its brief form without them. */
-export function composeDetailWithValues(start: string, valuesText: string, end = ""): DetailText {
-  return { detail: `${start} (${valuesText})${end}`, briefDetail: start + end };
+/** Appends a sentence, if there is one, to both forms of a detail. */
+export function extendDetail(text: DetailText, sentence: string | undefined): DetailText {
+  if (sentence === undefined) return text;
+  const { detail, briefDetail, holdsValues } = text;
+  return { detail: `${detail}. ${sentence}`, briefDetail: briefDetail && `${briefDetail}. ${sentence}`, holdsValues };
 }
 
 /** States a warning of harm, as a part for `composeAdvice`. */
@@ -326,12 +335,15 @@ export function composeFindingMessage({
   detail,
   advice,
   unitName,
+  unitMention,
   operation,
   isDeferred,
   notes = [],
 }: FindingStatement): string {
   const subject = isDeferred ? `A later ${(operation ?? "Apply").toLowerCase()}` : operation;
-  const sentences = [composeMessagePrefix(verdict, unitName, subject) + detail];
+  const prefix = composeMessagePrefix(verdict, unitMention === undefined ? unitName : undefined, subject);
+  const suffix = unitMention === "last" && unitName !== undefined ? ` (${unitName})` : "";
+  const sentences = [prefix + detail + suffix];
   if (advice !== undefined) sentences.push(advice);
   return [...sentences, ...notes].join(". ");
 }

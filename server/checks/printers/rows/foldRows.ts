@@ -5,12 +5,13 @@
 
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { printContent } from "../../../../shared/hunks/pairItems.ts";
+import { findContainerIndex, nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import type { NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 import { changesWorkload, isChecksum, isImage, isLong, isVersionLabel } from "./rowKinds.ts";
-import { describeValues, findContainerIndex, nameRow } from "./rowText.ts";
+import { describeValues } from "./rowText.ts";
 
 /** The order of a plan. */
 export const ranks = { failure: 0, loss: 1, warning: 2, deletion: 3, workload: 4, note: 5, plain: 6 } as const;
@@ -115,7 +116,7 @@ function listEntries<Row extends RankedRow>(object: ChangedObject<Row>, position
 export function nameRows<Row extends PlanRow>(rows: readonly Row[]): readonly NamedRow<Row>[] {
   const containers = new Set(rows.map(({ path }) => printPath(path.slice(0, findContainerIndex(path) + 1))));
   containers.delete(printPath([]));
-  return rows.map((row) => ({ row, name: nameRow(row.path, containers.size > 1) }));
+  return rows.map((row) => ({ row, name: nameFieldBriefly(row.path, containers.size > 1) }));
 }
 
 function findFate({ object, row }: Entry<RankedRow>): "shown" | "label" | "restart" {

@@ -5,9 +5,9 @@ import { isCollection, type Value } from "../../../../shared/fieldpath/value.ts"
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { podTemplatePath } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
+import { containerListNames } from "../../../../shared/ownership/wording/fieldNames.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 
-export const containerListNames: readonly string[] = ["containers", "initContainers"];
 const versionLabels: readonly string[] = ["helm.sh/chart", "app.kubernetes.io/version", "chart"];
 const podAnnotationsPath = [...podTemplatePath, ...fieldPath("metadata", "annotations")];
 const minLongLength = 1_000;

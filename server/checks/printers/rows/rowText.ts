@@ -12,15 +12,10 @@ import { buildFieldDiff } from "../../../../shared/ownership/wording/buildFieldD
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 import { printFlowValue, splitTextLines } from "../../../../shared/ownership/wording/diffText.ts";
 import { formatHunkPlace } from "../../../../shared/ownership/wording/hunkText.ts";
-import {
-  formatShortFieldPath,
-  formatShortPathElement,
-  shortenFieldPath,
-} from "../../../../shared/ownership/wording/words.ts";
 import { formatCount, truncate, truncateStart } from "../../../../shared/util/text.ts";
 import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
-import { containerListNames, isImage, isLong } from "./rowKinds.ts";
+import { isImage, isLong } from "./rowKinds.ts";
 
 export interface ValueText {
   readonly sign: "+" | "-" | "~" | "=";
@@ -33,35 +28,6 @@ export interface ValueText {
 const maxValueLength = 56;
 const maxPlaceLength = 28;
 const maxListedHunks = 3;
-
-/** A field's name within its object, such as `limits.memory` or `env[LOG]`. */
-export function nameRow(path: FieldPath, namesContainer: boolean): string {
-  const containerIndex = findContainerIndex(path);
-  const inner = containerIndex < 0 ? path : path.slice(containerIndex + 1);
-  const name = formatShortFieldPath(withoutObviousSteps(shortenFieldPath(inner)));
-  if (containerIndex >= 0) {
-    const container = path.slice(containerIndex, containerIndex + 1).map(formatShortPathElement);
-    return namesContainer ? `${container.join("")} ${name}` : name;
-  }
-  const isOfTemplate = path.some((step, index) => index > 0 && step.kind === "field" && step.name === "metadata");
-  return isOfTemplate ? `template.${name}` : name;
-}
-
-/** The position of the container that a field is in, or -1. */
-export function findContainerIndex(path: FieldPath): number {
-  const index = path.findIndex((step) => step.kind === "field" && containerListNames.includes(step.name));
-  return index < 0 || index + 2 >= path.length ? -1 : index + 1;
-}
-
-/** Leaves out `data.` and `resources.`, the `.value` of a named item, and a set's item, which is its own value. */
-function withoutObviousSteps(path: FieldPath): FieldPath {
-  const [first, second] = path;
-  const last = path.at(-1);
-  const isValue =
-    last?.kind === "value" || (last?.kind === "field" && last.name === "value" && path.at(-2)?.kind === "key");
-  const hasPrefix = first?.kind === "field" && ["data", "resources"].includes(first.name) && second?.kind === "field";
-  return path.slice(hasPrefix ? 1 : 0, isValue ? -1 : undefined);
-}
 
 /** Says whose change a row is. Empty for the user's own. */
 export function describeEffect({ effect, author }: PlanRow): string {

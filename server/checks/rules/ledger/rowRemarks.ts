@@ -3,7 +3,7 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { equalPaths } from "../../../../shared/fieldpath/pathElement.ts";
 import type { DetailText } from "../../../../shared/ownership/model/finding.ts";
-import { verdictsOfChanges } from "../../../../shared/ownership/model/finding.ts";
+import { extendDetail, verdictsOfChanges } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
 import { restartAnnotationPath } from "../../../../shared/ownership/owners/deployers.ts";
@@ -23,16 +23,17 @@ import { admissionDoubt } from "../../../../shared/ownership/wording/admissionTe
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { RowFinding } from "../rule.ts";
 import { isAdmissionInDoubt } from "./severity.ts";
-export function addRowRemarks(snapshot: Snapshot, { detail, briefDetail, rows, verdict }: RowFinding): DetailText {
+
+export function addRowRemarks(
+  snapshot: Snapshot,
+  { detail, briefDetail, holdsValues, rows, verdict }: RowFinding,
+): DetailText {
   const remarks = describeSecondDeployers(snapshot, rows);
   if (verdictsOfChanges.includes(verdict) && rows.some((row) => restartsPodsAgain(snapshot, row)))
     remarks.push("That restarts the pods again");
   if (verdictsOfChanges.includes(verdict) && rows.some((row) => isAdmissionInDoubt(snapshot, row)))
     remarks.push(admissionDoubt);
-  return {
-    detail: [detail, ...remarks].join(". "),
-    ...(briefDetail && { briefDetail: [briefDetail, ...remarks].join(". ") }),
-  };
+  return remarks.reduce(extendDetail, { detail, briefDetail, holdsValues });
 }
 
 /** Names the holders that have applied their own version of the manifest since this deployer last did. */

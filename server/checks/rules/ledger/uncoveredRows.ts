@@ -4,7 +4,7 @@
  */
 
 import { serializeManagerIdentity } from "../../../../shared/apply/managedFields.ts";
-import { composeDetailWithValues, verdictsOfFailures } from "../../../../shared/ownership/model/finding.ts";
+import { extendDetail, verdictsOfFailures } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findDroppedFields, type RemovedField } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import type { Leftover } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -34,10 +34,15 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { isEmptySecretValue, isSecretData } from "../advice/secrets.ts";
 import { describeStaying, selectUnsuppressed } from "../missingFields.ts";
-import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
+import { conjugateSetForManagers } from "../ownership/conflictMessages.ts";
 import { editedByHand } from "../ownership/editedByHand.ts";
 import { keepsField } from "../ownership/keepsField.ts";
-import { describeFieldOverwrite, takesOver } from "../ownership/takesOver.ts";
+import {
+  composeOverwriteMessage,
+  describeFieldOverwrite,
+  type OverwriteMessageId,
+} from "../ownership/overwriteMessages.ts";
+import { takesOver } from "../ownership/takesOver.ts";
 import { simulateKeepingFields } from "../removals/keepingAdvice.ts";
 import { leftBehind, listCopiedRemovals } from "../removals/leftBehind.ts";
 import { removesField } from "../removals/removesField.ts";
@@ -289,30 +294,29 @@ function describeUnownedChange(snapshot: Snapshot, field: RowField): RowStatemen
     return { verdict: "changes", detail: `put back a copy of ${name}, which was removed in the cluster` };
   if (row.result === undefined && row.mine !== undefined)
     return { verdict: "changes", detail: `delete ${name}, although the file has it` };
-  const describe = (start: string, end?: string): RowStatement => ({
+  const describe = (messageId: OverwriteMessageId, remark?: string): RowStatement => ({
     verdict: isAdmissionInDoubt(snapshot, row) && !isSecretData(snapshot, path) ? "possiblyChanges" : "changes",
-    ...composeDetailWithValues(start, describeValueChange(snapshot, field), end),
+    ...extendDetail(composeOverwriteMessage(snapshot, messageId, field), remark),
   });
   if (isScaleToZero(field))
     return zeroScalerName === undefined
-      ? describe("undo a scale to zero: replicas")
+      ? describe("undoScaleToZero")
       : {
           verdict: "changesRepeatedly",
           detail: `raise replicas from 0 to ${formatShortValue(sent)} until ${zeroScalerName} lowers it again`,
+          holdsValues: true,
         };
-  const verb = isSecretData(snapshot, path) && isEmptySecretValue(sent) ? "empty" : "overwrite";
-  if (row.admission?.evidence === "assumed") return describe(`${verb} ${name}`);
-  if (judgeRow(snapshot, row) !== "undone" && verb === "overwrite")
-    return describe(
-      wasNeverCommitted(snapshot, path, row.theirs ?? null)
-        ? `overwrite ${name}, whose live value is in no commit`
-        : `overwrite ${name}`,
-    );
-  if (judgeRow(snapshot, row) !== "undone") return describe(`${verb} ${name}, whose live value may have no other copy`);
-  if (isAdmissionInDoubt(snapshot, row)) return describe(`${verb} ${name}, whose live value is not from your files`);
+  const isEmptied = isSecretData(snapshot, path) && isEmptySecretValue(sent);
+  if (row.admission?.evidence === "assumed") return describe(isEmptied ? "emptyLive" : "overwriteLive");
+  if (judgeRow(snapshot, row) !== "undone") {
+    if (isEmptied) return describe("emptyOnlyCopy");
+    return describe(wasNeverCommitted(snapshot, path, row.theirs ?? null) ? "overwriteUncommitted" : "overwriteLive");
+  }
+  const messageId = isEmptied ? "emptyForeign" : "overwriteForeign";
+  if (isAdmissionInDoubt(snapshot, row)) return describe(messageId);
   const origin =
     row.holders.length === 0
       ? "No manager is recorded for it"
       : "It came from admission, or from a write under your field manager's name";
-  return describe(`${verb} ${name}, whose live value is not from your files`, `. ${origin}`);
+  return describe(messageId, origin);
 }

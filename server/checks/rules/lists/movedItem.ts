@@ -3,7 +3,7 @@ import { findRekeyedItems } from "../../../../shared/ownership/prediction/fields
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
-import { conjugateSetForManagers } from "../ownership/applyConflict.ts";
+import { conjugateSetForManagers } from "../ownership/conflictMessages.ts";
 import type { Rule } from "../rule.ts";
 import { findChangedKey } from "../validity/changedKeys.ts";
 import { explainInvalidField, isValueInvalidInIsolation } from "../validity/invalidField.ts";

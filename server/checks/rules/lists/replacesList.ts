@@ -1,4 +1,5 @@
 import { isCollection, isList } from "../../../../shared/fieldpath/value.ts";
+import type { DetailText } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
@@ -7,10 +8,8 @@ import {
   attributeCollectionChanges,
 } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
-import { describeItemsOrKeys } from "../../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
-import { pluralize } from "../../../../shared/util/text.ts";
 import { locateConflict } from "../ownership/applyConflict.ts";
+import { composeLossMessage } from "../ownership/overwriteMessages.ts";
 import type { Rule } from "../rule.ts";
 
 /**
@@ -31,8 +30,11 @@ export const replacesList: Rule = {
       const itemDiff = attributeCollectionChanges(snapshot, conflict);
       if (itemDiff === undefined || itemDiff.lacks.length === 0) continue;
       if (!itemDiff.isProven && isManualEdit(snapshot, conflict.managers) && isChangedInPlace(conflict)) continue;
-      const detail = describeReplacement(snapshot, conflict, itemDiff);
-      report({ ...locateConflict(snapshot, conflict), verdict: "changes", detail });
+      report({
+        ...locateConflict(snapshot, conflict),
+        verdict: "changes",
+        ...describeReplacement(snapshot, conflict, itemDiff),
+      });
     }
   },
 };
@@ -45,16 +47,8 @@ function isChangedInPlace({ live, sent }: FieldConflict): boolean {
   return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
 }
 
-function describeReplacement(
-  snapshot: Snapshot,
-  { path, managers }: FieldConflict,
-  changes: AttributedChanges,
-): string {
-  const ownerNames = formatOwnerNames(snapshot, managers);
-  const removal = `remove ${describeItemsOrKeys(changes, changes.lacks)} from ${formatShortFieldPath(path)}`;
-  if (areAllAutomaticWriters(snapshot, managers))
-    return `briefly ${removal}: ${ownerNames} adds ${pluralize(changes.lacks.length, "it", "them")} back`;
-  if (isManualEdit(snapshot, managers))
-    return `${removal}, ${changes.isProven ? "added" : "which was changed"} in the cluster with ${ownerNames}`;
-  return changes.isProven ? `${removal}, added by ${ownerNames}` : `${removal}, which ${withVerbSet(ownerNames)}`;
+function describeReplacement(snapshot: Snapshot, conflict: FieldConflict, { lacks }: AttributedChanges): DetailText {
+  const { managers } = conflict;
+  const messageId = areAllAutomaticWriters(snapshot, managers) ? "overwriteRepeatedly" : "overwrite";
+  return composeLossMessage(snapshot, isManualEdit(snapshot, managers) ? "undo" : messageId, conflict, lacks);
 }

@@ -1,39 +1,13 @@
-import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
-import { isCollection } from "../../../../shared/fieldpath/value.ts";
-import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
-import { beforeFirstApplyManager } from "../../../../shared/ownership/owners/managerTable.ts";
 import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
-import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
-import { findAuthorship, includesTheirChanges } from "../../../../shared/ownership/prediction/history/authorship.ts";
-import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
-import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { getShownSentValue } from "../../../../shared/ownership/prediction/placeholderValues.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
-import {
-  describeDroppedItemFields,
-  describeItemsOrKeys,
-  explainEquivalentValues,
-  formatLiveAndFileValues,
-  listLiveOnlyFields,
-} from "../../../../shared/ownership/wording/changeText.ts";
-import { describeDifferingLines } from "../../../../shared/ownership/wording/hunkText.ts";
-import {
-  formatOwnerNames,
-  formatShortFieldPath,
-  formatShortValue,
-  getServerSideFailureVerdict,
-  withVerbSet,
-} from "../../../../shared/ownership/wording/words.ts";
-import { formatList } from "../../../../shared/util/text.ts";
-import { isKeptHotfix } from "../retirement/disownFields.ts";
-import { isRetirable } from "../retirement/planRetirement.ts";
+import { getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
+import { describeConflict } from "./conflictMessages.ts";
 
 /**
  * Another field manager owns this field with a different value. Without force, the API server rejects the whole object
@@ -79,8 +53,7 @@ export const applyConflict: Rule = {
       report({
         ...locateConflict(snapshot, conflict),
         verdict: getServerSideFailureVerdict(snapshot),
-        detail: describeConflict(snapshot, conflict),
-        briefDetail: describeConflictBriefly(snapshot, conflict),
+        ...describeConflict(snapshot, conflict),
       });
   },
 };
@@ -106,11 +79,13 @@ function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFi
       !passingEffects.every(({ overwritten }) => hasAtOrBelow(overwritten, conflict.path))
     )
       continue;
+    const { detail, holdsValues } = describeConflict(failingSnapshot, conflict);
     report({
       ...locateConflict(snapshot, conflict),
       severity: "warning",
       verdict: "failsIf",
-      detail: `with --server-side, or else overwrite another manager's value: ${describeConflict(failingSnapshot, conflict)}`,
+      detail: `with --server-side, or else overwrite another manager's value: ${detail}`,
+      holdsValues,
       missingInput: "applier" as const,
     });
   }
@@ -131,101 +106,4 @@ export function locateConflict(
     managers: conflict.managers,
     certainty: conflict.certainty,
   };
-}
-
-function formatConflictingValues(snapshot: Snapshot, conflict: FieldConflict): string {
-  const { live, sent } = conflict;
-  const areTexts = isMultiLineText(live) && isMultiLineText(sent);
-  const differingLines = areTexts ? describeDifferingLines(listFieldHunks(snapshot, conflict)) : undefined;
-  return differingLines ?? formatLiveAndFileValues(live, getShownSentValue(snapshot, conflict.path, sent));
-}
-
-/** Describes a conflict, such as "the HPA sets replicas (live 5, file 3)". */
-export function describeConflict(
-  snapshot: Snapshot,
-  conflict: FieldConflict,
-  fieldName: string = formatShortFieldPath(conflict.path),
-  valuesText: string = formatConflictingValues(snapshot, conflict),
-): string {
-  const { path, managers, live, sent } = conflict;
-  const ownerNames = formatOwnerNames(snapshot, managers);
-  if (isFilledByClusterIfOmitted(snapshot, path, managers)) return `${ownerNames} fills in ${fieldName}`;
-  // For many fields the API server does not store a Go zero value (`0`, `false`, `""`). Sending a zero value then looks
-  // like a change to a field that the live object lacks.
-  if (live === undefined && sent !== undefined && !sent)
-    return `${withVerbSet(ownerNames)} ${fieldName} too, but ${formatShortValue(sent)} is stored as nothing and looks changed`;
-  if (includesTheirChanges(snapshot, conflict))
-    return `${withVerbSet(ownerNames)} ${fieldName} as a whole, and the file has all of their changes`;
-  const itemDiff = attributeCollectionChanges(snapshot, conflict);
-  const equivalence = explainEquivalentValues(snapshot, conflict)?.detail;
-  if (equivalence !== undefined)
-    return itemDiff === undefined ? equivalence : `${equivalence}, and ${withVerbSet(ownerNames)} it`;
-  if (isKeptHotfix(snapshot, conflict)) return `${describeEditOfKeptHotfix(fieldName, ownerNames)} (${valuesText})`;
-  if (itemDiff === undefined) {
-    if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
-      return `no field manager is recorded for ${fieldName} (${valuesText})`;
-    return isManualEdit(snapshot, managers)
-      ? `${fieldName} was changed in the cluster with ${ownerNames} (${valuesText})`
-      : `${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${fieldName} (${valuesText})`;
-  }
-  const { lacks, addedNames, removedNames, changeDescriptions, isProven } = itemDiff;
-  const { changedBy, hasOwnEdit } = findAuthorship(snapshot, conflict);
-  const droppedFieldPhrases = describeDroppedItemFields(snapshot, path, itemDiff);
-  if (!hasOwnEdit && droppedFieldPhrases.length > 0 && listLiveOnlyFields(conflict) !== undefined)
-    return `${ownerNames} only added fields to your ${fieldName}: the file ${formatList(droppedFieldPhrases)}`;
-  // If only the file has an item and the user did not add it, the other manager probably removed it. Do not say that
-  // the file adds it.
-  const isOnlyInFile = addedNames.length > 0 && lacks.length + removedNames.length + changeDescriptions.length === 0;
-  if (
-    isOnlyInFile &&
-    !hasOwnEdit &&
-    (changedBy === "them" || !managers.every((owner) => isRetirable(snapshot, owner)))
-  ) {
-    const items = describeItemsOrKeys(itemDiff, addedNames);
-    return changedBy === "them"
-      ? `${ownerNames} removed ${items} from ${fieldName}`
-      : `${withVerbSet(ownerNames)} ${fieldName} as a whole, and may have removed ${items}`;
-  }
-  const changePhrases: string[] = [];
-  if (lacks.length > 0 && !isProven) changePhrases.push(`is missing ${describeItemsOrKeys(itemDiff, lacks)}`);
-  if (removedNames.length > 0) changePhrases.push(`removes ${describeItemsOrKeys(itemDiff, removedNames)}`);
-  if (addedNames.length > 0) changePhrases.push(`adds ${describeItemsOrKeys(itemDiff, addedNames)}`);
-  if (changeDescriptions.length > 0) changePhrases.push(`changes ${describeItemsOrKeys(itemDiff, changeDescriptions)}`);
-  changePhrases.push(...droppedFieldPhrases);
-  const summary =
-    lacks.length === 0 || !isProven
-      ? `${withVerbSet(ownerNames)} ${fieldName} as a whole`
-      : `${fieldName} is missing ${describeItemsOrKeys(itemDiff, lacks)}, which ${ownerNames} added`;
-  if (changePhrases.length > 0) return `${summary}, and the file ${formatList(changePhrases)}`;
-  if (lacks.length > 0) return summary;
-  return itemDiff.isReordered
-    ? `${summary}, and the file has its items in another order`
-    : `${summary} (${valuesText})`;
-}
-
-/** Says who changed the field. Undefined if the conflict has a cause that its diff lines do not show. */
-function describeConflictBriefly(snapshot: Snapshot, conflict: FieldConflict): string | undefined {
-  const { path, managers, live, sent } = conflict;
-  if (live === undefined || isFilledByClusterIfOmitted(snapshot, path, managers)) return undefined;
-  if (includesTheirChanges(snapshot, conflict) || explainEquivalentValues(snapshot, conflict)) return undefined;
-  const ownerNames = formatOwnerNames(snapshot, managers);
-  const fieldName = formatShortFieldPath(path);
-  if (managers.every(({ manager }) => manager === beforeFirstApplyManager))
-    return `no field manager is recorded for ${fieldName}`;
-  if (isKeptHotfix(snapshot, conflict)) return describeEditOfKeptHotfix(fieldName, ownerNames);
-  if (findAuthorship(snapshot, conflict).changedBy === "me") return `you changed ${fieldName}, owned by ${ownerNames}`;
-  if (isManualEdit(snapshot, managers)) return `${ownerNames} changed ${fieldName}`;
-  return `${ownerNames} ${conjugateSetForManagers(snapshot, managers)} ${fieldName}${isCollection(sent) ? " as a whole" : ""}`;
-}
-
-function describeEditOfKeptHotfix(fieldName: string, ownerNames: string): string {
-  return `you changed ${fieldName}, which is still shared with ${ownerNames}, whose value you also applied`;
-}
-
-/** Chooses the tense: "sets" for a manager that will write the field again, otherwise "set". */
-export function conjugateSetForManagers(snapshot: Snapshot, managers: readonly ManagedFieldsEntry[]): string {
-  return managers.length === 1 &&
-    managers.every((owner) => !["hand", "library", "nobody"].includes(classifyManager(snapshot, owner).kind))
-    ? "sets"
-    : "set";
 }

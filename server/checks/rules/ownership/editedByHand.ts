@@ -1,5 +1,5 @@
 import { isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { composeDetailWithValues } from "../../../../shared/ownership/model/finding.ts";
+import { extendDetail } from "../../../../shared/ownership/model/finding.ts";
 import { findIgnoredField } from "../../../../shared/ownership/model/ignoredFields.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
@@ -15,9 +15,8 @@ import { findRemoval } from "../../../../shared/ownership/prediction/history/fie
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
-import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
-import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
 import { makesOnlyOwnChange, rateRow } from "../ledger/severity.ts";
@@ -27,6 +26,7 @@ import { describeRemovalHarm } from "../retirement/protectedFields.ts";
 import type { RowFinding, Rule } from "../rule.ts";
 import { describeChangedKey, findChangedKeys } from "../validity/changedKeys.ts";
 import { locateConflict } from "./applyConflict.ts";
+import { describeFieldOverwrite } from "./overwriteMessages.ts";
 
 /**
  * This field was changed in the cluster with `kubectl edit`, `patch`, `set`, `label` or `rollout undo`, a dashboard,
@@ -63,17 +63,12 @@ export const editedByHand: Rule = {
 };
 
 function describeRevertedManualEdit(snapshot: Snapshot, field: FieldConflict): RowFinding {
-  const { path, managers } = field;
-  const undoing = `undo a change made in the cluster with ${formatOwnerNames(snapshot, managers)}: ${formatShortFieldPath(path)}`;
-  const ignoredField = findIgnoredField(snapshot, path);
+  const ignoredField = findIgnoredField(snapshot, field.path);
+  const statement = describeFieldOverwrite(snapshot, field);
   return {
     ...locateConflict(snapshot, field),
-    verdict: "changes",
-    ...composeDetailWithValues(
-      undoing,
-      describeValueChange(snapshot, field),
-      ignoredField?.isApplied ? `. ${ignoredField.because}` : "",
-    ),
+    ...statement,
+    ...extendDetail(statement, ignoredField?.isApplied ? ignoredField.because : undefined),
   };
 }
 

@@ -11,10 +11,9 @@ import { listKnownValues } from "../../../../shared/ownership/prediction/history
 import { isEditedByUser } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import { findRowsOf, predictStoredResult } from "../../../../shared/ownership/prediction/ledger/rows.ts";
-import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
-import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
+import { composeOverwriteMessage } from "./overwriteMessages.ts";
 
 /**
  * The apply takes a running image back: a pipeline or a person set another one in the cluster, and the file still has
@@ -61,13 +60,14 @@ export const imageRollback: Rule = {
           (order < 0 || !isEditedByUser(snapshot, path))
         : order < 0 && mayBeSetByPipeline(snapshot, path, running);
       if (!isRollback) continue;
-      const [from, to] = shortenDifferingValues(running, applied);
+      const managers = isSetByOthers ? owners : [];
+      const change = { path, live: running, sent: applied, managers };
       report({
         path,
         verdict: "changes",
-        detail: `take image back from ${from} to ${to}${isSetByOthers ? `: the live one came from ${formatOwnerNames(snapshot, owners)}` : ""}`,
+        ...composeOverwriteMessage(snapshot, isSetByOthers ? "undo" : "rollBack", change),
         rows: imageRows,
-        managers: isSetByOthers ? owners : [],
+        managers,
       });
     }
   },

@@ -34,7 +34,7 @@ import { acceptAdvice } from "../ledger/simulatedAdvice.ts";
 import { locateFieldGroup } from "../missingFields.ts";
 import { listCopiedRemovals } from "../removals/leftBehind.ts";
 import type { RowFinding, Rule } from "../rule.ts";
-import { conjugateSetForManagers } from "./applyConflict.ts";
+import { conjugateSetForManagers } from "./conflictMessages.ts";
 
 /**
  * Your edit of this field does not arrive. Mostly you removed it, and it stays because another field manager owns it.

@@ -5,7 +5,7 @@ import { computeAppliedLeafFields, isApplyEntryOf } from "../../../../shared/own
 import { formatOwnerNames, formatShortFieldPath } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import type { Rule } from "../rule.ts";
-import { conjugateSetForManagers } from "./applyConflict.ts";
+import { conjugateSetForManagers } from "./conflictMessages.ts";
 
 /**
  * Another field manager sets this field to the same value, so both own it. This is normal and causes no conflict.

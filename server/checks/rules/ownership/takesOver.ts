@@ -1,22 +1,14 @@
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
-import { mayBeRewritten } from "../../../../shared/ownership/consequences/comparison/settling.ts";
-import { composeDetailWithValues } from "../../../../shared/ownership/model/finding.ts";
-import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
-import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
-import {
-  compareCollections,
-  describeValueChange,
-  explainEquivalentValues,
-} from "../../../../shared/ownership/wording/changeText.ts";
-import { formatOwnerNames, formatShortFieldPath, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
+import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { makesOnlyOwnChange } from "../ledger/severity.ts";
 import { describeOverwrittenSecretKeys } from "../removals/lostSecretKeys.ts";
 import { describeReplacedSecret } from "../removals/replacedSecret.ts";
-import type { RowStatement, Rule } from "../rule.ts";
+import type { Rule } from "../rule.ts";
 import { locateConflict } from "./applyConflict.ts";
+import { describeFieldOverwrite } from "./overwriteMessages.ts";
 
 /**
  * This apply silently overwrites a value that another field manager set. A server-side apply does this when forced; a
@@ -81,58 +73,3 @@ export const takesOver: Rule = {
     }
   },
 };
-
-export function describeFieldOverwrite(snapshot: Snapshot, conflict: FieldConflict): RowStatement {
-  const { path, live, sent, managers } = conflict;
-  const fieldName = formatShortFieldPath(path);
-  const ownerNames = formatOwnerNames(snapshot, managers);
-  const equivalence = explainEquivalentValues(snapshot, conflict);
-  const isScalar = compareCollections(live, sent) === undefined;
-  if (equivalence !== undefined)
-    return isScalar
-      ? { verdict: "changes", detail: `change only the spelling: ${equivalence.detail}` }
-      : {
-          verdict: "changes",
-          detail: `overwrite ${fieldName}, which ${withVerbSet(ownerNames)}, and change nothing but defaults`,
-        };
-  const changeText = describeValueChange(snapshot, conflict);
-  if (isManualEdit(snapshot, managers))
-    return {
-      verdict: "changes",
-      ...composeDetailWithValues(`undo a change made in the cluster with ${ownerNames}: ${fieldName}`, changeText),
-    };
-  if (!managers.every((owner) => classifyManager(snapshot, owner).revertsChanges === "yes")) {
-    const risk = mayBeRewritten(snapshot, conflict)
-      ? `. If that is written again, ${snapshot.policy?.comparison?.consequence}`
-      : "";
-    return {
-      verdict: "changes",
-      ...composeDetailWithValues(`overwrite ${fieldName}, which ${withVerbSet(ownerNames)}`, changeText, risk),
-    };
-  }
-  const doubtfulUnit = snapshot.otherUnits?.find(
-    (unit) => unit.presence === "unknown" && managers.every(({ manager }) => unit.managers.includes(manager)),
-  );
-  // The message says "if" because the other apply unit may no longer apply this object. A managedFields entry remains
-  // after its unit was deleted or stopped listing the object.
-  if (doubtfulUnit !== undefined)
-    return {
-      verdict: "changes",
-      ...composeDetailWithValues(
-        `overwrite ${fieldName}, which ${withVerbSet(ownerNames)}`,
-        changeText,
-        `. If ${doubtfulUnit.name} still applies this object, it will undo that`,
-      ),
-    };
-  if (typeof live !== "number" || typeof sent !== "number")
-    return {
-      verdict: "changesRepeatedly",
-      ...composeDetailWithValues(`overwrite ${fieldName} until ${ownerNames} writes it again`, changeText),
-    };
-  const verb = sent < live ? "cut" : "raise";
-  const reverseVerb = sent < live ? "raises" : "lowers";
-  return {
-    verdict: "changesRepeatedly",
-    detail: `${verb} ${fieldName} from ${live} to ${sent} until ${ownerNames} ${reverseVerb} it again`,
-  };
-}

@@ -1,0 +1,170 @@
+/** Reduces the difference between a field's live value and the file's to the few words that a message has room for. */
+
+import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { isCollection, isList, type Value } from "../../../../shared/fieldpath/value.ts";
+import type { Hunk } from "../../../../shared/hunks/hunks.ts";
+import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
+import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
+import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
+import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
+import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
+import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { getShownSentValue } from "../../../../shared/ownership/prediction/placeholderValues.ts";
+import type { FieldValueChange } from "../../../../shared/ownership/wording/changeText.ts";
+import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
+import { formatLineNumbers, getItemDisplayName } from "../../../../shared/ownership/wording/hunkText.ts";
+import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import { formatCount, formatList } from "../../../../shared/util/text.ts";
+
+export type FieldDifference = ValueDifference | PartDifference | { readonly shape: "opaque"; readonly isWhole: false };
+
+interface ValueDifference {
+  readonly shape: "values";
+  readonly live: string;
+  readonly file: string;
+  /** Whether the words leave out nothing that a diff would show. */
+  readonly isWhole: boolean;
+}
+
+/** The places in which a list, a map or a text differs. The user's own edits count only if nothing else differs. */
+export interface PartDifference {
+  readonly shape: "liveOnly" | "fileOnly" | "changedPart" | "changedParts" | "order" | "lines";
+  /** Such as "spot", "2 items" or "line 3". */
+  readonly parts: string;
+  readonly changedBy: "me" | "them" | "unknown";
+  readonly isWhole: boolean;
+}
+
+/** The difference of a hidden value, or that for an output which must not quote values. */
+export const opaqueDifference: FieldDifference = { shape: "opaque", isWhole: false };
+
+const maxValueLength = 32;
+const maxNamedParts = 2;
+const maxNamesLength = 48;
+
+export function summarizeDifference(snapshot: Snapshot, change: FieldValueChange): FieldDifference {
+  const { path, live } = change;
+  const file = getShownSentValue(snapshot, path, change.sent);
+  if (live === undefined || file === undefined) return opaqueDifference;
+  if (isCollection(live) || (isMultiLineText(live) && isMultiLineText(file))) return summarizeParts(snapshot, change);
+  if (isCollection(file) || containsMaskToken([live, file])) return opaqueDifference;
+  return summarizeValues(path, live, file);
+}
+
+/** The items or keys that only the live value has. `lostNames` stand in if other parts differ too. */
+export function summarizeLoss(
+  snapshot: Snapshot,
+  change: FieldValueChange,
+  lostNames: readonly string[],
+): FieldDifference {
+  const difference = summarizeDifference(snapshot, change);
+  if (difference.shape === "liveOnly" && difference.changedBy === "them") return difference;
+  const parts = joinNames(lostNames) ?? formatCount(lostNames.length, isList(change.live) ? "item" : "key");
+  return {
+    shape: "liveOnly",
+    parts,
+    changedBy: "unknown",
+    isWhole: difference.shape === "liveOnly" && difference.isWhole,
+  };
+}
+
+/** Two scalars. Of two images from one repository, only the tags are shown. */
+function summarizeValues(path: FieldPath, live: Value, file: Value): ValueDifference {
+  const [liveValue, fileValue] = findDifferingTags(path, live, file) ?? [live, file];
+  const liveText = printScalar(liveValue);
+  const fileText = printScalar(fileValue);
+  if (liveText !== fileText && Math.max(liveText.length, fileText.length) <= maxValueLength)
+    return { shape: "values", live: liveText, file: fileText, isWhole: true };
+  const [liveExcerpt, fileExcerpt] = shortenDifferingValues(live, file, maxValueLength);
+  return { shape: "values", live: liveExcerpt, file: fileExcerpt, isWhole: false };
+}
+
+function findDifferingTags(path: FieldPath, live: Value, file: Value): readonly [string, string] | undefined {
+  const step = path.at(-1);
+  if (step?.kind !== "field" || step.name !== "image" || typeof live !== "string" || typeof file !== "string")
+    return undefined;
+  const liveImage = parseImageReference(live);
+  const fileImage = parseImageReference(file);
+  return liveImage.name === fileImage.name && liveImage.tag && fileImage.tag && liveImage.tag !== fileImage.tag
+    ? [liveImage.tag, fileImage.tag]
+    : undefined;
+}
+
+/** A single word needs no quotes. */
+function printScalar(value: Value): string {
+  return typeof value === "string" && /^[\w./:@=%+-]+$/.test(value)
+    ? value
+    : formatShortValue(value, maxValueLength + 1);
+}
+
+function summarizeParts(snapshot: Snapshot, change: FieldValueChange): FieldDifference {
+  const allHunks = listFieldHunks(snapshot, change);
+  const otherHunks = allHunks.filter(({ changedBy }) => changedBy !== "me");
+  const hunks = otherHunks.length > 0 ? otherHunks : allHunks;
+  const [first] = hunks;
+  // A value that is too large to split, or whose type has changed, is one hunk without a place.
+  if (first === undefined || (first.kind === "value" && first.path.length === 0)) return opaqueDifference;
+  const summary = { changedBy: findAuthor(snapshot, change, hunks), isWhole: false };
+  if (!isCollection(change.live)) {
+    const parts = hunks.length === 1 ? formatLineNumbers(first) : formatCount(hunks.length, "place");
+    return { ...summary, shape: "lines", parts };
+  }
+  const noun = isList(change.live) ? "item" : "key";
+  if (hunks.every(({ kind }) => kind === "order")) return { ...summary, shape: "order", parts: `${noun}s` };
+  const isLiveOnly = hunks.every(({ file }) => file === undefined);
+  if (isLiveOnly || hunks.every(({ live }) => live === undefined)) {
+    const names = joinNames(hunks.map(nameInnermostPart));
+    const areItems = hunks.every(({ kind }) => kind === "item");
+    return {
+      ...summary,
+      shape: isLiveOnly ? "liveOnly" : "fileOnly",
+      parts: names ?? formatCount(hunks.length, areItems ? "item" : "value"),
+      isWhole: names !== undefined && hunks.length === allHunks.length && hunks.every(isOutermostItem),
+    };
+  }
+  const outerParts = new Map(hunks.filter(({ path }) => path.length > 0).map(identifyOutermostPart));
+  const [onlyName] = outerParts.size === 1 ? outerParts.values() : [];
+  const name = onlyName === undefined ? undefined : joinNames([onlyName]);
+  return name === undefined
+    ? { ...summary, shape: "changedParts", parts: formatCount(outerParts.size, noun) }
+    : { ...summary, shape: "changedPart", parts: name };
+}
+
+function findAuthor(snapshot: Snapshot, change: FieldValueChange, hunks: readonly Hunk[]): PartDifference["changedBy"] {
+  if (hunks.every(({ changedBy }) => changedBy === "me")) return "me";
+  if (hunks.every(({ changedBy }) => changedBy !== "unknown")) return "them";
+  // An earlier version of the file can prove an addition without being the last applied one.
+  const items = attributeCollectionChanges(snapshot, change);
+  const isProvenAddition = items?.isProven === true && items.removedNames.length === 0;
+  return isProvenAddition && hunks.every(({ file }) => file === undefined) ? "them" : "unknown";
+}
+
+function isOutermostItem({ kind, path }: Hunk): boolean {
+  return kind === "item" && path.length === 1;
+}
+
+function nameInnermostPart({ path, items }: Hunk): string {
+  const step = path.at(-1);
+  return step?.kind === "field" ? step.name : nameItem(items.at(-1) ?? null);
+}
+
+/** The key or item of the field that a hunk lies in, and its name. A changed scalar item has none. */
+function identifyOutermostPart({ path, items: [item = null], file }: Hunk): readonly [string, string | undefined] {
+  const [step] = path;
+  if (step?.kind === "field") return [step.name, step.name];
+  // The index of an item that the file lacks is that in the live list.
+  const list = file === undefined && path.length === 1 ? "live" : "file";
+  return [`${list} ${step?.kind === "index" && step.index}`, isCollection(item) ? nameItem(item) : undefined];
+}
+
+function nameItem(item: Value): string {
+  return isCollection(item) ? getItemDisplayName(item) : printScalar(item);
+}
+
+/** Undefined if the names are too many or too long to read at a glance. */
+function joinNames(names: readonly string[]): string | undefined {
+  const distinctNames = [...new Set(names)];
+  const text = formatList(distinctNames);
+  const areShort = distinctNames.every((name) => name !== "" && name.length <= maxValueLength);
+  return areShort && distinctNames.length <= maxNamedParts && text.length <= maxNamesLength ? text : undefined;
+}
