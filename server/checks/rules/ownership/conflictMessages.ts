@@ -13,7 +13,7 @@ import { findAuthorship, includesTheirChanges } from "../../../../shared/ownersh
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
-import { formatOwnerNames, formatShortValue } from "../../../../shared/ownership/wording/words.ts";
+import { formatOwnerNames, formatShortValue, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { isKeptHotfix } from "../retirement/disownFields.ts";
 import { type FieldDifference, opaqueDifference, type PartDifference, summarizeDifference } from "./fieldDifference.ts";
 
@@ -31,7 +31,7 @@ interface ConflictWords {
 const messages = {
   setsValue: ({ owner, field, what }) => `${owner} sets ${field} to ${what}`,
   changedValue: ({ owner, field, what }) => `${owner} changed ${field} to ${what}`,
-  ownsValue: ({ owner, owns, field, what }) => `${owner} ${owns} ${field}, which is ${what} in the cluster`,
+  setValue: ({ owner, field, what }) => `${withVerbSet(owner)} ${field} to ${what}`,
   setsField: ({ owner, field }) => `${owner} sets ${field}`,
   changedField: ({ owner, field }) => `${owner} changed ${field}`,
   ownsField: ({ owner, owns, field }) => `${owner} ${owns} ${field}`,
@@ -44,7 +44,8 @@ const messages = {
   changedLines: ({ owner, field, what }) => `${owner} changed ${what} of ${field}`,
 
   // These blame nobody, since it is not known which side made the change.
-  lacksParts: ({ owner, owns, field, atomic, what }) => `${owner} ${owns} ${field}, ${atomic}, and yours lacks ${what}`,
+  lacksParts: ({ owner, owns, field, atomic, what }) =>
+    `${owner} ${owns} ${field}, ${atomic}, and the file lacks ${what}`,
   hasMoreParts: ({ owner, owns, field, atomic, what }) =>
     `${owner} ${owns} ${field}, ${atomic}, and theirs lacks ${what}`,
   differsInParts: ({ owner, owns, field, atomic, what }) =>
@@ -145,7 +146,7 @@ function chooseMessage(snapshot: Snapshot, conflict: FieldConflict, difference: 
   if (isOwnEdit) return "youChanged";
   if (conjugateSetForManagers(snapshot, managers) === "sets") return hasValue ? "setsValue" : "setsField";
   if (isManualEdit(snapshot, managers) || changedBy !== "unknown") return hasValue ? "changedValue" : "changedField";
-  return hasValue ? "ownsValue" : "ownsField";
+  return hasValue ? "setValue" : "ownsField";
 }
 
 function conjugateOwn(snapshot: Snapshot, { path, managers }: FieldConflict): string {

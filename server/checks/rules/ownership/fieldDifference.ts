@@ -112,7 +112,9 @@ function summarizeParts(snapshot: Snapshot, change: FieldValueChange): FieldDiff
   const noun = isList(change.live) ? "item" : "key";
   if (hunks.every(({ kind }) => kind === "order")) return { ...summary, shape: "order", parts: `${noun}s` };
   const isLiveOnly = hunks.every(({ file }) => file === undefined);
-  if (isLiveOnly || hunks.every(({ live }) => live === undefined)) {
+  // The name of a key deep inside an item says less than that of the item.
+  const areNameable = hunks.every(({ kind, path }) => kind === "item" || path.length <= 2);
+  if (areNameable && (isLiveOnly || hunks.every(({ live }) => live === undefined))) {
     const names = joinNames(hunks.map(nameInnermostPart));
     const areItems = hunks.every(({ kind }) => kind === "item");
     return {
