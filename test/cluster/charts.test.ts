@@ -70,14 +70,10 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
     for (const [object, patch] of Object.entries(patches))
       await programs.must("kubectl", ["patch", object, "--namespace", namespace, "--patch", patch]);
     const { findings } = await check("--release", "store");
-    const [begin, changed] =
+    const describe = (field: string, live: string, file: string): string =>
       helm === "helm3"
-        ? ["Upgrade of store will undo a change made in the cluster with kubectl patch:", ""]
-        : ["Upgrade of store will fail:", " was changed in the cluster with kubectl patch"];
-    const describeImage = (container: string, live: string, file: string): string =>
-      helm === "helm3"
-        ? `Upgrade of store will take image back from …:${live} to …:${file}: the live one came from kubectl patch`
-        : `${begin} containers[${container}].image${changed} (live …:${live}, file …:${file})`;
+        ? `Upgrade will undo kubectl patch: ${field} ${live} → ${file}`
+        : `Upgrade will fail: kubectl patch changed ${field} to ${live}`;
     const forceAdvice = "To undo that edit, apply once with --server-side=true --force-conflicts";
     for (const { advice } of findings) expect(advice).toMatch(helm === "helm3" ? /live value/ : forceAdvice);
     expect(
@@ -85,17 +81,17 @@ describe.each(["helm3", "helm4"] as const)("%s", (helm) => {
         .map(({ file, range, message, advice }) => `${file}:${range.start.line}: ${message.replace(`. ${advice}`, "")}`)
         .sort(),
     ).toEqual([
-      `prod.yaml:4: ${describeImage("shop", "1.5.1", "1.5.0")}`,
-      `prod.yaml:6: ${begin} data.LOG_LEVEL${changed} (live "debug", file "warn")`,
-      `shop/charts/cache/values.yaml:2: ${describeImage("cache", "8", "7")}`,
-      `shop/templates/deployment.yaml:9: ${begin} minReadySeconds${changed} (live 9, file 5)`,
-      `shop/templates/report.yaml:2: ${begin} startingDeadlineSeconds${changed} (live 90, file 60)`,
-      `shop/values.yaml:41: ${begin} replicas${changed} (live 4, file 2)`,
-      `shop/values.yaml:53: ${begin} data.greeting${changed} (live "bye", file "hello")`,
-      `shop/values.yaml:58: ${begin} annotations.example.org/restart${changed} (live "false", file "true")`,
+      `prod.yaml:4: ${describe("image", "1.5.1", "1.5.0")}`,
+      `prod.yaml:6: ${describe("LOG_LEVEL", "debug", "warn")}`,
+      `shop/charts/cache/values.yaml:2: ${describe("image", "8", "7")}`,
+      `shop/templates/deployment.yaml:9: ${describe("minReadySeconds", "9", "5")}`,
+      `shop/templates/report.yaml:2: ${describe("startingDeadlineSeconds", "90", "60")}`,
+      `shop/values.yaml:41: ${describe("replicas", "4", "2")}`,
+      `shop/values.yaml:53: ${describe("greeting", "bye", "hello")}`,
+      `shop/values.yaml:58: ${describe("annotations.example.org/restart", "false", "true")}`,
       helm === "helm3"
-        ? `shop/values.yaml:59: ${begin} nodeSelector (the file changes the key disk from "hdd" to "ssd")`
-        : `shop/values.yaml:59: ${begin} kubectl patch set nodeSelector as a whole, and the file changes the key disk from "hdd" to "ssd"`,
+        ? "shop/values.yaml:59: Upgrade will undo kubectl patch: disk in nodeSelector"
+        : "shop/values.yaml:59: Upgrade will fail: kubectl patch changed disk in nodeSelector, an atomic map",
     ]);
   });
 });

@@ -43,7 +43,7 @@ describe("Kustomization options", () => {
     await playWrite(cluster, { by: "ops", merge: "data: {mode: slow, level: b}" }, parse(manifest));
     const spec = { ignore: [{ paths: ["/data/mode"], target: { kind: "ConfigMap" } }] };
     expect(await findings(manifest, spec)).toEqual([
-      expect.stringContaining("warning takes-over: Apply will overwrite data.level"),
+      expect.stringContaining('warning takes-over: Apply will overwrite what "ops" set: level b → a'),
     ]);
     await flux(manifest, spec);
     expect(((await live(manifest)) as { readonly data?: object }).data).toEqual({ mode: "slow", level: "a" });
@@ -83,7 +83,7 @@ describe("Kustomization options", () => {
     const changed = print(`{name: proxy, image: proxy-1}, ${web}`);
     expect(await findings(changed, spec)).toEqual([
       expect.stringContaining("containers[proxy].image gets the live value of containers[web].image"),
-      expect.stringContaining("takes-over: Apply will overwrite containers[web].image"),
+      expect.stringMatching(/takes-over: Apply will overwrite .*: image web-2 → web-1/),
     ]);
 
     const declaration = `apiVersion: ${key}/v1\nkind: Kustomization\nmetadata: {name: apps, namespace: flux-system}\nspec:\n  path: ./app\n  sourceRef: {kind: GitRepository, name: flux-system}\n`;

@@ -65,7 +65,7 @@ test("a hotfix by an AI agent's tool is an edit by hand, and conflicts", async (
     expect(await check(flags)).toMatchObject([
       {
         code: "apply-conflict",
-        message: expect.stringContaining('changed in the cluster with "kubernetes-mcp-server"'),
+        message: expect.stringContaining('"kubernetes-mcp-server" changed image to 2.0-hotfix'),
       },
     ]);
 });

@@ -89,7 +89,7 @@ test("a dependency is forced, or changed in a local copy", { timeout }, async ()
   await editMode("store");
   expect(await inspect(root, "store/Chart.yaml")).toMatchObject({
     messages: [
-      'Upgrade of store will fail: data.mode of ConfigMap store was changed in the cluster with kubectl edit (live "other", chart "fixed"). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, set it with the post-renderer that resolve writes',
+      "Upgrade will fail: kubectl edit changed data.mode of ConfigMap store to other. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, set it with the post-renderer that resolve writes",
     ],
     notes: [],
   });
@@ -127,7 +127,7 @@ spec: {url: "${url}"}
   await editMode("sessions");
   expect(await inspectRelease()).toMatchObject({
     messages: [
-      'Apply of sessions will overwrite data.mode of ConfigMap sessions, which kubectl edit set (live "other", chart "fixed"). To keep the live value, set it with a patch in postRenderers of the HelmRelease',
+      "Apply will undo kubectl edit: data.mode of ConfigMap sessions other → fixed. To keep the live value, set it with a patch in postRenderers of the HelmRelease",
     ],
     related: ["the template sets it here"],
     hover: expect.stringMatching(/^ConfigMap sessions: \*\*Apply would change/),
@@ -165,7 +165,7 @@ test.each([
     await editMode(release, manager);
     await expect(apply()).rejects.toThrow("conflict");
     expect(await inspectOverlay()).toMatchObject({
-      messages: [expect.stringContaining(`(live "other", chart "fixed"). ${advice}`)],
+      messages: [expect.stringContaining(`data.mode of ConfigMap ${release} to other. ${advice}`)],
       related: ["the template sets it here"],
       notes: [],
       lenses: ["Preview app: 1 apply conflict"],

@@ -3,7 +3,6 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { workspaceTrustedNotification } from "../../shared/messages.ts";
-import { takeTheirs } from "../support/intentLabels.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { type Shown, show } from "./ask.ts";
 import { startLanguageServer } from "./languageServer.ts";
@@ -149,7 +148,8 @@ describe("hover", () => {
 
   test("tells the owner, the live value and what an apply would do", async () => {
     const markdown = await hovered("reader", manifest, "replicas:");
-    for (const fact of ["kube-controller-manager", "scale", takeTheirs]) expect(markdown).toContain(fact);
+    for (const fact of ["kube-controller-manager", "scale", "Remove the line to keep"])
+      expect(markdown).toContain(fact);
   });
 
   test("takes a custom resource's list type from the server's schema", async () => {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createCliCluster } from "../../server/io/cluster/main.ts";
 import type { Prediction } from "../../shared/ownership/prediction/predict.ts";
 import { folderWith } from "../support/folder.ts";
+import { readHoverText } from "../support/hoverText.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { sampleInShortRun } from "../support/shortRun.ts";
 import { leavingFix, predictionOf, type Shown, show } from "./ask.ts";
@@ -136,6 +137,12 @@ describe.each(scenarios)("$title", (scenario) => {
     const refused = await kubectlApply(cluster, text, manager);
     expect(refused.stderr).toContain(`error: ${prediction.serverMessage}\nPlease review the fields above`);
     expect(refused.code).toBe(1);
+    const promises: { readonly path: string; readonly stays: string }[] = [];
+    for (const { path, diagnostic } of shown.conflicts) {
+      const hover = await readHoverText(editor, shown.uri, diagnostic.range.start);
+      const [, stays] = /Remove the line to keep (.+?) *$/m.exec(hover) ?? [];
+      if (stays !== undefined) promises.push({ path, stays });
+    }
     let fixed = text;
     for (let now = shown; now.conflicts.length > 0; now = await show(editor, fixed, now)) {
       fixed = editor.edited(now.uri, await leavingFix(editor, now));
@@ -144,10 +151,6 @@ describe.each(scenarios)("$title", (scenario) => {
     expect(await kubectlApply(cluster, fixed, manager)).toMatchObject({ code: 0 });
     const live = before ?? "";
     const applied = (await readLive(cluster, text)) ?? "";
-    const promises = shown.conflicts.flatMap(({ path, diagnostic }) => {
-      const [, stays] = /Remove the line to keep (.+)$/.exec(String(diagnostic.message)) ?? [];
-      return stays === undefined ? [] : [{ path, stays }];
-    });
     if (expected.promisesValue) expect(promises).not.toEqual([]);
     for (const { path, stays } of promises) {
       const steps = path.replaceAll('"', "").match(/[^.[\]]+/g) ?? [];

@@ -275,7 +275,8 @@ test.each([
   const uri = "file:///tmp/kubectl-edit-1.yaml";
   await editor.open(uri, text);
   await editor.change(uri, text.replace("  replicas: 1", "  replicas: 3"));
-  await expect.poll(async () => (await editor.diagnostics(uri))[0]?.message, patience).toContain(advice);
+  const readRemark = async () => (await editor.diagnostics(uri))[0]?.relatedInformation?.[0]?.message;
+  await expect.poll(readRemark, patience).toContain(advice);
 });
 
 describe("a values file without its chart", () => {

@@ -203,7 +203,7 @@ export const effects: readonly EffectScenario[] = [
     manager: "ci",
     force: true,
     code: "replaces-list",
-    words: 'Apply will remove the item "gpu" from tolerations, which "platform" set',
+    words: 'Apply will overwrite what "platform" set: tolerations loses gpu',
     path: ["spec", "template", "spec", "tolerations"],
     becomes: [{ key: "spot", operator: "Exists" }],
   },

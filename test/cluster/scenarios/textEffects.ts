@@ -193,7 +193,7 @@ export const textEffects: readonly EffectScenario[] = [
     ],
     manifest: printAliasedDeployment("tx-merged"),
     code: "apply-conflict",
-    words: '"ops" sets containers[helper].image (live …:2, file …:1)',
+    words: '"ops" sets image to 2',
     path: ["spec", "template", "spec", "containers", "name=helper", "image"],
     becomes: "example.org/app:2",
     refused: 'conflict with "ops": .spec.template.spec.containers[name="helper"].image',

@@ -43,7 +43,9 @@ async function startEdit(object: string): Promise<Edit> {
 function expectFindings(document: vscode.TextDocument, ...messages: readonly string[]): Promise<void> {
   return eventually("the findings", () =>
     assert.deepEqual(
-      findings(document).map(({ message }) => message),
+      findings(document).map(({ message, relatedInformation = [] }) =>
+        [message, ...relatedInformation.map((remark) => remark.message)].join(". "),
+      ),
       messages,
     ),
   );

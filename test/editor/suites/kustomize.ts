@@ -39,7 +39,10 @@ export const run: () => Promise<void> = suite({
     void vscode.commands.executeCommand("fieldOwnership.connect");
     await agreeToConnect("admin");
     await eventually("the image", () => assert.deepEqual(squiggles(document), ["46: image"]));
-    assert.match(findings(document)[0]?.message ?? "", /^Apply of overlays\/prod will fail: .* Choose: keep mine/);
+    assert.match(
+      findings(document)[0]?.message ?? "",
+      /^Apply will fail: kubectl set changed image to 8 \(overlays\/prod\)$/,
+    );
     await hover(document, "replicas:", "overlays/prod sets 6 instead");
     await picture("kustomize-base");
   },

@@ -64,7 +64,7 @@ export const run: () => Promise<void> = suite({
     const [replicas] = findings(document);
     assert.equal(codeOf(replicas?.code), "apply-conflict");
     assert.equal(replicas?.severity, vscode.DiagnosticSeverity.Error);
-    assert.match(replicas?.message ?? "", /^Apply will fail: the HPA sets replicas \(live 5, file 2\)/);
+    assert.equal(replicas?.message, "Apply will fail: the HPA sets replicas to 5");
   },
 
   "a hover names the exact manager, and does not repeat the diagnostic": async () => {
@@ -77,9 +77,8 @@ export const run: () => Promise<void> = suite({
     for (const [name, file, at, said] of places) {
       const document = await open(file);
       const ours = await hover(document, at, said);
-      const [words = "", diff] = ours.split("\n\n").reverse();
-      assert.ok(words.split("\n").length <= 4, ours);
-      assert.equal(diff, name === "conflict" ? "    theirs  5\n    mine    2" : undefined);
+      assert.ok(ours.split("\n").length <= 4, ours);
+      assert.doesNotMatch(ours, /^ {4}theirs|sets replicas/m);
       for (const shade of ["light", "dark"] as const) {
         await inTheme(shade);
         await openHover(document, at, said);
@@ -127,19 +126,19 @@ export const run: () => Promise<void> = suite({
     );
   },
 
-  "a squiggle warns against a forced apply that would delete claims, and lists that choice last": async () => {
+  "a squiggle warns against a forced apply that would delete claims": async () => {
     const scaled = database
       .replace("replicas: 2", "replicas: 5")
       .replace("namespace: shop", `namespace: shop, uid: "1", managedFields: [${scaleEntry}]`);
     await writeFile("live/database.yaml", scaled);
     await writeFile("shop/database.yaml", `# field-manager: team-cd\n${database}`);
     const document = await open("shop/database.yaml");
-    const ending =
-      "Don't force it: that would cut replicas and delete PVCs. Choose: take theirs, leave it to them or keep mine";
-    await eventually("the warning", () => {
-      const message = findings(document)[0]?.message ?? "";
-      assert.ok(message.endsWith(ending), message);
-    });
+    await eventually("the warning", () =>
+      assert.equal(
+        findings(document)[0]?.relatedInformation?.[0]?.message,
+        "Don't force it: that would cut replicas and delete PVCs",
+      ),
+    );
     await openHover(document, "replicas:", "Don't force it");
     await picture("force-warning");
     await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
@@ -155,7 +154,7 @@ export const run: () => Promise<void> = suite({
     await writeFile("delivery/base/storefront.yaml", base);
     const document = await open("delivery/base/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
-    assert.match(findings(document)[0]?.message ?? "", /^Apply of delivery\/prod will fail: the HPA sets replicas/);
+    assert.equal(findings(document)[0]?.message, "Apply will fail: the HPA sets replicas to 5");
     await hover(document, "replicas:", "kube-controller-manager");
     await picture("overlay");
     await applyFix(document, "replicas:", "Remove replicas");

@@ -30,7 +30,7 @@ function findRelease(file: string, release: string, liveReplicas: number): () =>
     await shows(lens, `These values match release ${release}`);
     await picture(`match-${liveReplicas}`);
     await clickLens("Use this");
-    await hover(values, "replicas", String(liveReplicas));
+    await hover(values, "replicas", "Compare");
     await eventually("the conflict", () => assert.deepEqual(squiggles(values), ["1: replicas"]));
     await vscode.commands.executeCommand("editor.action.showHover");
     await shows(".monaco-hover", String(liveReplicas));

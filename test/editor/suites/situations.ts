@@ -56,7 +56,7 @@ export const run: () => Promise<void> = suite({
   },
   "07 the hover of a raised limit": async () => {
     const document = await showLine("deploy/orders.yaml", "memory: 512Mi", "kubectl set");
-    await openHover(document, "memory: 512Mi", "theirs");
+    await openHover(document, "memory: 512Mi", "Compare");
     await shoot("07");
   },
   "08 Compare for a nested list": async () => {

@@ -1,10 +1,9 @@
-/** A squiggle has its finding's warnings of harm, and the other notes are related information. */
+/** A squiggle's message has no advice. That, its warnings of harm and the notes are related information. */
 
 import { expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
-import { composeSquiggle } from "../../../../server/editor/lsp/squiggles.ts";
+import { composeSquiggle, hasChoices } from "../../../../server/editor/lsp/squiggles.ts";
 import { withSafeAdvice } from "../../../../server/unit/plan/toPlan.ts";
-import type { Offer } from "../../../../shared/intents.ts";
 import {
   composeAdvice,
   composeFindingHeadline,
@@ -33,7 +32,7 @@ function toFinding(statement: FindingStatement): Finding {
   };
 }
 
-test("the notes become remarks, unless they are warnings", () => {
+test("the advice and the notes become remarks, but a further loss stays in the message", () => {
   const warning = "The data of claim uploads is lost too";
   const finding = toFinding({
     verdict: "changes",
@@ -41,9 +40,9 @@ test("the notes become remarks, unless they are warnings", () => {
     ...composeAdvice("Recreate it", warn("That cuts replicas from 5 to 3")),
     notes: ["This file also serves staging", warning],
   });
-  expect(composeSquiggle({ ...finding, warnings: [...(finding.warnings ?? []), warning] }, [])).toEqual({
-    message: `Apply will delete claim data. Other tools leave it. Recreate it. That cuts replicas from 5 to 3. ${warning}`,
-    remarks: ["This file also serves staging"],
+  expect(composeSquiggle({ ...finding, warnings: [...(finding.warnings ?? []), warning] }, false)).toEqual({
+    message: `Apply will delete claim data. Other tools leave it. ${warning}`,
+    remarks: ["Recreate it. That cuts replicas from 5 to 3", "This file also serves staging"],
   });
 });
 
@@ -69,22 +68,13 @@ test("offers replace the advice, but not its warning against force", () => {
   const finding = checkScaledDatabase();
   const warning = "Don't force it: that would cut replicas and delete PVCs";
   expect(finding).toMatchObject({ advice: `${warning}. To keep it, use the live value`, warnings: [warning] });
-  expect(composeSquiggle(finding, finding.contested?.offers ?? [])).toEqual({
-    message: `${composeFindingHeadline(finding)}. ${warning}. Choose: take theirs, leave it to them or keep mine`,
-    remarks: [],
+  expect(composeSquiggle(finding, hasChoices(finding, finding.contested?.offers ?? []))).toEqual({
+    message: composeFindingHeadline(finding),
+    remarks: [warning],
   });
 });
 
-test("a warning against forcing another field of the same apply is in the message", () => {
-  const offer: Offer = {
-    intent: "keep-mine",
-    title: "",
-    dropsEdit: false,
-    isNoOp: false,
-    effect: "",
-    isRecommended: false,
-    needsReview: true,
-  };
+test("a warning against forcing another field of the same apply is a remark", () => {
   const finding = toFinding({
     verdict: "fails",
     detail: "Helm sets it",
@@ -92,9 +82,9 @@ test("a warning against forcing another field of the same apply is in the messag
     adviceWithoutForce: "To overwrite it, apply once with force",
     isFromResolutions: true,
   });
-  expect(composeSquiggle(withSafeAdvice(finding, "delete a claim"), [offer])).toEqual({
-    message: "Apply will fail: Helm sets it. Don't force yet: that would also delete a claim. Possible: keep mine",
-    remarks: [],
+  expect(composeSquiggle(withSafeAdvice(finding, "delete a claim"), true)).toEqual({
+    message: "Apply will fail: Helm sets it",
+    remarks: ["Don't force yet: that would also delete a claim"],
   });
 });
 
