@@ -9,7 +9,7 @@ export const sentences: readonly Sentence[] = [
     "C01a",
     "one conflict on the replicas line, naming the HPA",
     "7 [replicas]: 2\nerror apply-conflict: ",
-    "the HPA sets replicas (live 5, file 2)",
+    "the HPA sets replicas to 5",
   ],
   [
     "C01a",
@@ -66,7 +66,7 @@ export const sentences: readonly Sentence[] = [
     "C05",
     "a hover deep inside the schema names the enclosing atomic list",
     "//- hover |every:\n",
-    "sets versions as a whole**",
+    "owns versions, an atomic list that differs in v1**",
   ],
   [
     "C05",
@@ -199,7 +199,7 @@ export const sentences: readonly Sentence[] = [
     "7 [selector]:\nerror apply-conflict",
     "using v1: .spec.selector\n",
   ],
-  ["C23a", "the hover of one key: it is set with the whole map", "sets selector as a whole**"],
+  ["C23a", "the hover of one key: it is set with the whole map", "owns selector, an atomic map"],
   ["C23a", "using the live value is offered", "- take-theirs: "],
   [
     "C23b",
@@ -211,7 +211,7 @@ export const sentences: readonly Sentence[] = [
     "C23c",
     "a nodeSelector too",
     'conflict with "pool-controller" using apps/v1: .spec.template.spec.nodeSelector',
-    "sets nodeSelector as a whole**",
+    "owns nodeSelector, an atomic map",
   ],
   [
     "C24a",
@@ -279,7 +279,7 @@ export const sentences: readonly Sentence[] = [
     "//- hover name: |two\n**No field manager owns it",
     "the same key appears again below",
   ],
-  ["C30b", "JSON too", "warning yaml-duplicate-key", '"other" sets containers[two].image'],
+  ["C30b", "JSON too", "warning yaml-duplicate-key", '"other" sets image to 2'],
   [
     "C32a",
     "the hover on an alias, a merge and an anchored block is about the place of use",

@@ -39,10 +39,10 @@ test("a finding is reported once for each overlay that has it", async () => {
   const told = stdout.split("\n").filter((line) => line.includes("error:"));
   expect(told).toEqual([
     expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/dev will fail: "ops" sets data.word\. This file also serves/,
+      /^repository.base.settings\.yaml:6:3: error: Apply will fail: "ops" sets word to \w \(repository\/dev\)\. This file also serves/,
     ),
     expect.stringMatching(
-      /^repository.base.settings\.yaml:6:3: error: Apply of repository\/prod will fail: "ops" sets data.word\. This file also serves/,
+      /^repository.base.settings\.yaml:6:3: error: Apply will fail: "ops" sets word to \w \(repository\/prod\)\. This file also serves/,
     ),
   ]);
   expect(stdout.match(/theirs .*/g)).toEqual(["theirs  b", "theirs  c"]);
@@ -81,7 +81,7 @@ test.each(["-f apps -R", "-f apps/prod", "-f apps/prod/kustomization.yaml", "-f 
   async (flags) => {
     const { root } = folderWith({ ".git/config": "", ...layers, ...staging, ...liveProd });
     const { stdout, code } = await cli(`check ${flags} --live live --field-manager ci`, { cwd: root });
-    expect(stdout).toContain("error: Apply of apps/prod will fail");
+    expect(stdout).toContain('error: Apply will fail: "ops" sets word to c (apps/prod)');
     expect(code).toBe(1);
   },
 );
@@ -144,5 +144,5 @@ test("a change to a base affects a live overlay that another one includes", asyn
   commit();
   write("apps/base/account.yaml", account.replace("web", "api"));
   const { stdout } = await cli("check -f apps -R --changed-since main --live live --field-manager ci", { cwd: root });
-  expect(stdout).toContain("error: Apply of apps/prod will fail");
+  expect(stdout).toContain('error: Apply will fail: "ops" sets word to c (apps/prod)');
 });

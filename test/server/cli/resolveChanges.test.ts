@@ -137,7 +137,7 @@ spec: {minReplicas: ${minimum}, maxReplicas: 4, scaleTargetRef: {apiVersion: app
     "is reported without a recommendation if no autoscaler can have made it",
     async (scaler) => {
       const { message, resolutions } = await findFinding(scaler);
-      expect(message).toContain("Apply will undo a scale to zero: replicas (live 0, file 2)");
+      expect(message).toContain("Apply will undo a scale to zero: replicas 0 → 2");
       expect(resolutions).toHaveLength(3);
       expect(resolutions).not.toContainEqual(expect.objectContaining({ recommended: true }));
     },

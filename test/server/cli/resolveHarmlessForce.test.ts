@@ -47,7 +47,7 @@ const refuseToAnswer = () => expect.unreachable("nothing is left to choose");
 describe("a file that has every hunk of the other manager", () => {
   test("has a finding that says just that", async () => {
     const [finding] = (await setUpText(merged).runJson("check")).findings;
-    expect(finding.message).toContain("kubectl edit set data.conf as a whole, and the file has all of their changes");
+    expect(finding.message).toContain("kubectl edit owns conf, and the file has all of their changes");
     expect(finding.advice).toBe("Apply once with --force-conflicts, which overwrites nothing of theirs here");
     expect(listRecommended(finding)).toEqual(["keep-mine"]);
   });

@@ -38,7 +38,7 @@ describe("a text", () => {
 
   test("has a finding and hunks that name each side's lines", async () => {
     const [finding] = (await setUpText(mine, theirs).runJson("check")).findings;
-    expect(finding.message).toContain('(line 1 of the text: live "workers 8;", file "workers 2;"; you changed line 4)');
+    expect(finding.message).toContain("changed line 1 of ");
     const hunk = { kind: "lines", path: finding.path };
     expect(finding.hunks).toEqual([
       { ...hunk, changedBy: "them", mine: "workers 2;\n", theirs: "workers 8;\n", line: { mine: 1, theirs: 1 } },
@@ -141,9 +141,7 @@ test("a route that was added to a nested list is named, with what force does to 
     `spec:\n  rules: ${JSON.stringify(toRules("/api", "/webhooks"))}`,
   );
   const [finding] = (await runJson("check")).findings;
-  expect(finding.message).toContain(
-    'rules is missing the path "/webhooks" of shop.example.com, which kubectl edit added',
-  );
+  expect(finding.message).toContain("kubectl edit added /webhooks to rules, an atomic list");
   expect(finding.advice).toContain('--force-conflicts, which removes the path "/webhooks" of shop.example.com');
   expect(finding.hunks).toEqual([
     { kind: "item", path: ".spec.rules[0].http.paths[1]", changedBy: "them", theirs: toPath("/webhooks") },

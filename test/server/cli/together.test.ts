@@ -322,7 +322,7 @@ test("-k checks the rendered objects, and locates findings in their source files
   const { findings: found, objects } = JSON.parse(stdout) as JsonReport;
   expect(objects.map(({ object }) => object.namespace)).toEqual(["prod"]);
   expect(found.map(({ file, range, message }) => `${withSlashes(file)}:${range.start.line} ${message}`)).toEqual([
-    'base/web.yaml:6 Apply of prod will fail: "ops" sets data.mode (live "slow", file "fast"). To keep the live value, copy it into the file. To leave it to "ops", remove the line. To overwrite it, apply once with --force-conflicts. This file also serves test',
+    'base/web.yaml:6 Apply will fail: "ops" sets mode to slow (prod). To keep the live value, copy it into the file. To leave it to "ops", remove the line. To overwrite it, apply once with --force-conflicts. This file also serves test',
   ]);
 });
 

@@ -150,13 +150,13 @@ function nameInnermostPart({ path, items }: Hunk): string {
   return step?.kind === "field" ? step.name : nameItem(items.at(-1) ?? null);
 }
 
-/** The key or item of the field that a hunk lies in, and its name. A changed scalar item has none. */
-function identifyOutermostPart({ path, items: [item = null], file }: Hunk): readonly [string, string | undefined] {
+/** The key or item of the field that a hunk lies in, and its name. */
+function identifyOutermostPart({ path, items: [item = null], file }: Hunk): readonly [string, string] {
   const [step] = path;
   if (step?.kind === "field") return [step.name, step.name];
   // The index of an item that the file lacks is that in the live list.
   const list = file === undefined && path.length === 1 ? "live" : "file";
-  return [`${list} ${step?.kind === "index" && step.index}`, isCollection(item) ? nameItem(item) : undefined];
+  return [`${list} ${step?.kind === "index" && step.index}`, nameItem(item)];
 }
 
 function nameItem(item: Value): string {

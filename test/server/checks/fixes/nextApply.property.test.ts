@@ -185,7 +185,7 @@ test("the first fix of a shared list keeps both sides' changes, and the next app
       const shared = write(apply(snapshot), path, prepends ? [theirs, ...items] : [...items, theirs], "pool-operator");
       const conflicting = edit(shared, path, edited, base);
       const { message, first, offers } = readMenu(conflicting, path);
-      expect(message).toMatch(/is missing the item [^,]*theirs[^,]*, which "pool-operator" added/);
+      expect(message).toMatch(/"pool-operator" added [^,]*theirs[^,]* to /);
       const applied = apply(takeAndApply(conflicting, path, first));
       const stored = readField(applied, readLive(applied).object, path);
       expect(isList(stored) && stored.filter((item) => !equalValues(item, theirs))).toEqual(edited);

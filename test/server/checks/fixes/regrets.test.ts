@@ -82,13 +82,11 @@ describe("the user replaces a list item while an operator has added one", () => 
         fixture.open(uri, edited);
       },
     ],
-  ])("both changes are named and can be merged, with %s as the base", async (_, arrange) => {
+  ])("their change is named, and both can be merged, with %s as the base", async (_, arrange) => {
     const fixture = start(files);
     arrange(fixture);
     const { message, fixes } = await readMenu(fixture, "users");
-    expect(message).toContain(
-      'users is missing the item "monitoring", which "mq-operator" added, and the file removes the item "ledger"',
-    );
+    expect(message).toContain('"mq-operator" added monitoring to users, an atomic list');
     expect(fixes.map((fix) => [fix.title, ...listOptions(fix)]).sort()).toMatchSnapshot();
     expect(listUsers(applyEdits(edited, editsOf(fixes[0])))).toEqual(["checkout", "refunds", "monitoring"]);
   });
@@ -98,9 +96,7 @@ describe("the user replaces a list item while an operator has added one", () => 
     for (const text of [applied, edited]) commit(fixture, text);
     fixture.open(uri, edited);
     const { message, fixes } = await readMenu(fixture, "users");
-    expect(message).toContain(
-      '"mq-operator" set users as a whole, and the file is missing the items "ledger" and "monitoring"',
-    );
+    expect(message).toContain('"mq-operator" owns users, an atomic list, and the file lacks ledger and monitoring');
     expect(listUsers(applyEdits(edited, editsOf(fixes[0])))).toEqual(["checkout", "refunds", "ledger", "monitoring"]);
   });
 });
@@ -127,7 +123,7 @@ template:
 `;
   const replaced = fixture(
     "[{key: new, operator: Exists}]",
-    'replaces-list 💡 remove the item "theirs" from tolerations, added by "pool"',
+    'replaces-list 💡 overwrite what "pool" set: tolerations loses theirs',
   );
   checkDiagnostics(replaced);
   expect((await readFixtureMenu(replaced))[0]?.title).toMatchSnapshot();

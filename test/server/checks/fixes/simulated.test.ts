@@ -29,7 +29,7 @@ async function askAt(word: string, opened: string, text = opened, settings = {})
 test("a flag with another value is one changed item", async () => {
   const { fixes, ids } = await askAt("args:", manifest);
   expect(ids).toContain("take-theirs");
-  expect(fixes[0]?.findings[0]?.message).toContain('"--log=debug" to "--log=info"');
+  expect(fixes[0]?.findings[0]?.message).toContain("differs in --log=info");
   expect(applyEdits(manifest, editsOf(fixes.find(({ id }) => id === "take-theirs")))).toBe(
     manifest.replace("--log=info", "--log=debug"),
   );

@@ -126,7 +126,7 @@ describe("an atomic list", () => {
   test("access that was revoked by hand is not called the user's change, and force is said to give it back", () => {
     const { detail, advice, recommended } = judgeRules("ab", "ab", "a", "@kubectl-patch=Update");
     expect(recommended).toBeUndefined();
-    expect(detail).toBe('kubectl patch removed the item "b" from rules');
+    expect(detail).toBe("kubectl patch removed b from rules, an atomic list");
     expect(advice).toBe(
       'To undo that edit, apply once with --force-conflicts, which puts back the item "b". To keep it, use the live value',
     );

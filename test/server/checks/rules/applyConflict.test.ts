@@ -5,13 +5,13 @@ import { readFixture } from "../../../support/fixture.ts";
 import { readMenuIds } from "../../../support/resolutions.ts";
 
 describe("another manager owns a different value", () => {
-  test("the HPA is named, with the live value and the file's", () =>
+  test("the HPA is named, with the live value", () =>
     checkDiagnostics(`
 //- manifest manager=ci
 kind: Deployment
 spec:
   replicas: 3
-  ^^^^^^^^ error apply-conflict 💡 the HPA sets replicas (live 5, file 3)
+  ^^^^^^^^ error apply-conflict 💡 the HPA sets replicas to 5
 //- live age=3h
 spec:
   replicas: 5        # @kube-controller-manager=Update/scale
@@ -23,7 +23,7 @@ spec:
 kind: ConfigMap
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 "a" and "b" set data.mode (live "slow", file "fast")
+  ^^^^ error apply-conflict 💡 "a" and "b" set mode to slow
   size: big
 //- live
 data:
@@ -41,7 +41,7 @@ spec:
       targetPort: 8443
     - port: 80
       targetPort: 9000
-      ^^^^^^^^^^ error apply-conflict 💡 "mesh" sets ports[80/TCP].targetPort (live 8080, file 9000)
+      ^^^^^^^^^^ error apply-conflict 💡 "mesh" sets ports[80/TCP].targetPort to 8080
 //- live
 spec:
   ports:
@@ -59,7 +59,7 @@ spec:
 kind: Pod
 spec:
   tolerations:
-  ^^^^^^^^^^^ error apply-conflict 💡 "pools" set tolerations as a whole, and the file is missing the item "spot" and adds the item "gpu"
+  ^^^^^^^^^^^ error apply-conflict 💡 "pools" owns tolerations, an atomic list that differs in 2 items
     - key: gpu
 //- live
 spec:
@@ -75,7 +75,7 @@ spec:
   minReadySeconds: "5"
   ^^^^^^^^^^^^^^^ error wrong-type 💡
   replicas: 3
-  ^^^^^^^^ error apply-conflict 💡 "ops" sets replicas (live 5, file 3)
+  ^^^^^^^^ error apply-conflict 💡 "ops" sets replicas to 5
   template:
     spec:
       tolerations:
@@ -152,7 +152,7 @@ kind: ConfigMap
 metadata: { name: web }
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 "a" sets data.mode (live "slow", file "fast")
+  ^^^^ error apply-conflict 💡 "a" sets mode to slow
 //- live context=prod namespace=assumed
 data:
   mode: slow         # @a
@@ -328,7 +328,7 @@ kind: ConfigMap
 ^^^^ hint first-apply Apply will fail where it changes a value: the object has no managedFields yet. Force this apply, then merge the managedFields entry that it leaves
 data:
   mode: fast
-  ^^^^ error apply-conflict 💡 no field manager is recorded for data.mode (live "slow", file "fast"). To overwrite it, apply once with --force-conflicts
+  ^^^^ error apply-conflict 💡 no field manager is recorded for mode, whose live value is slow. To overwrite it, apply once with --force-conflicts
 //- live
 data:
   mode: slow
@@ -342,7 +342,7 @@ apiVersion: example.dev/v1
 kind: Widget
 spec:
   size: 3
-  ^^^^ error apply-conflict 💡 "tuner" sets size (live 5, file 3)
+  ^^^^ error apply-conflict 💡 "tuner" sets size to 5
 //- live
 spec:
   size: 5            # @tuner=Update
@@ -380,7 +380,7 @@ spec:
   servers:
     - name: a
       port: 2
-      ^^^^ error apply-conflict 💡 "tuner" sets servers[a].port (live 1, file 2)
+      ^^^^ error apply-conflict 💡 "tuner" sets servers[a].port to 1
 //- live
 spec:
   servers:
@@ -460,7 +460,7 @@ data:
 
   test("a backup tool's field: force in the deployer's syntax, and no offer to leave it", async () => {
     const restored = changed("gkebackup=Update", "pulumi-kubernetes-1a2b");
-    expect(said(restored)).toContain('a restore by "gkebackup" set data.mode');
+    expect(said(restored)).toContain('a restore by "gkebackup" set mode');
     expect(said(restored)).toContain('pulumi.com/patchForce: "true"');
     expect(await readMenuIds(restored.replace("mode: fast", "mode: f$0ast"))).not.toContain("leave");
   });

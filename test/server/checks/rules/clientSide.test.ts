@@ -66,7 +66,7 @@ test("an empty string overwrites an injected value", () =>
     clientConfig:
       url: https://example.org
       caBundle: ""
-      ^^^^^^^^ warning takes-over 💡 Each apply will overwrite webhooks[a.example.org].clientConfig.caBundle until cert-manager writes it again (live "Zm9v", file ""). Remove the line, but first make kubectl forget that it set this field`,
+      ^^^^^^^^ warning takes-over 💡 Each apply will overwrite what cert-manager keeps setting: webhooks[a.example.org].clientConfig.caBundle Zm9v → "". Remove the line, but first make kubectl forget that it set this field`,
       `webhooks:
   - name: a.example.org
     clientConfig:

@@ -15,7 +15,7 @@ spec:
       containers:
         - name: web
           image: web:3
-          ^^^^^ warning edited-by-hand 💡 undo a change … kubectl set: containers[web].image (live "web:2", file "web:3")
+          ^^^^^ warning edited-by-hand 💡 undo kubectl set: image 2 → 3
 //- live age=3h
 spec:
   template:
@@ -49,7 +49,7 @@ spec:
 kind: Deployment
 spec:
   replicas: 2
-  ^^^^^^^^ warning edited-by-hand 💡 Apply will undo a change made in the cluster with kubectl scale
+  ^^^^^^^^ warning edited-by-hand 💡 Apply will undo kubectl scale
 //- live
 spec:
   replicas: 5        # @kubectl=Update/scale
@@ -67,7 +67,7 @@ data:
   mode: slow         # @kubectl-edit=Update
   theirs: x          # @b
 `;
-    checkDiagnostics(fixture("force=off", "error apply-conflict 💡 changed in the cluster with kubectl edit"));
+    checkDiagnostics(fixture("force=off", "error apply-conflict 💡 kubectl edit changed"));
     checkDiagnostics(fixture("force=on", "warning takes-over 💡 undo a change … kubectl edit"));
   });
 });

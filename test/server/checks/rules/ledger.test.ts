@@ -51,7 +51,7 @@ describe("a change that the apply undoes", () => {
   test("is a guess where the deployer sends more than the file", () => {
     const snapshot = withCommits(read("", settings("a: x"), "data:\n  a: z # @ci"), settings("a: x"));
     const withPartial = (partial: boolean) => ({ ...snapshot, applier: { ...snapshot.applier, partial } });
-    expect(checkSnapshot(withPartial(false))[0]?.message).toMatch(/^Apply may overwrite data.a/);
+    expect(checkSnapshot(withPartial(false))[0]?.message).toMatch(/^Apply may overwrite .*: a z → x/);
     expect(check(withPartial(true))).toEqual(["information takes-over .data.a"]);
     expect(checkSnapshot(withPartial(true))[0]?.message).toMatch(
       /If this file is all that ci applies.* overwrites data.a/,

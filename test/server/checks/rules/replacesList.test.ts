@@ -10,7 +10,7 @@ describe("replaced by force", () => {
 kind: Pod
 spec:
   tolerations:
-  ^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the item "spot" from tolerations, which "pools" set
+  ^^^^^^^^^^^ warning replaces-list 💡 Apply will overwrite what "pools" set: tolerations loses spot
     - key: gpu
 //- live
 spec:
@@ -27,7 +27,7 @@ spec:
 kind: ClusterRole
 metadata: { name: reports }
 rules: []
-^^^^^ warning replaces-list 💡 Apply will briefly remove the item "pods" from rules
+^^^^^ warning replaces-list 💡 Apply will overwrite what … keeps setting: rules loses pods
 //- live
 metadata: { name: reports }
 rules:                 # @clusterrole-aggregation-controller
@@ -44,7 +44,7 @@ spec:
   template:
     spec:
       nodeSelector: { zone: a }
-      ^^^^^^^^^^^^ warning replaces-list 💡 Apply will remove the key "disk" from nodeSelector, which "pools" set
+      ^^^^^^^^^^^^ warning replaces-list 💡 Apply will overwrite what "pools" set: nodeSelector loses disk
 //- live
 spec:
   template:

@@ -67,7 +67,7 @@ kind: ConfigMap
 dota: {a: b}
 ^^^^ warning unknown-field 💡 did you
 data: {a: new}
-       ^ error apply-conflict 💡 "other" sets data.a (live "old", file "new")
+       ^ error apply-conflict 💡 "other" sets a to old
 //- live
 data:
   a: old   # @other

@@ -115,9 +115,7 @@ data:
     );
   });
   test("a different value is not called equivalent", () => {
-    checkDiagnostics(
-      widget('  wait: 61s\n  ^^^^ error apply-conflict 💡 live "1m", file "61s")', "  wait: 1m", "other"),
-    );
+    checkDiagnostics(widget("  wait: 61s\n  ^^^^ error apply-conflict 💡 sets wait to 1m)", "  wait: 1m", "other"));
     checkDiagnostics(
       policy(
         '  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the port "80" (its protocol)\n  - ports:\n    - port: 80\n      protocol: UDP',

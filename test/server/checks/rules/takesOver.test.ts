@@ -18,14 +18,11 @@ spec:
 `));
 
   test.each([
-    ["kubectl-edit=Update", "undo a change … kubectl edit: data.mode"],
-    [
-      "cert-manager-cainjector=Update",
-      "until cert-manager writes it again … Remove the line to leave it to cert-manager",
-    ],
-    ["other", 'which "other" set'],
-    ["argocd-controller", "until Argo CD writes it again"],
-    ["tuner=Update", 'which "tuner" set'],
+    ["kubectl-edit=Update", "undo kubectl edit: mode slow → fast"],
+    ["cert-manager-cainjector=Update", "what cert-manager keeps setting … Remove the line to leave it to cert-manager"],
+    ["other", 'what "other" set'],
+    ["argocd-controller", "what Argo CD keeps setting"],
+    ["tuner=Update", 'what "tuner" set'],
   ])("from %s", (owner, words) =>
     checkDiagnostics(`
 //- manifest force=on
@@ -45,7 +42,7 @@ data:
 kind: NetworkPolicy
 spec:
   policyTypes: [Ingress, Egress]
-  ^^^^^^^^^^^ warning takes-over 💡 Apply will undo a change made in the cluster with kubectl edit
+  ^^^^^^^^^^^ warning takes-over 💡 Apply will undo kubectl edit
 //- live
 spec:
   policyTypes:     # @kubectl-edit=Update
@@ -110,7 +107,7 @@ test.each(["client-side", "helm3"])("%s overwrites without a conflict", (way) =>
 kind: ConfigMap
 data:
   mode: fast
-  ^^^^ warning takes-over 💡 Apply will overwrite data.mode, which "a" set (live "slow", file "fast")
+  ^^^^ warning takes-over 💡 Apply will overwrite what "a" set: mode slow → fast
 //- live
 data:
   mode: slow       # @a

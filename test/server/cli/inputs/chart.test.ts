@@ -64,9 +64,7 @@ async function check(
 
 test("a finding is located at the value and names the template line; Secret values are not printed", async () => {
   const { code, said } = await check("--release store --live live.yaml --field-manager ci --verbose");
-  expect(said).toContain(
-    "shop/values.yaml:3:1: error: Apply of store will fail: the HPA sets replicas (live 5, file 3) [apply-conflict]",
-  );
+  expect(said).toContain("shop/values.yaml:3:1: error: Apply will fail: the HPA sets replicas to 5 [apply-conflict]");
   expect(said).toContain('> 3 | "replicas": 3');
   expect(said).toContain("shop/templates/web.yaml:6:3: note: the template uses it here");
   expect(said).not.toContain("hunter");
@@ -94,7 +92,7 @@ test("a chart that can't be rendered is an error", async () => {
 
 test("--helm takes the release from .field-ownership.yaml where no flag names it", async () => {
   const { code, said } = await check("--live live.yaml --field-manager ci");
-  expect(said).toContain("Apply of store will fail: the HPA sets replicas");
+  expect(said).toContain("Apply will fail: the HPA sets replicas");
   expect(code).toBe(1);
 });
 
@@ -127,6 +125,6 @@ test("values from stdin still count after a guessed release name is corrected", 
     files,
     '{"replicas": 7}',
   );
-  expect(said).toContain("<stdin>:1:2: error: Apply of store will fail: the HPA sets replicas [");
+  expect(said).toContain("<stdin>:1:2: error: Apply will fail: the HPA sets replicas to 5 [");
   expect(said).toContain("  theirs  5\n  mine    7\n");
 });

@@ -49,10 +49,10 @@ describe("check", () => {
     const { run } = setUp(manifest, live);
     const { stdout } = await run("check");
     expect(stdout).toMatch(
-      /^web\.yaml:\d+:\d+: error: Apply will fail: kubectl set changed containers\[app\]\.image \[apply-conflict\]\n {2}Deployment \S+\n {2}theirs {2}app:2\n {2}mine {4}app:1\n {2}help: /m,
+      /^web\.yaml:\d+:\d+: error: Apply will fail: kubectl set changed image to 2 \[apply-conflict\]\n {2}Deployment \S+\n {2}theirs {2}app:2\n {2}mine {4}app:1\n {2}help: /m,
     );
     expect(stdout).not.toMatch(/will answer|\^\^\^|\(live /);
-    expect((await run("check --verbose")).stdout).toMatch(/\(live 5, file 2\).*\^\^\^.*kubectl will answer/s);
+    expect((await run("check --verbose")).stdout).toMatch(/sets replicas to 5.*\^\^\^.*kubectl will answer/s);
   });
 
   test("highlights the differing word in colour", async () => {
@@ -125,7 +125,7 @@ describe("a conflict of a packed chart", () => {
       "check --helm shop-1.0.0.tgz --release shop -n shop --values prod.yaml --live live --server-side --verbose",
       { cwd: root, variables: { PATH: pathWithHelm() } },
     );
-    expect(stdout).toMatch(/^prod\.yaml:1:1: error: Upgrade of shop will fail.*\[apply-conflict\]/m);
+    expect(stdout).toMatch(/^prod\.yaml:1:1: error: Upgrade will fail.*\[apply-conflict\]/m);
     expect(stdout).not.toContain("planted");
   });
 

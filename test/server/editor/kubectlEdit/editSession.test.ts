@@ -1,8 +1,10 @@
 /** The file of `kubectl edit`. The editor suite `kubectlEdit` plays it with the real kubectl and deployers. */
+
 import { expect, onTestFinished, test } from "vitest";
-import { CodeLensRequest, Range } from "vscode-languageserver";
+import { CodeLensRequest, Position, Range } from "vscode-languageserver";
 import { stringify } from "yaml";
 import { failure, startApiServer } from "../../../support/apiServer.ts";
+import { readHoverText } from "../../../support/hoverText.ts";
 import { startWire } from "../../../support/wire.ts";
 
 const header =
@@ -60,8 +62,11 @@ test("a changed line says whose field it takes, and what follows", async () => {
   const { editor, readLens, listMessages, type } = await edit();
   await type("info", "debug");
   expect(await listMessages()).toEqual([
-    "Saving takes data.level from Helm: the next upgrade of release web will fail. Change it in the release's values or chart",
+    "Saving takes data.level from Helm: the next upgrade of release web will fail",
   ]);
+  expect(
+    await readHoverText(editor, uri, (await editor.diagnostics(uri))[0]?.range.start ?? Position.create(0, 0)),
+  ).toContain("Change it in the release's values or chart");
   expect(await readLens()).toBe("Saving changes 1 field: the next upgrade of release web will fail");
   expect(await editor.fixes(uri, Range.create(0, 0, 20, 0), await editor.diagnostics(uri))).toEqual([]);
 });
@@ -70,7 +75,7 @@ test("a removed line deletes the live value", async () => {
   const { listMessages, type } = await edit();
   await type("  size: small\n", "");
   expect(await listMessages()).toEqual([
-    "Saving deletes data.size (set by kubectl patch): the next upgrade of release web may undo it. Change it in the release's values or chart",
+    "Saving deletes data.size (set by kubectl patch): the next upgrade of release web may undo it",
   ]);
 });
 

@@ -102,7 +102,7 @@ const ownsRules = { "f:spec": { "f:rules": {} } };
 test("Keep mine names the route that was added by hand", async () => {
   const live = createIngress("/api", "/webhooks");
   const { click, ...shown } = await show({ applied: createIngress("/api"), live, fieldsV1: ownsRules });
-  expect(shown.message).toContain('is missing the path "/webhooks" of shop.example.com');
+  expect(shown.message).toContain("kubectl edit added /webhooks to rules");
   expect(shown.lens).toEqual(["Conflict with kubectl edit", `${keepMine}…`, takeTheirs, "Compare"]);
   expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
   expect(shown.hover).toContain('with yours, which removes the path "/webhooks" of shop.example.com');
@@ -150,9 +150,7 @@ const editedPool = {
 
 test("two edits of one text are named by their lines, and merge", async () => {
   const shown = await show({ ...editedPool, file: createSettings(10, "0.10") }, mergeBoth);
-  expect(shown.message).toContain(
-    'line 2 of the text: live "db.pool.size=40", file "db.pool.size=10"; you changed line 7',
-  );
+  expect(shown.message).toContain("kubectl edit changed line 2 of app.properties");
   expect(shown.lens).toEqual([
     "Conflict with kubectl edit",
     `${keepMine}…`,

@@ -135,11 +135,11 @@ spec:
 test("Check Workspace is not shown as current once the live objects have changed", async () => {
   const { write, commit, notify, editor, uriOf, getProblems } = await start();
   await editor.connection.sendRequest(checkWorkspaceRequest, { uris: [uriOf("plain/web.yaml")] });
-  expect(await getProblems()).toContainEqual(expect.stringMatching(/web.yaml.*live 5, file 3/));
+  expect(await getProblems()).toContainEqual(expect.stringMatching(/web.yaml.*replicas to 5/));
   write("live/web.json", JSON.stringify(liveObject("web", 7)));
   commit();
   await notify("live/web.json");
-  expect(await getProblems()).toContainEqual(expect.stringMatching(/web.yaml.*live 7, file 3/));
+  expect(await getProblems()).toContainEqual(expect.stringMatching(/web.yaml.*replicas to 7/));
 });
 
 test("a new .field-ownership.yaml makes no conflict mine", async () => {
@@ -183,7 +183,7 @@ test("an edit that was discarded on disk does not change the advice", async () =
   await type("web.yaml", "value: post", "value: shop");
   await editor.until(
     () => getSquiggles("web.yaml"),
-    (squiggles) => squiggles.join().includes("Choose: take theirs or keep mine"),
+    (squiggles) => squiggles.join().includes("added spot to tolerations"),
   );
   const range = { start: { line: 16, character: 8 }, end: { line: 16, character: 8 } };
   const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(
@@ -222,9 +222,7 @@ async function expectAgreement(workspace: EditedRepository, models: readonly Fil
   const units = await editor.connection.sendRequest<OwnershipTreeNode[]>(applyUnitTreeRequest, { tabs, previewed: [] });
   for (const model of models) {
     const { name, file, typed, liveReplicas } = model;
-    const conflicts = fails(model)
-      ? [expect.stringContaining(`(live ${liveReplicas}, file ${getText(model).replicas})`)]
-      : [];
+    const conflicts = fails(model) ? [expect.stringContaining(`sets replicas to ${liveReplicas}`)] : [];
     const listed = problems.filter((problem) => problem.startsWith(file));
     const isEdited = getText(model).replicas !== 3 || getText(model).tag !== 1;
     const action = fails(model) ? "fail" : getText(model).tag === 1 ? "unchanged" : "update";

@@ -39,9 +39,7 @@ async function openContested(files: Readonly<Record<string, string>>) {
 
 test("the squiggle, the lens, the hover and the quick fixes have the same resolutions", async () => {
   const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
-  expect(diagnostics.map(({ message }) => message)).toEqual([
-    "Apply will fail: the HPA sets replicas (live 5, file 3). Recommended: leave it to them",
-  ]);
+  expect(diagnostics.map(({ message }) => message)).toEqual(["Apply will fail: the HPA sets replicas to 5"]);
   const labels = [`${keepMine}…`, takeTheirs, `★ ${leaveToThem}`];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
   expect(outcome?.title).toBe("Conflict with the HPA");
@@ -73,7 +71,6 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
     (commands) => !commands.some(({ title }) => title.includes("Leave")),
   );
   expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the HPA", `${keepMine}…`, "Compare"]);
-  expect((await editor.diagnostics(uri))[0]?.message).toMatch(/\. Possible: keep mine$/);
 });
 
 test("an edit by hand starts without a choice, and force waits until every conflict of the file has one", async () => {
@@ -82,7 +79,7 @@ test("an edit by hand starts without a choice, and force waits until every confl
     "live/web.json": printLive("kubectl-edit"),
     "live/api.json": printLive("kubectl-edit", "api"),
   });
-  expect(diagnostics[0]?.message).toMatch(/\. Choose: keep mine, take theirs or leave it to them$/);
+  expect(diagnostics[0]?.message).toBe("Apply will fail: kubectl edit changed replicas to 5");
   const { rows, files } = await requestReview(editor, { uri });
   expect(rows.map(({ chosen, needsChoice }) => [chosen, needsChoice])).toEqual([
     [undefined, true],

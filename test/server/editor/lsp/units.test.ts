@@ -106,7 +106,7 @@ test("a base of several overlays shows the verdict of each", async () => {
     (all) => all.some(({ severity }) => severity === 1),
   );
   expect(found.filter(({ severity }) => severity === 1)).toMatchObject([
-    { message: expect.stringMatching(/^Apply of prod will fail/) },
+    { message: expect.stringMatching(/^Apply will fail: .* \(prod\)$/) },
   ]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([

@@ -115,14 +115,14 @@ test("findings, hovers and fixes are located at the value or the template line",
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await listMessages(it, environment, prod)).toEqual([
-    '"replicas": Upgrade of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5',
+    '"replicas": Upgrade will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5',
   ]);
   expect((await it.session.getDiagnostics(environment))[0]?.related).toEqual([
     { message: "the template uses it here", range: rangeOf(template, "replicas"), uri: web },
   ]);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Upgrade of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Upgrade of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "minReadySeconds: Upgrade will fail: kubectl edit changed minReadySeconds to 9. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "replicas: Upgrade will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, "shop/values.yaml", values)).toEqual([]);
 
@@ -188,18 +188,18 @@ test("an Argo CD Application defines the release, and live objects select betwee
   const it = startSession(files, { settings });
   it.open(web, template);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 4). Remove the field from the template to keep 5",
+    "minReadySeconds: Apply will fail: kubectl edit changed minReadySeconds to 9. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   const text = files["apps/store.yaml"];
   it.open("apps/store.yaml", text);
   expect(await listMessages(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 4). Remove the field from the template to keep 5",
+    "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   const two = startSession({ ...files, "apps/other.yaml": application("other", "values.yaml") }, { settings });
   two.open(web, template);
   expect(await listMessages(two, web, template)).toEqual([
-    expect.stringMatching(/Apply of store will fail: .* also serves other$/),
+    expect.stringMatching(/Apply will fail: .* \(store\)\. .* also serves other$/),
     expect.stringMatching(/^replicas: /),
   ]);
 });
@@ -227,20 +227,20 @@ test("a Flux HelmRelease defines the release, with inline values or a ConfigMap"
   it.open("apps/store.yaml", text);
   it.open(web, template);
   expect(await listMessages(it, "apps/store.yaml", text)).toEqual([
-    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   expect(await listMessages(it, web, template)).toEqual([
-    "minReadySeconds: Apply of store will fail: minReadySeconds was changed in the cluster with kubectl edit (live 9, file 5). To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
-    "replicas: Apply of store will fail: the HPA sets replicas (live 5, file 3). Remove the field from the template to keep 5",
+    "minReadySeconds: Apply will fail: kubectl edit changed minReadySeconds to 9. To undo that edit, apply once with --server-side=true --force-conflicts. To keep it, use the live value",
+    "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field from the template to keep 5",
   ]);
   it.open("apps/common.yaml", common);
   expect(await it.session.hoverAt(web, template.indexOf("dnsPolicy"))).toBeDefined();
 });
 
 test.each([
-  ["valuesFrom: [{kind: Secret, name: keys}]", /^Apply of store may fail: .*depends on .*keys/],
-  ["valuesFrom: [{kind: ConfigMap, name: gone}]", /^Apply of store may fail: .*depends on .*gone/],
-  ["postRenderers: [{kustomize: {patches: []}}]", /^Apply of store will fail: /],
+  ["valuesFrom: [{kind: Secret, name: keys}]", /^Apply may fail: .*depends on .*keys/],
+  ["valuesFrom: [{kind: ConfigMap, name: gone}]", /^Apply may fail: .*depends on .*gone/],
+  ["postRenderers: [{kustomize: {patches: []}}]", /^Apply will fail: /],
 ])("only the findings that unknown values cannot change are certain: %s", async (rest, aboutValue) => {
   vi.stubEnv("PATH", pathWithHelm());
   const files = { ...repository, ".field-ownership.yaml": "paths: []\n", "apps/store.yaml": helmRelease(rest) };
@@ -248,7 +248,7 @@ test.each([
   it.open(web, template);
   it.open("shop/values.yaml", values);
   expect(await listMessages(it, web, template)).toEqual([
-    expect.stringMatching(/^minReadySeconds: Apply of store will fail: /),
+    expect.stringMatching(/^minReadySeconds: Apply will fail: /),
     expect.stringMatching(/^replicas: /),
   ]);
   expect(await it.session.getDiagnostics("shop/values.yaml")).toMatchObject([

@@ -72,10 +72,10 @@ test("a finding is located at the value's source, in the base or the overlay", a
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
   expect(await listMessages(it, base, deployment)).toEqual([
-    "replicas: Apply of overlays/prod will fail: the HPA sets replicas (live 5, file 3). Remove the line to keep 5",
+    "replicas: Apply will fail: the HPA sets replicas to 5. Remove the line to keep 5",
   ]);
   expect(await listMessages(it, prod, overlay("1.5.0", "shop"))).toEqual([
-    'newTag: Apply of overlays/prod will fail: containers[web].image was changed in the cluster with kubectl set (live "shop/web:1.4.1", file "shop/web:1.5.0"). To undo that edit, apply once with --force-conflicts. To keep it, use the live value',
+    "newTag: Apply will fail: kubectl set changed image to 1.4.1. To undo that edit, apply once with --force-conflicts. To keep it, use the live value",
   ]);
   expect(await listSkipped(it.session, base)).toEqual([]);
   expect(await it.session.getStatus(base)).toMatchObject({ text: expect.stringContaining("2 apply conflicts") });
@@ -246,10 +246,10 @@ test("an edited value updates the finding without waiting for a rebuild", async 
   const it = startSession(repository, { settings });
   it.open(base, deployment);
   await it.session.waitForLiveReads(base);
-  const four = deployment.replace("replicas: 3", "replicas: 4");
-  it.session.change(base, four, 2);
-  const [finding] = await it.session.getDiagnostics(base);
-  expect(finding?.message).toContain("(live 5, file 4)");
+  const listCodes = async () => (await it.session.getDiagnostics(base)).map(({ code }) => code);
+  expect(await listCodes()).toContain("apply-conflict");
+  it.session.change(base, deployment.replace("replicas: 3", "replicas: 5"), 2);
+  expect(await listCodes()).not.toContain("apply-conflict");
 });
 
 test("a removed line is reported after the debounce", async () => {
@@ -279,9 +279,7 @@ test("a field-manager comment in the base applies to its rendered objects", asyn
   const commented = `# field-manager: delivery\n${deployment}`;
   it.write(base, commented);
   it.open(base, commented);
-  expect(await listMessages(it, base, commented)).toEqual([
-    expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
-  ]);
+  expect(await listMessages(it, base, commented)).toEqual([expect.stringMatching(/^replicas: Apply will fail/)]);
 });
 
 test("where several overlays use a file, each has its verdict until one is chosen", async () => {
@@ -293,7 +291,7 @@ test("where several overlays use a file, each has its verdict until one is chose
   const open = startSession(tree, { settings });
   open.open(base, deployment);
   expect(await listMessages(open, base, deployment)).toEqual(
-    ["prod", "staging"].map((name) => expect.stringContaining(`Apply of overlays/${name} will fail`)),
+    ["prod", "staging"].map((name) => expect.stringContaining(`sets replicas to 5 (overlays/${name})`)),
   );
   expect(await open.session.getStatus(base)).toMatchObject({
     icon: "fails",
@@ -312,7 +310,7 @@ test("where several overlays use a file, each has its verdict until one is chose
   );
   chosen.open(base, deployment);
   expect(await listMessages(chosen, base, deployment)).toEqual([
-    "replicas: Apply of overlays/staging will fail: the HPA sets replicas (live 5, file 3). Remove the line to keep 5. This file also serves overlays/prod",
+    "replicas: Apply will fail: the HPA sets replicas to 5 (overlays/staging). Remove the line to keep 5. This file also serves overlays/prod",
   ]);
 });
 
@@ -350,7 +348,7 @@ test("the live object's tracking labels select among Flux Kustomizations for a f
   };
   const it = startSession(tree, { settings });
   it.open(base, deployment);
-  const of = /Apply of test will fail: .* This file also serves prod$/;
+  const of = /Apply will fail: .* \(test\)\. .* This file also serves prod$/;
   expect(await listMessages(it, base, deployment)).toEqual([expect.stringMatching(of), expect.stringMatching(of)]);
   expect(await it.session.menuAt(base, 0)).toMatchObject({ overlays: [{ isNow: false }, { isNow: true }] });
   it.session.dispose();
@@ -373,7 +371,7 @@ spec:
   );
   it.open("ks.yaml", ks);
   expect(await listMessages(it, "ks.yaml", ks)).toEqual([
-    expect.stringMatching(/^newTag: Apply of shop will fail: containers\[web\].image was changed/),
+    expect.stringMatching(/^newTag: Apply will fail: kubectl set changed image/),
   ]);
   const start = ks.indexOf("newTag");
   expect((await it.session.hoverAt("ks.yaml", start))?.markdown).toBe("Update · live/shop.yaml");
@@ -404,7 +402,7 @@ spec:
   it.open("apps/web.yaml", text);
   it.open("flux/settings.yaml", settingsFile);
   const message =
-    "replicas: Apply of apps will fail: the HPA sets replicas (live 5, file 3). Remove the field where it is used to keep 5. Set in settings.yaml, line 6";
+    "replicas: Apply will fail: the HPA sets replicas to 5. Remove the field where it is used to keep 5. Set in settings.yaml, line 6";
   await it.session.waitForLiveReads("apps/web.yaml");
   expect(await listMessages(it, "apps/web.yaml", text)).toContain(message);
   expect(await listMessages(it, "flux/settings.yaml", settingsFile)).toEqual([]);
@@ -531,11 +529,9 @@ test.each([
   const it = startSession({ ...repository, "overlays/staging/kustomization.yaml": text }, { settings });
   it.open(base, deployment);
   it.open(prod, overlay("1.5.0", "shop"));
-  expect(await listMessages(it, base, deployment)).toEqual([
-    expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
-  ]);
+  expect(await listMessages(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply will fail/)]);
   expect(await listMessages(it, prod, overlay("1.5.0", "shop"))).toEqual([
-    expect.stringMatching(/^newTag: Apply of overlays\/prod will fail/),
+    expect.stringMatching(/^newTag: Apply will fail/),
   ]);
 });
 
@@ -545,8 +541,6 @@ test("a base with a namespace of its own is checked only through its overlay", a
     { settings },
   );
   it.open(base, deployment);
-  expect(await listMessages(it, base, deployment)).toEqual([
-    expect.stringMatching(/^replicas: Apply of overlays\/prod will fail/),
-  ]);
+  expect(await listMessages(it, base, deployment)).toEqual([expect.stringMatching(/^replicas: Apply will fail/)]);
   expect(await listSkipped(it.session, base)).toEqual([]);
 });
