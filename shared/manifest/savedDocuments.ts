@@ -1,6 +1,6 @@
 /** Reads the objects of a dump. Tools save them in more forms than kubectl reads, beside files of other content. */
 
-import { isList, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
+import { isList, isMap, stringAt, type Value, valueAt } from "../fieldpath/value.ts";
 import { listDocumentObjects, readDocumentValues } from "./kubectlValues.ts";
 
 export interface SavedDocuments {
@@ -48,4 +48,13 @@ export function hasServerMetadata(object: Value): boolean {
   return ["uid", "resourceVersion", "creationTimestamp", "managedFields"].some((name) =>
     Boolean(valueAt(object, "metadata", name)),
   );
+}
+
+export function hasManagedFields(object: Value): boolean {
+  return isList(valueAt(object, "metadata", "managedFields"));
+}
+
+/** Whether an object has a status and managedFields, as in the output of `kubectl get --show-managed-fields`. */
+export function isLiveDump(object: Value): boolean {
+  return isMap(valueAt(object, "status")) && hasManagedFields(object);
 }

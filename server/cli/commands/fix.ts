@@ -7,7 +7,7 @@ import type { Finding } from "../../../shared/ownership/model/finding.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { joinChanges } from "../../unit/edits/public.ts";
 import { countActions, listFindings } from "../../unit/plan/public.ts";
-import type { Rewrite } from "../../unit/types/public.ts";
+import type { Plan, Rewrite } from "../../unit/types/public.ts";
 import { chooseExitCode, failWith } from "../exitCode.ts";
 import { describeKeepLiveOutcomes, findUnmatchedPath, listKeepLiveOutcomes } from "../fix/keepLiveNotes.ts";
 import { printFileRewrite, writeRewrites } from "../fix/rewrites.ts";
@@ -129,7 +129,19 @@ async function runFix(options: FixOptions, environment: CliEnvironment): Promise
 
 function toPlanRequest({ keepLivePaths, removesUnownedFields }: FixOptions): PlanRequest {
   if (keepLivePaths !== undefined) return { rewrite: { keepLivePaths }, locations: true };
-  return removesUnownedFields ? { rewrite: "unowned", locations: true } : { rewrite: "preferred" };
+  return removesUnownedFields
+    ? { rewrite: "unowned", locations: true, transformPlan: excuseCleanedExports }
+    : { rewrite: "preferred" };
+}
+
+/** An export that was cleaned from its own managedFields needs no cluster, so no failed read holds its edits back. */
+function excuseCleanedExports(plan: Plan): Plan {
+  const files = new Set(plan.rewrites?.flatMap(({ unowned }) => (unowned?.usesOwnManagedFields ? [unowned.file] : [])));
+  return {
+    ...plan,
+    objects: plan.objects.map((object) => (files.has(object.file) ? { ...object, action: "outOfScope" } : object)),
+    gaps: plan.gaps.filter(({ file }) => !files.has(file)),
+  };
 }
 
 function listFixNotes({ getFileName }: PlanRun, rewrites: readonly Rewrite[]): readonly string[] {

@@ -28,6 +28,7 @@ import { printLine } from "../terminal/printable.ts";
 import { createProgressLine } from "../terminal/progress.ts";
 import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.ts";
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
+import { isOwnDump } from "./exportInputs.ts";
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import { createKubercGapAdder, noteKubercDefaults } from "./kubercGaps.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
@@ -91,15 +92,18 @@ async function planAgainstLiveSource(
   environment: CliEnvironment,
   request: PlanRequest,
 ): Promise<PlanRun | undefined> {
-  const { base } = options;
-  if (base !== undefined)
-    return planWithSavedLiveFiles(
+  const planWithoutCluster = (name: string, offlineOptions: CheckOptions): Promise<PlanRun | undefined> =>
+    planWithSavedLiveFiles(
       { inputs: [], problems: [] },
-      { ...options, allowsProjectConfigContext: true },
-      { ...environment, cluster: async () => createUnknownCluster(base) },
+      { ...offlineOptions, allowsProjectConfigContext: true },
+      { ...environment, cluster: async () => createUnknownCluster(name) },
       request,
     );
+  const { base, live } = options;
+  if (base !== undefined) return planWithoutCluster(base, options);
   const savedLiveFiles = await readSavedInputs(options, environment);
+  if (live !== undefined && isOwnDump(options, savedLiveFiles.inputs, environment.cwd))
+    return planWithoutCluster(live, { ...options, live: undefined });
   const savedClusterFile = savedLiveFiles.inputs.find(({ text }) => isSavedCluster(text));
   if (savedClusterFile === undefined) return planWithSavedLiveFiles(savedLiveFiles, options, environment, request);
   const savedCluster =

@@ -9,6 +9,7 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import type { CheckInputs, CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
 import { resolveReleaseFromFlags } from "./chart.ts";
+import { nameFolderOfExports } from "./exportInputs.ts";
 import { type InputReadOptions, readInputs, reportUnreadable } from "./inputs.ts";
 import { isAddress } from "./pathArguments.ts";
 import { createAddressReader } from "./remoteFiles.ts";
@@ -30,7 +31,7 @@ export async function readCheckInputs(options: CheckOptions, environment: CliEnv
   });
   if (vendorFolders.length > 0)
     printLine(environment.stderr, `note: skipped ${formatList(vendorFolders)}; to check one, name it with -f`);
-  return result;
+  return { ...result, inputs: nameFolderOfExports(result.inputs) };
 }
 
 /** `kubectl apply -f` sends each file as it is, whichever overlay or deployer also uses it, and skips none. */

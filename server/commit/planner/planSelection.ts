@@ -286,7 +286,8 @@ function markSyntaxErrors(plan: Plan, inputs: readonly InputFileText[]): Plan {
     ),
   );
   const leftOut = plan.leftOut.map((document) => {
-    const { file, range, broken } = document;
+    const { file, range, broken, isObject } = document;
+    if (isObject) return document;
     const parsed = parseDocument(appliedTextsByPath.get(file)?.slice(range.start, range.end) ?? "");
     const [firstProblem] = parsed.problems;
     const syntaxError = locateSyntaxError(parsed, range.start);
@@ -377,7 +378,8 @@ async function withSession(
   const disposeSession = (): void => session.dispose();
   signal?.addEventListener("abort", disposeSession);
   try {
-    for (const { name, ...input } of inputs) session.open({ ...input, uri: name, version: 1 });
+    for (const { name, path, text, isNamed = false } of inputs)
+      session.open({ uri: name, path, text, isNamed, version: 1 });
     const uris = inputs.map(({ name }) => name);
     return await createPlan(session, uris);
   } finally {

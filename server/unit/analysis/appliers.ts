@@ -32,7 +32,8 @@ import { createNeighbourReader } from "./neighbours.ts";
 import type { PlacementResolver } from "./placements.ts";
 
 export interface ApplierResolver {
-  resolve(object: LocatedObject): Applier;
+  /** `substitute` takes the place of the live object. */
+  resolve(object: LocatedObject, substitute?: LiveLookupResult): Applier;
   /** Returns the Flux or Argo CD object that applies the object, if there is exactly one candidate. */
   findDeployer(file: OpenFile, answer: LiveLookupResult): DeployerObject | undefined;
   /** Recounts a file's votes after all its objects are analyzed. Until then the previous count applies. */
@@ -161,10 +162,13 @@ export function createApplierResolver(sources: SessionSources, placements: Place
 
   return {
     findDeployer,
-    resolve({ file, yamlDocument, objectIndex, summary }) {
-      const answer = live.answer(file.target, summary.key);
+    resolve({ file, yamlDocument, objectIndex, summary }, substitute) {
+      const answer = substitute ?? live.answer(file.target, summary.key);
       const deployer = findDeployer(file, answer);
-      const applierFromEntries = inferFromManagedFields(file, summary);
+      const applierFromEntries =
+        substitute === undefined
+          ? inferFromManagedFields(file, summary)
+          : inferObjectApplier(file, summary, substitute, undefined);
       const manifest = documentCache.document(yamlDocument).objects[objectIndex]?.value ?? null;
       const config = releases.complete(readDeployerConfig(live, file, deployer), file, summary.key, applierFromEntries);
       const request = { ...config, manifest, live: "live" in answer ? answer.live : undefined };

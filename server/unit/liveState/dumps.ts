@@ -23,13 +23,18 @@ export function usesEmbeddedManagedFields(
 
 /**
  * Whether an exported object gets no findings. That is so if it is displayed with the managedFields in its file and no
- * cluster was queried for it. If the cluster was queried and the read failed, the failure is reported as for any
- * manifest.
+ * cluster was queried for it, unless the user has pointed at its file. If the cluster was queried and the read failed,
+ * the failure is reported as for any manifest.
  */
 export function isLiveDumpWithoutFindings(liveStore: LiveObjectStore, file: OpenFile, object: ObjectSummary): boolean {
-  if (!usesEmbeddedManagedFields(liveStore, file, object)) return false;
+  if (isNamedManifest(file) || !usesEmbeddedManagedFields(liveStore, file, object)) return false;
   return (
     file.role.kind !== "manifest" ||
     ["off", "untrusted", "pending"].includes(liveStore.answer(file.target, object.key).state)
   );
+}
+
+/** Whether an export in this file is meant to be applied. One that merely lies in a folder may be somebody's dump. */
+export function isNamedManifest({ isNamed, role, rendered }: OpenFile): boolean {
+  return isNamed && role.kind === "manifest" && rendered === undefined;
 }

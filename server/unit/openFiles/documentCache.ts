@@ -3,13 +3,14 @@
  * would exhaust memory. A small summary is kept for every document.
  */
 
-import { isList, isMap, stringAt, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
+import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { isLockedByGitCrypt } from "../../../shared/manifest/gitCrypt.ts";
 import { readHookEvents } from "../../../shared/manifest/helmMetadata.ts";
 import type { ManifestDocument, ManifestObject } from "../../../shared/manifest/model.ts";
 import { parseDocument } from "../../../shared/manifest/parseDocument.ts";
 import { nameContainsPlaceholder } from "../../../shared/manifest/placeholders.ts";
 import { readPrintedDocument } from "../../../shared/manifest/printedDocument.ts";
+import { isLiveDump } from "../../../shared/manifest/savedDocuments.ts";
 import { maskSecret, mentionsSecretKind } from "../../../shared/masking/maskSecret.ts";
 import { describeHelmOrArgoHook } from "../../../shared/ownership/owners/deployers.ts";
 import { readManifestLinks } from "../../../shared/ownership/refusals/references.ts";
@@ -323,7 +324,7 @@ function summarizeObject(object: ManifestObject): ObjectSummary {
     }),
     definedNamespaceAndKindIds: listDefinedNamespaceAndKindIds(key, value),
     hasUid: stringAt(value, "metadata", "uid") !== undefined,
-    isLiveDump: isMap(valueAt(value, "status")) && isList(valueAt(value, "metadata", "managedFields")),
+    isLiveDump: isLiveDump(value),
   };
 }
 

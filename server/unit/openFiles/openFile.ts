@@ -145,6 +145,8 @@ export class OpenFile implements FileConfig {
   readonly uri: string;
   readonly path: string | undefined;
   readonly tracesSources: boolean;
+  /** Whether the user has opened or named the file. */
+  readonly isNamed: boolean;
   text: string;
   version: number;
   /** `performance.now()` of the last edit. */
@@ -165,6 +167,7 @@ export class OpenFile implements FileConfig {
     this.uri = uri;
     this.path = path;
     this.tracesSources = source.tracesSources === true;
+    this.isNamed = source.isNamed !== false;
     this.text = text;
     this.version = version;
     this.config = config;

@@ -108,7 +108,7 @@ export function createOpenFiles(
     },
     createDetached(path, text) {
       const config = graph.derived(() => readConfig(path));
-      return new OpenFile(graph, { uri: path, path, text, version: 0 }, config);
+      return new OpenFile(graph, { uri: path, path, text, version: 0, isNamed: false }, config);
     },
     remove(uri) {
       const file = filesByUri.get(uri);

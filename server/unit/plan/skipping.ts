@@ -79,7 +79,7 @@ export function listSkippedDocuments(
   const skippedObjects = objects.flatMap((object, item) => {
     const isLiveObjectView = isLiveDumpWithoutFindings(live, file, object) || file.role.kind === "savedLive";
     const reason = isLiveObjectView
-      ? "this is a live object"
+      ? describeLiveObject(file)
       : explainUncompared({ live, documentCache }, file, object);
     // A hook or an object with a generated name is new each time, so it cannot conflict.
     const isApplied =
@@ -88,9 +88,15 @@ export function listSkippedDocuments(
       !isHook({ live, documentCache }, file, object);
     if (reason === undefined) return [];
     const cause = isApplied ? ("unknown-input" as const) : undefined;
-    return { range: shiftRange(objectRanges[item] ?? range, yamlDocument.start), reason, broken: false, cause };
+    const objectRange = shiftRange(objectRanges[item] ?? range, yamlDocument.start);
+    return { range: objectRange, reason, broken: false, cause, isObject: true };
   });
   return [...skippedObjects, ...refusedDocuments];
+}
+
+function describeLiveObject({ role, rendered }: OpenFile): string {
+  const canBeNamed = role.kind === "manifest" && rendered === undefined;
+  return `this is a live object${canBeNamed ? " (name its file with -f to check or clean it)" : ""}`;
 }
 
 const gapCauseByFileRole: Readonly<Partial<Record<FileRole["kind"], GapCause>>> = {

@@ -4,7 +4,9 @@ import { findUnsettledField } from "../../../shared/ownership/consequences/compa
 import { listPreferredFixes } from "../../checks/fixes/public.ts";
 import { isSettledByDryRun, staysOutOfSync } from "../../checks/rules/public.ts";
 import { hasFieldSetInFile } from "../../repository/render/public.ts";
+import { needsOwnManagedFields } from "../analysis/exportSnapshot.ts";
 import { listFixEdits, listFixesInRange, listSafeFixes, mergeFixes } from "../analysis/fileFixes.ts";
+import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import { listEditedTexts, withFileText } from "../edits/change.ts";
@@ -40,9 +42,13 @@ export async function planRewrite(scope: FixScope, kind: RewriteKind, fileAt: Pl
   if (typeof kind === "object") return planKeepLiveRewrite(scope, kind.keepLivePaths);
   if (kind === "unowned") {
     const removal = await planUnitRemoval(scope, {});
+    const usesOwnManagedFields = listObjectsOfFile(context.analysis, file).some((object) => {
+      const snapshot = context.analysis.getSnapshot(object);
+      return snapshot !== undefined && needsOwnManagedFields(object, snapshot);
+    });
     return {
       files: removal.files,
-      unowned: { ...removal, file: build === undefined ? getPlanFileName(file) : undefined },
+      unowned: { ...removal, file: build === undefined ? getPlanFileName(file) : undefined, usesOwnManagedFields },
     };
   }
   const { analysis } = context;

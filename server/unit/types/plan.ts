@@ -55,6 +55,7 @@ export interface Plan {
     readonly reason: string;
     readonly broken: boolean;
     readonly isNoObject?: boolean;
+    readonly isObject?: boolean;
     readonly syntaxError?: LocatedSyntaxError;
   })[];
   /** Settings and entries of `.field-ownership.yaml` that have no effect. */

@@ -35,5 +35,9 @@ export interface Rewrite {
   /** The result of a `KeepLiveRewrite`. `matchedPaths` are the entries of `keepLivePaths` that matched a field. */
   readonly keptLive?: { readonly outcomes: readonly KeepLiveOutcome[]; readonly matchedPaths: readonly string[] };
   /** For the removal of unowned fields. `file` is set for a plain manifest, whose verdict names no unit. */
-  readonly unowned?: UnitRemoval & { readonly file: string | undefined };
+  readonly unowned?: UnitRemoval & {
+    readonly file: string | undefined;
+    /** Whether the file is an export that was cleaned from its own managedFields. */
+    readonly usesOwnManagedFields: boolean;
+  };
 }

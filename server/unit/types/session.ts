@@ -48,6 +48,8 @@ export interface SourceFile {
   readonly path: string | undefined;
   readonly text: string;
   readonly version: number;
+  /** False if the file was found in a folder. Otherwise the user has opened or named it. */
+  readonly isNamed?: boolean;
   /** Set for live objects without a path, whose sources may be anywhere in the workspace. */
   readonly tracesSources?: true;
 }
@@ -159,6 +161,8 @@ export interface SkippedDocument {
   readonly kinds?: readonly string[];
   /** Set for valid YAML that is not a Kubernetes object. */
   readonly isNoObject?: boolean;
+  /** Set if the range is one object of a document, such as an item of a List, and so may not parse alone. */
+  readonly isObject?: boolean;
   readonly nextStep?: NextStep;
 }
 

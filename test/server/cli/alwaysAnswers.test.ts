@@ -40,14 +40,12 @@ test("the hover of an export shows the live object's owners", async () => {
   expect((await session.hoverAt("api.yaml", text.indexOf("image:")))?.markdown).toMatch(/\bci\b|kubectl/);
 });
 
-test("a dump is a read-only view only while there is no live object to compare it with", async () => {
+test("an export with managedFields is an error, with or without a live object to compare it with", async () => {
   const dump = read("export/live.yaml");
-  const alone = startSession();
-  const compared = startSession({ "live/api.yaml": dump });
-  for (const { open } of [alone, compared]) open("api.yaml", dump);
-  expect(await alone.session.getDiagnostics("api.yaml")).toEqual([]);
-  expect(await alone.session.getStatus("api.yaml")).toMatchObject({ text: "live object" });
-  expect(await compared.session.getDiagnostics("api.yaml")).toContainEqual(
-    expect.objectContaining({ code: "server-set-field" }),
-  );
+  for (const { open, session } of [startSession(), startSession({ "live/api.yaml": dump })]) {
+    open("api.yaml", dump);
+    expect(await session.getDiagnostics("api.yaml")).toContainEqual(
+      expect.objectContaining({ code: "server-set-field", severity: "error" }),
+    );
+  }
 });

@@ -14,6 +14,8 @@ import { isServerSideOrUnknownApplier } from "../../../../shared/ownership/predi
 import { getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import type { Rule } from "../rule.ts";
 
+const cleanExportAdvice = "Clean up the export with kubectl ownership fix --unowned";
+
 /**
  * Only the server sets this field. An export from a cluster has left it here.
  *
@@ -21,7 +23,8 @@ import type { Rule } from "../rule.ts";
  * `creationTimestamp: null` in a pod template, as generators write it, is a warning: it counts as set, so another
  * manager that applies the same text conflicts. The other fields are hints, because the server ignores them.
  *
- * What to do: use the quick fix, which removes all server-set fields at once.
+ * What to do: use the quick fix, or run `kubectl ownership fix --unowned -f FILE --write`. Both turn the export into a
+ * manifest. If it holds its `managedFields`, they need no cluster.
  */
 export const serverSetField: Rule = {
   code: "server-set-field",
@@ -38,7 +41,7 @@ export const serverSetField: Rule = {
         reportField(path, "error", {
           verdict: getServerSideFailureVerdict(snapshot),
           detail: "only the server writes managedFields",
-          ...adviseFieldRemoval("", "it"),
+          ...(snapshot.rendered === undefined ? { advice: cleanExportAdvice } : adviseFieldRemoval("", "it")),
         });
       else reportField(path, "hint", { verdict: "ignores", detail: "managedFields: only the server writes it" });
     }

@@ -20,6 +20,7 @@ import {
 } from "../../../checks/fixes/public.ts";
 import { keepsWritingField, mayKeepWritingField } from "../../../checks/resolutions/public.ts";
 import { findFieldSource } from "../../../repository/render/public.ts";
+import { findOwnersSnapshot } from "../../analysis/exportSnapshot.ts";
 import { toOpenFileEdits } from "../../analysis/locations.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { findUnitProblem } from "../../builds/fileUnits.ts";
@@ -65,9 +66,10 @@ export function planLineRemovals({ context, file, build }: FixScope, options: Li
   if (file.role.kind === "savedLive")
     return createProblemResult("This file is a dump of a live object. Copy it to another folder first");
   const objectRemovals = objects.map((object): LineRemoval => {
-    const snapshot = analysis.getSnapshot(object);
-    if (snapshot === undefined)
+    const comparison = analysis.getSnapshot(object);
+    if (comparison === undefined)
       return { ...emptyFieldRemoval, problems: [findUnitProblem(builds.listUnits(file)) ?? noLiveObjectMessage] };
+    const snapshot = findOwnersSnapshot(sources, object, comparison);
     const fieldEditor =
       build === undefined
         ? createManifestFieldEditor(object, snapshot)

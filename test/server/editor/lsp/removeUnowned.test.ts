@@ -11,6 +11,7 @@ import {
   CodeActionRequest,
   CodeActionTriggerKind,
   CodeLensRequest,
+  DiagnosticSeverity,
 } from "vscode-languageserver";
 import { parse, stringify } from "yaml";
 import { applyFixRequest } from "../../../../shared/messages.ts";
@@ -191,6 +192,25 @@ test("the first quick fix, the diff and the hover link of an export cover the wh
   expect(
     await editor.connection.sendRequest(applyFixRequest, [JSON.parse(decodeURIComponent(argument))].flat()[0]),
   ).toBeNull();
+});
+
+test("without a cluster, a List is cleaned from its own managedFields, but not on save", async () => {
+  const items = ["scaledByHand", "reapplied"].map((name) => parse(read(`fixes/exports/${name}.yaml`)));
+  const text = stringify({ apiVersion: "v1", items, kind: "List" });
+  const editor = await startWire({ connected: [], settings: { cluster: { connect: "off" } } });
+  onTestFinished(() => editor.stop());
+  await editor.open(uri, text);
+  const errors = (await editor.diagnostics(uri)).filter(({ severity }) => severity === DiagnosticSeverity.Error);
+  expect(errors.map(({ code }) => code)).toEqual(["server-set-field", "server-set-field"]);
+
+  const { line, character } = errors[0]?.range.start ?? expect.unreachable();
+  const [quickFix = expect.unreachable()] = await actionsAt(editor, line, "quickfix", undefined, character);
+  expect(quickFix.title).toBe("Turn the file into a manifest");
+  const cleaned = editor.edited(uri, quickFix);
+  expect(cleaned).not.toMatch(/managedFields|uid:|status:|clusterIP|dnsPolicy/);
+  expect(cleaned).toContain("replicas: 2");
+  expect(textAfter(await preview(editor))).toBe(cleaned);
+  expect(await actionsAt(editor, line, "source.fixAll", CodeActionTriggerKind.Automatic)).toEqual([]);
 });
 
 test("a position limits it to one object", async () => {
