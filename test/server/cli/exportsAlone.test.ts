@@ -92,7 +92,8 @@ test("what the user has added to the export stays", async () => {
 });
 
 describe("dumps among manifests", () => {
-  const files = { "web.yaml": stringify(cleanDeployment), "live.yaml": stringify(list), "old.yaml": stringify(list) };
+  const otherDump = stringify(toList(parse(readData("fixes/exports/claimTemplate.yaml"))));
+  const files = { "web.yaml": stringify(cleanDeployment), "live.yaml": stringify(list), "other.yaml": otherDump };
 
   test.each(["-f .", "-f web.yaml -f live.yaml"])("are neither findings nor syntax errors with %s", async (flags) => {
     const { stdout, stderr, code } = await run(
@@ -106,6 +107,6 @@ describe("dumps among manifests", () => {
 
   test.each(["-f . --live live.yaml", "-f ."])("are not rewritten with %s", async (flags) => {
     const { read } = await run(`fix --unowned --write ${flags}`, files);
-    expect([read("live.yaml"), read("old.yaml")]).toEqual([files["live.yaml"], files["old.yaml"]]);
+    expect([read("live.yaml"), read("other.yaml")]).toEqual([files["live.yaml"], files["other.yaml"]]);
   });
 });
