@@ -5,7 +5,7 @@ import { containsOffset, rangesTouch } from "../../../shared/manifest/model.ts";
 import type { DocumentPositionParams } from "../../../shared/messages.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
 import { hoverLineBreak } from "../../checks/hovers/public.ts";
-import { escapeMarkdown, formatCode } from "../../checks/printers/public.ts";
+import { escapeMarkdown, formatBold, formatCode } from "../../checks/printers/public.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { insertHoverDiff } from "./conflictHover.ts";
@@ -13,7 +13,7 @@ import type { LspHandlerContext } from "./feature.ts";
 import { formatHoverLinks, formatQuestion } from "./hoverLinks.ts";
 import { listHoverCommands } from "./offers.ts";
 import { toProtocolRange } from "./protocol.ts";
-import { listAdviceWarnings } from "./squiggles.ts";
+import { composeSquiggle, listAdviceWarnings } from "./squiggles.ts";
 
 /** Findings that stand at one place, as those of a packed chart do, could otherwise fill the screen. */
 const maxAdviceLines = 6;
@@ -49,10 +49,15 @@ export async function answerHover(
     ? formatHoverLinks(hover, location, client.isOwnExtension, offers, client.getRuleDocsUrl("controlled-object"))
     : undefined;
   const question = formatQuestion(hover, uri, isTrusted && client.isOwnExtension);
-  const text = [hover.markdown, formatLines(advice), question, links].filter(Boolean).join(hoverLineBreak);
   const [finding] = hovered;
+  // The hover of a rendered field does not know whether the cursor is on its squiggle or on its value.
+  const isUnsaid = finding !== undefined && !hover.linesAboveDiff && !hovered.some(isUnderCursor);
+  const message = isUnsaid ? formatBold(escapeMarkdown(composeSquiggle(finding, true).message)) : "";
+  const text = [message, hover.markdown, formatLines(advice), question, links].filter(Boolean).join(hoverLineBreak);
   const diff = finding === undefined || finding.holdsValues ? undefined : await session.getConflictDiff(uri, finding);
-  const response = toHover(diff?.lines.length ? insertHoverDiff(text, diff, hover.linesAboveDiff) : text);
+  const response = toHover(
+    diff?.lines.length ? insertHoverDiff(text, diff, isUnsaid ? 1 : hover.linesAboveDiff) : text,
+  );
   return response && hover.range ? { ...response, range: toProtocolRange(document, hover.range) } : response;
 }
 

@@ -51,7 +51,7 @@ export function describeValueChange(context: DefaultsContext, change: FieldValue
  * Describes the fields that the file's list items lack, in a phrase such as `drops httpPort from the items "read" and
  * "write"`. Returns no phrase if the items lack only the server's defaults.
  */
-export function describeDroppedItemFields(
+function describeDroppedItemFields(
   context: DefaultsContext,
   path: FieldPath,
   changes: CollectionChanges,

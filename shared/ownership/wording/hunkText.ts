@@ -5,7 +5,6 @@ import type { ValueMap } from "../../fieldpath/value.ts";
 import { isCollection, isList, isMap, listScalars, type Value } from "../../fieldpath/value.ts";
 import type { Hunk } from "../../hunks/hunks.ts";
 import { findIdentity, listIdentityValues } from "../../hunks/itemIdentity.ts";
-import { formatList } from "../../util/text.ts";
 import { shortenDifferingValues } from "./differingText.ts";
 import { formatShortValue } from "./words.ts";
 
@@ -114,22 +113,13 @@ export function formatLines({ live, file }: Hunk): readonly [string, string] {
 
 const maxNamedLineHunks = 2;
 
-/**
- * Such as `line 2 of the text: live "size=40", file "size=10"; you changed line 7`. The user knows their own edits, so
- * those get only their line numbers, unless nothing else differs. Undefined unless the hunks are those of one text.
- */
+/** Such as `line 2 of the text: live "size=40", file "size=10"`. Undefined unless the hunks are those of one text. */
 export function describeDifferingLines(hunks: readonly Hunk[]): string | undefined {
   if (hunks[0]?.kind !== "lines" || hunks[0].path.length > 0) return undefined;
-  const otherHunks = hunks.filter(({ changedBy }) => changedBy !== "me");
-  const quotedHunks = otherHunks.length > 0 ? otherHunks : hunks;
-  const phrases = quotedHunks.slice(0, maxNamedLineHunks).map((hunk, index) => {
+  const phrases = hunks.slice(0, maxNamedLineHunks).map((hunk, index) => {
     const [liveText, fileText] = formatLines(hunk);
     return `${formatLineNumbers(hunk)}${index === 0 ? " of the text" : ""}: live ${liveText}, file ${fileText}`;
   });
-  if (quotedHunks.length > phrases.length) phrases.push(`and ${quotedHunks.length - phrases.length} more`);
-  if (quotedHunks.length < hunks.length)
-    phrases.push(
-      `you changed ${formatList(hunks.filter(({ changedBy }) => changedBy === "me").map(formatLineNumbers))}`,
-    );
+  if (hunks.length > phrases.length) phrases.push(`and ${hunks.length - phrases.length} more`);
   return phrases.join("; ");
 }

@@ -38,6 +38,8 @@ export interface PartDifference {
 /** The difference of a hidden value, or that for an output which must not quote values. */
 export const opaqueDifference: FieldDifference = { shape: "opaque", isWhole: false };
 
+/** Of a longer value, only the part that differs is quoted. */
+const maxWholeValueLength = 24;
 const maxValueLength = 32;
 const maxNamedParts = 2;
 const maxNamesLength = 48;
@@ -73,7 +75,7 @@ function summarizeValues(path: FieldPath, live: Value, file: Value): ValueDiffer
   const [liveValue, fileValue] = findDifferingTags(path, live, file) ?? [live, file];
   const liveText = printScalar(liveValue);
   const fileText = printScalar(fileValue);
-  if (liveText !== fileText && Math.max(liveText.length, fileText.length) <= maxValueLength)
+  if (liveText !== fileText && Math.max(liveText.length, fileText.length) <= maxWholeValueLength)
     return { shape: "values", live: liveText, file: fileText, isWhole: true };
   const [liveExcerpt, fileExcerpt] = shortenDifferingValues(live, file, maxValueLength);
   return { shape: "values", live: liveExcerpt, file: fileExcerpt, isWhole: false };

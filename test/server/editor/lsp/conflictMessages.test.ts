@@ -169,3 +169,20 @@ test.each([
     .poll(async () => (await editor.diagnostics(uri)).filter(({ severity }) => severity === 1))
     .toMatchObject([{ message: `Apply will fail: the HPA sets replicas to 5${ending}` }]);
 });
+
+test.each([
+  ["web.yaml", plainFiles],
+  ["base/web.yaml", overlayFiles],
+])("the hover in %s has the message only beside the squiggle", async (name, files) => {
+  const { editor, open } = await startWorkspace(files);
+  const uri = await open(name);
+  const [diagnostic] = await editor.until(
+    () => editor.diagnostics(uri),
+    ({ length }) => length > 0,
+  );
+  const { line, character } = diagnostic?.range.end ?? { line: 0, character: 0 };
+  const countMessages = async (distance: number): Promise<number> =>
+    (await readHoverText(editor, uri, { line, character: character + distance })).split("sets replicas to 5").length -
+    1;
+  expect([await countMessages(-1), await countMessages(2)]).toEqual([0, 1]);
+});
