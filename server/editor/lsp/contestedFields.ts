@@ -129,8 +129,8 @@ function getKey({ unitName, contested }: Finding): string {
 }
 
 /** Identifies the values and the evidence that a trial depends on. A trial with another signature is outdated. */
-function getSignature({ message, contested }: Finding): string {
-  return JSON.stringify([message, contested?.offers]);
+function getSignature({ message, identity, contested }: Finding): string {
+  return JSON.stringify([message, identity, contested?.offers]);
 }
 
 function identifyWrites({ managers }: Finding): string {

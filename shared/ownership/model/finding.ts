@@ -94,7 +94,7 @@ export interface FindingStatement {
   readonly holdsValues?: boolean | undefined;
   /**
    * Replaces `detail` when the findings of two revisions are compared. Set if `detail` names a position in a file,
-   * which changes when lines move.
+   * which changes when lines move, or leaves out the file's value, which an edit changes.
    */
   readonly identity?: string | undefined;
   /**

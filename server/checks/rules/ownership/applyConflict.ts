@@ -5,7 +5,8 @@ import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
-import { getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
+import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatOwnerNames, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import type { RowFinding, Rule, RuleFinding } from "../rule.ts";
 import { describeConflict } from "./conflictMessages.ts";
 
@@ -99,11 +100,12 @@ function listForeignConflicts(snapshot: Snapshot): readonly FieldConflict[] {
 export function locateConflict(
   snapshot: Snapshot,
   conflict: FieldConflict,
-): Pick<RowFinding, "path" | "managers" | "certainty" | "rows"> {
+): Pick<RowFinding, "path" | "managers" | "certainty" | "rows" | "identity"> {
   return {
     rows: findRowsOf(snapshot, [conflict]),
     path: conflict.path,
     managers: conflict.managers,
     certainty: conflict.certainty,
+    identity: `${formatOwnerNames(snapshot, conflict.managers)}: ${describeValueChange(snapshot, conflict)}`,
   };
 }

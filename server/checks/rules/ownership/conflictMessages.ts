@@ -15,7 +15,12 @@ import { explainEquivalentValues } from "../../../../shared/ownership/wording/ch
 import { nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames, formatShortValue, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import { isKeptHotfix } from "../retirement/disownFields.ts";
-import { type FieldDifference, opaqueDifference, type PartDifference, summarizeDifference } from "./fieldDifference.ts";
+import {
+  type DifferenceSummary,
+  opaqueDifference,
+  type PartDifference,
+  summarizeDifference,
+} from "./fieldDifference.ts";
 
 interface ConflictWords {
   readonly owner: string;
@@ -129,12 +134,12 @@ export function describeConflict(
   };
 }
 
-function quoteDifference(difference: FieldDifference): string {
+function quoteDifference(difference: DifferenceSummary): string {
   if (difference.shape === "opaque") return "";
   return difference.shape === "values" ? difference.live : difference.parts;
 }
 
-function chooseMessage(snapshot: Snapshot, conflict: FieldConflict, difference: FieldDifference): MessageId {
+function chooseMessage(snapshot: Snapshot, conflict: FieldConflict, difference: DifferenceSummary): MessageId {
   const { managers } = conflict;
   const hasValue = difference.shape === "values";
   if (managers.every(({ manager }) => manager === beforeFirstApplyManager))

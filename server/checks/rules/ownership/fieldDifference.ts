@@ -16,7 +16,10 @@ import { formatLineNumbers, getItemDisplayName } from "../../../../shared/owners
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 
-export type FieldDifference = ValueDifference | PartDifference | { readonly shape: "opaque"; readonly isWhole: false };
+export type DifferenceSummary =
+  | ValueDifference
+  | PartDifference
+  | { readonly shape: "opaque"; readonly isWhole: false };
 
 interface ValueDifference {
   readonly shape: "values";
@@ -36,7 +39,7 @@ export interface PartDifference {
 }
 
 /** The difference of a hidden value, or that for an output which must not quote values. */
-export const opaqueDifference: FieldDifference = { shape: "opaque", isWhole: false };
+export const opaqueDifference: DifferenceSummary = { shape: "opaque", isWhole: false };
 
 /** Of a longer value, only the part that differs is quoted. */
 const maxWholeValueLength = 24;
@@ -44,11 +47,11 @@ const maxValueLength = 32;
 const maxNamedParts = 2;
 const maxNamesLength = 48;
 
-export function summarizeDifference(snapshot: Snapshot, change: FieldValueChange): FieldDifference {
+export function summarizeDifference(snapshot: Snapshot, change: FieldValueChange): DifferenceSummary {
   const { path, live } = change;
   const file = getShownSentValue(snapshot, path, change.sent);
   if (live === undefined || file === undefined) return opaqueDifference;
-  if (isCollection(live) || (isMultiLineText(live) && isMultiLineText(file))) return summarizeParts(snapshot, change);
+  if (isCollection(live) || isMultiLineText(live) || isMultiLineText(file)) return summarizeParts(snapshot, change);
   if (isCollection(file) || containsMaskToken([live, file])) return opaqueDifference;
   return summarizeValues(path, live, file);
 }
@@ -58,7 +61,7 @@ export function summarizeLoss(
   snapshot: Snapshot,
   change: FieldValueChange,
   lostNames: readonly string[],
-): FieldDifference {
+): DifferenceSummary {
   const difference = summarizeDifference(snapshot, change);
   if (difference.shape === "liveOnly" && difference.changedBy === "them") return difference;
   const parts = joinNames(lostNames) ?? formatCount(lostNames.length, isList(change.live) ? "item" : "key");
@@ -99,7 +102,7 @@ function printScalar(value: Value): string {
     : formatShortValue(value, maxValueLength + 1);
 }
 
-function summarizeParts(snapshot: Snapshot, change: FieldValueChange): FieldDifference {
+function summarizeParts(snapshot: Snapshot, change: FieldValueChange): DifferenceSummary {
   const allHunks = listFieldHunks(snapshot, change);
   const otherHunks = allHunks.filter(({ changedBy }) => changedBy !== "me");
   const hunks = otherHunks.length > 0 ? otherHunks : allHunks;

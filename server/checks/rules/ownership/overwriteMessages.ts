@@ -10,7 +10,7 @@ import { explainEquivalentValues } from "../../../../shared/ownership/wording/ch
 import { nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames, withVerbSet } from "../../../../shared/ownership/wording/words.ts";
 import type { RowStatement } from "../rule.ts";
-import { type FieldDifference, summarizeDifference, summarizeLoss } from "./fieldDifference.ts";
+import { type DifferenceSummary, summarizeDifference, summarizeLoss } from "./fieldDifference.ts";
 
 interface OverwriteWords {
   readonly owner: string;
@@ -74,7 +74,7 @@ function fillMessage(
   messageId: OverwriteMessageId,
   { managers }: OverwrittenField,
   field: string,
-  difference: FieldDifference,
+  difference: DifferenceSummary,
 ): DetailText {
   const owner = formatOwnerNames(snapshot, managers);
   return {
@@ -84,7 +84,7 @@ function fillMessage(
   };
 }
 
-function describeChange(field: string, difference: FieldDifference): string {
+function describeChange(field: string, difference: DifferenceSummary): string {
   switch (difference.shape) {
     case "opaque":
       return field;

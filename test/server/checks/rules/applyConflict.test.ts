@@ -440,7 +440,7 @@ test("a configured alias replaces the manager's name", () => {
   ).snapshots;
   const [finding] =
     given === undefined ? [] : checkSnapshot({ ...given, names: { aliases: { "cu*": "the desktop client" }, us: [] } });
-  expect(finding?.message).toContain("with the desktop client");
+  expect(finding?.message).toContain("the desktop client changed");
 });
 
 describe("advice when only one remedy exists", () => {

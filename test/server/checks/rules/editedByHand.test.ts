@@ -68,7 +68,7 @@ data:
   theirs: x          # @b
 `;
     checkDiagnostics(fixture("force=off", "error apply-conflict 💡 kubectl edit changed"));
-    checkDiagnostics(fixture("force=on", "warning takes-over 💡 undo a change … kubectl edit"));
+    checkDiagnostics(fixture("force=on", "warning takes-over 💡 undo kubectl edit"));
   });
 });
 

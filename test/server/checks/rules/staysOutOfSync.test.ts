@@ -280,7 +280,7 @@ describe("an Application that is OutOfSync now", () => {
 
   test("because an admission webhook changes a value", async () => {
     expect(await check("argocd-controller")).toMatch(
-      /data.registry.*so Application shop will stay OutOfSync. It came from admission.*; 1 warning\n/s,
+      /registry .* → .*so Application shop will stay OutOfSync. It came from admission.*; 1 warning\n/s,
     );
   });
 
