@@ -32,6 +32,12 @@ import {
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
 import { compareFieldCommand, resolveFieldCommand, reviewCommand } from "../shared/protocol/review.ts";
+import {
+  cancelSignInNotification,
+  signInEndedNotification,
+  signInFailedNotification,
+  signInWaitsNotification,
+} from "../shared/protocol/signIn.ts";
 import { checkProgressNotification } from "../shared/protocol/units.ts";
 import { listApprovedIdentities } from "./connections.ts";
 import { supportedLanguageIds } from "./documents.ts";
@@ -41,6 +47,7 @@ import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.t
 import { createRedactedTraceChannel } from "./plainText.ts";
 import { askToReadReleases } from "./releaseConsent.ts";
 import { createLensShortener } from "./review/shortLenses.ts";
+import { registerSignInNotices, showSignInFailure } from "./signIn.ts";
 import { registerStatusBarItem } from "./statusBar.ts";
 import { completeWalkthroughStep } from "./walkthrough.ts";
 import { createServerHangMonitor } from "./watchServer.ts";
@@ -186,7 +193,12 @@ export function startServer(
     );
     sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] });
   };
+  const signIns = registerSignInNotices((id) => sendNotification(cancelSignInNotification, { id }));
   const subscriptions = vscode.Disposable.from(
+    signIns,
+    onNotification(signInWaitsNotification, signIns.show),
+    onNotification(signInEndedNotification, ({ id }) => signIns.close(id)),
+    onNotification(signInFailedNotification, showSignInFailure),
     registerStatusBarItem(client, reviewFocus.event),
     serverWatch.start(client),
     onNotification(checkProgressNotification, (progress) => checkProgress.fire(progress)),
@@ -212,7 +224,7 @@ export function startServer(
       sendVisibleFiles();
     }),
     client.onDidChangeState(({ newState }) => {
-      if (newState !== State.Running) return;
+      if (newState !== State.Running) return signIns.closeAll();
       sendVisibleFiles();
       serverResults.fire();
     }),

@@ -3,11 +3,13 @@
  * `kubectl ownership`.
  */
 
+import { isatty } from "node:tty";
 import { setShellForPlatform } from "../../shared/util/shellQuoting.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import { allowBlockingReads, readStream } from "../io/files/public.ts";
 import { cleanUpOnSignals } from "../io/process/exitHandlers.ts";
+import { completionRequest } from "./completion/protocol.ts";
 import { failWith } from "./exitCode.ts";
 import { describeUnreadable, maxInputBytes, noSuchFileMessage } from "./inputs/inputs.ts";
 import { type CliEnvironment, exitCodes } from "./model.ts";
@@ -18,6 +20,7 @@ import { runCommandLine } from "./run.ts";
 import type { Menu } from "./terminal/menu.ts";
 import { printLine } from "./terminal/printable.ts";
 import { createPrompt } from "./terminal/prompt.ts";
+import { createTerminalSignIn } from "./terminal/signIn.ts";
 import { wrapAfter } from "./terminal/wrap.ts";
 
 provideAbortSignalAny();
@@ -30,16 +33,28 @@ setShellForPlatform(process.platform, process.env);
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.exit(exitCodes.unwritten));
 
 let prompt: CliEnvironment["ask"];
+let isStdinTaken = false;
+
+const terminal = {
+  variables: process.env,
+  isStdinTerminal: isatty(0),
+  stderrTerminal: process.stderr.isTTY === true,
+  stderr: (text: string) => process.stderr.write(text),
+};
+// Shell completion runs while the user types a command line, so a plugin must neither print nor ask.
+const signIn = process.argv[2] === completionRequest ? undefined : createTerminalSignIn(terminal, () => isStdinTaken);
 
 const environment: Omit<CliEnvironment, "cwd"> = {
-  variables: process.env,
+  ...terminal,
+  isSigningIn: () => signIn?.isRunning() === true,
   isStdoutTerminal: process.stdout.isTTY === true,
   // A pseudo-terminal without a size reports 0.
   columns: process.stdout.columns || undefined,
-  stderrTerminal: process.stderr.isTTY === true,
   stdout: (text) => process.stdout.write(text),
-  stderr: (text) => process.stderr.write(text),
-  stdin: () => readStream(process.stdin, maxInputBytes),
+  stdin() {
+    isStdinTaken = true;
+    return readStream(process.stdin, maxInputBytes);
+  },
   ask: process.stdout.isTTY && process.stdin.isTTY ? askOnTerminal : undefined,
   now: Date.now,
   prepareForLargeRun: limitHeapGrowth,
@@ -84,7 +99,7 @@ function askOnTerminal(question: string, menu?: Menu): Promise<string | undefine
 
 async function loadCluster(requestTimeoutMs?: number, impersonation?: Impersonation): Promise<Cluster> {
   try {
-    return (await import("../io/cluster/main.ts")).createCliCluster(requestTimeoutMs, impersonation);
+    return (await import("../io/cluster/main.ts")).createCliCluster(requestTimeoutMs, impersonation, signIn);
   } catch (error) {
     // This is an installation problem, not a cluster error, so the session would not report it.
     printLine(

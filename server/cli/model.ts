@@ -24,6 +24,9 @@ export interface CliEnvironment {
   /** The width of stdout, if that is a terminal. */
   readonly columns?: number | undefined;
   readonly stderrTerminal?: boolean;
+  readonly isStdinTerminal?: boolean;
+  /** Whether a credential plugin runs, whose prompt may be on the terminal's last line. */
+  readonly isSigningIn?: () => boolean;
   readonly stdout: (text: string) => void;
   readonly stderr: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;

@@ -1,9 +1,25 @@
-/** Hides likely credentials in a credential plugin's output: what follows a name such as `token`, and long words. */
+/** Hides likely credentials in a credential plugin's output. */
+
+const namedCredential =
+  /(\bbearer\s+|\bauthorization["']?:\s*["']?basic\s+|(?:token|secret|password|assertion|(?:api|access)[_-]?key)["']?\s*[:=]\s*["']?)[^\s"']+/gi;
+const namedCode = /(\bcode["']?\s*[:=]\s*["']?)[^\s"']+/gi;
+const longWord = /[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g;
+
+/** For a failure, which may be saved in a report: hides what follows a name such as `token`, and long words. */
 export function redactCredentials(line: string): string {
+  return line.replace(namedCredential, "$1[hidden]").replace(namedCode, "$1[hidden]").replace(longWord, "[hidden]");
+}
+
+/** For a message to the person who signs in: keeps the code to enter, and the long parameters of an address. */
+export function redactSignInLine(line: string): string {
   return line
-    .replace(
-      /(\bbearer\s+|\bauthorization["']?:\s*["']?basic\s+|(?:token|secret|password|assertion|\bcode|(?:api|access)[_-]?key)["']?\s*[:=]\s*["']?)[^\s"']+/gi,
-      "$1[hidden]",
+    .replace(/(https?:\/\/)[^\s/@]{1,500}@/g, "$1[hidden]@")
+    .replace(/([?&#][\w-]{0,30}(?:token|secret|password|assertion|(?:api|access)[_-]?key))=[^\s&"']+/gi, "$1=[hidden]")
+    .replace(/([?&#]code)=[^\s&"']{20,}/g, "$1=[hidden]")
+    .replace(/\beyJ[\w-]{8,2000}\.[\w.-]+/g, "[hidden]")
+    .split(/(?<=^|[\s(<])(https?:\/\/[^\s"']+)/)
+    .map((part, index) =>
+      index % 2 === 1 ? part : part.replace(namedCredential, "$1[hidden]").replace(longWord, "[hidden]"),
     )
-    .replace(/[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g, "[hidden]");
+    .join("");
 }

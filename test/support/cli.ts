@@ -39,6 +39,7 @@ export async function cli(
     variables: world.variables ?? {},
     columns: world.columns,
     isStdoutTerminal: world.terminal ?? false,
+    isStdinTerminal: ask !== undefined,
     stderrTerminal: world.stderrTerminal ?? false,
     stdout: (text) => {
       out.stdout += text;

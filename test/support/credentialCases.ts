@@ -263,7 +263,7 @@ const ofPlugins: readonly CredentialCase[] = [
     name: "a plugin that needs a terminal",
     user: exec({ interactiveMode: "Always" }),
     files: { plugin: plugin({ token: "p" }) },
-    refused: /\/plugin with interactiveMode Always, which needs a terminal/,
+    refused: /\/plugin of user "u" has interactiveMode Always, which needs a terminal/,
   },
   {
     name: "v1alpha1",

@@ -300,7 +300,7 @@ function describeMissingLiveObject({ live, namespaceProblem }: Snapshot): string
     case "off":
       return `Not checked: ${live.message}`;
     default:
-      return `Not checked with ${describeLiveSource(live.source)}: ${live.message}`;
+      return `Not checked with ${describeLiveSource(live.source)}: ${live.message}${live.nextStep === undefined ? "" : `. ${live.nextStep}`}`;
   }
 }
 

@@ -102,7 +102,7 @@ export const verboseFlags: FlagGroup<Pick<CheckOptions, "isVerbose">> = {
   read: (parsedFlags) => (parsedFlags.getBoolean("verbose") ? { isVerbose: true } : {}),
 };
 
-const reportFormats = ["plan", "text", "json", "markdown", "github", "gitlab", "sarif"] as const;
+export const reportFormats = ["plan", "text", "json", "markdown", "github", "gitlab", "sarif"] as const;
 
 const reportFlags: FlagGroup<Pick<CheckOptions, "output">> = {
   flags: createOutputFlags(...reportFormats).flags.map((flag) => ({

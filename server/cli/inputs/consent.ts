@@ -2,6 +2,7 @@
 
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment, PlanRun } from "../model.ts";
+import { isPipeline } from "../terminal/person.ts";
 import { printLine, sanitizeLine } from "../terminal/printable.ts";
 import { askForConfirmation } from "../terminal/prompt.ts";
 import { isAddress } from "./pathArguments.ts";
@@ -26,11 +27,11 @@ export interface ConsentedRun<Options> {
  * Returns the prompt of `check` and `diff`. They ask only about an input that the user named, and never in a pipeline,
  * which may have a terminal that nobody watches.
  */
-export function findReportPrompt(options: CheckOptions, { ask, variables }: CliEnvironment): CliEnvironment["ask"] {
+export function findReportPrompt(options: CheckOptions, environment: CliEnvironment): CliEnvironment["ask"] {
   const { chart, deployCommand, inputs, output } = options;
   const isNamed = chart !== undefined || deployCommand !== undefined || inputs.some(isAddress);
-  return isNamed && (output === "plan" || output === "text") && !variables.CI && !inputs.includes("-")
-    ? ask
+  return isNamed && (output === "plan" || output === "text") && !isPipeline(environment) && !inputs.includes("-")
+    ? environment.ask
     : undefined;
 }
 

@@ -7,15 +7,23 @@ import type { ApplyUnit } from "../../repository/deployers/public.ts";
 import type { PlanOptions } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import type { CliEnvironment } from "../model.ts";
+import { isPersonPresent, isPipeline } from "../terminal/person.ts";
 import { isAddress } from "./pathArguments.ts";
+
+interface ReleaseOptions extends Pick<CheckOptions, "readRelease" | "released" | "base" | "output"> {
+  readonly markdownFile?: string | undefined;
+}
+
+/** The formats that a person sends to `less` or `jq`. The others are made for a pull request. */
+const formatsOfPersons: readonly CheckOptions["output"][] = ["plan", "text", "json"];
 
 /**
  * Stored values may hold passwords, and a template or a values file can print them in any encoding. A pipeline may check
  * a stranger's files, so there the values reach the workspace's files only on request.
  */
 export function decideReleaseAccess(
-  { readRelease, released, base }: Pick<CheckOptions, "readRelease" | "released" | "base">,
-  { ask, cwd, variables }: Pick<CliEnvironment, "ask" | "cwd" | "variables">,
+  { readRelease, released, base, output, markdownFile }: ReleaseOptions,
+  environment: Pick<CliEnvironment, "ask" | "cwd" | "variables" | "isStdinTerminal" | "stderrTerminal">,
   namedUnit: ApplyUnit | undefined,
   onProblem: (problem: string) => void,
 ): PlanOptions["readReleases"] {
@@ -23,7 +31,10 @@ export function decideReleaseAccess(
   if (base !== undefined) return { scope: "all", rendersValues: true };
   if (readRelease === true) return { scope: "all", rendersValues: true, onProblem };
   if (readRelease === false || released !== undefined) return undefined;
-  const isOnTerminal = ask !== undefined && !variables.CI;
+  const { ask, cwd, variables } = environment;
+  // A job's container may have a terminal and no `CI`, and redirect a report that is then published.
+  const isForPerson = formatsOfPersons.includes(output) && markdownFile === undefined;
+  const isOnTerminal = ask === undefined ? isForPerson && isPersonPresent(environment) : !isPipeline(environment);
   const isIndependent =
     isIndependentOfWorkspace(namedUnit) && !mayPlantDownloads(cwd, { ...process.env, ...variables });
   return { scope: "rendered", rendersValues: isOnTerminal || isIndependent };

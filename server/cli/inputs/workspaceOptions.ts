@@ -72,7 +72,7 @@ function refuseProjectConfigContexts(cluster: Cluster): Cluster {
   const describe: Cluster["describe"] = (target) => {
     const { context = "", chosenBy } = target;
     return chosenBy?.of === "context"
-      ? { problem: `belongs to ${context}; add --context ${context}` }
+      ? { problem: `belongs to ${context}; add --context ${context}`, nextStep: `Check it with --context ${context}` }
       : cluster.describe(target);
   };
   return { ...cluster, describe };

@@ -49,7 +49,7 @@ export function listStderrNotes(
     ...new Set(planNotes.map((text) => `note: ${text}`)),
     ...groupNotes(caveat === undefined ? plans.flatMap(noteInferredManagers) : []),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
-    ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath))),
+    ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath, caveat === undefined))),
     ...groupNotes(skippedNotes),
     ...suggestScope(sentObjects),
   ];
@@ -176,6 +176,7 @@ function noteMissingSchema({ object, live, schemaSource, action, caveats }: Sent
 function noteMissingLiveObject(
   { object, live, notChecked, findings }: SentObject,
   savedLivePath: string | undefined,
+  isRealCluster: boolean,
 ): StderrNote[] {
   // Skip the note if an `unknown-kind` finding says the same. The note adds something only if the server serves the
   // kind in other API versions.
@@ -187,7 +188,9 @@ function noteMissingLiveObject(
     return [];
   const subject = formatObjectKey(object);
   const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
-  return reason === undefined ? [] : [{ label: "not checked", subject, reason }];
+  const nextStep = isRealCluster && "nextStep" in live ? live.nextStep : undefined;
+  const suffix = nextStep === undefined ? "" : `. ${formatNextStep(nextStep)}`;
+  return reason === undefined ? [] : [{ label: "not checked", subject, reason, suffix }];
 }
 
 function describeNotChecked(live: LiveStatus, savedLivePath: string | undefined): string | undefined {

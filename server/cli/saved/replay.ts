@@ -26,7 +26,10 @@ export function createReplayCluster(savedCluster: SavedCluster, file: string): C
             reach,
             identity: file,
           }
-        : { problem: `it belongs to ${requestedContext}, and ${file} was saved from ${context}` },
+        : {
+            problem: `it belongs to ${requestedContext}, and ${file} was saved from ${context}`,
+            nextStep: `Run save for context ${requestedContext}`,
+          },
     async get(target, { apiVersion, kind, namespace = target.namespace ?? savedCluster.namespace, name }) {
       const answer = savedCluster.objects.get(toRequestId(apiVersion, kind, namespace, name)) ?? {
         state: "off",

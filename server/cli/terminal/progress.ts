@@ -14,15 +14,21 @@ export interface ProgressLine {
 
 const eraseLineSequence = "\r\u001b[K";
 
-export function createProgressLine({
-  stderr,
-  stderrTerminal,
-  variables,
-  columns,
-}: Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables" | "columns">): ProgressLine {
+type ProgressEnvironment = Pick<CliEnvironment, "stderr" | "stderrTerminal" | "variables" | "columns" | "isSigningIn">;
+
+function canRedraw({ stderrTerminal, variables, isSigningIn }: ProgressEnvironment): boolean {
+  return stderrTerminal === true && variables.TERM !== "dumb" && !isSigningIn?.();
+}
+
+export function eraseProgressLine(environment: ProgressEnvironment): void {
+  if (canRedraw(environment)) environment.stderr(eraseLineSequence);
+}
+
+export function createProgressLine(environment: ProgressEnvironment): ProgressLine {
+  const { stderr, columns } = environment;
   let isShown = false;
   function print(line: string, isNeeded: boolean): void {
-    if (stderrTerminal !== true || variables.TERM === "dumb" || !isNeeded) return;
+    if (!isNeeded || !canRedraw(environment)) return;
     stderr(eraseLineSequence + line);
     isShown = true;
   }
@@ -36,7 +42,7 @@ export function createProgressLine({
     showListing: (doneKinds, totalKinds, objectCount) =>
       print(`Listed ${doneKinds} of ${totalKinds} kinds, ${objectCount} objects`, true),
     clear() {
-      if (isShown) stderr(eraseLineSequence);
+      if (isShown) eraseProgressLine(environment);
       isShown = false;
     },
   };

@@ -19,7 +19,8 @@ process.on("uncaughtException", logUnexpectedError);
 process.on("unhandledRejection", logUnexpectedError);
 
 runLanguageServer(connection, {
-  loadCluster: async (log) => (await import("../../io/cluster/main.ts")).createEditorCluster(log),
+  loadCluster: async (log, signInHost) =>
+    (await import("../../io/cluster/main.ts")).createEditorCluster(log, signInHost),
   now: Date.now,
 });
 connection.listen();

@@ -10,7 +10,7 @@ import {
   type WorkspaceFolder,
 } from "vscode-languageserver";
 import { fetchHostNotAllowedNotification, releaseConsentNotification } from "../../../shared/messages.ts";
-import type { Cluster, Log } from "../../io/cluster/ports.ts";
+import type { Cluster, Log, SignInHost } from "../../io/cluster/ports.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
 import type { SessionOptions } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
@@ -27,9 +27,10 @@ import { watchFiles } from "./fileEvents.ts";
 import { registerHandlers } from "./handlers.ts";
 import { createConnectionLog } from "./log.ts";
 import { codeActionKinds } from "./protocol.ts";
+import { createEditorSignIn } from "./signIn.ts";
 
 export interface ServerDependencies {
-  readonly loadCluster: (log: Log) => Promise<Cluster>;
+  readonly loadCluster: (log: Log, signInHost: SignInHost) => Promise<Cluster>;
   readonly now: () => number;
   /** Overridden only in tests. */
   readonly timing?: Pick<SessionOptions, "debounceMs" | "objectsPerFile">;
@@ -88,7 +89,8 @@ async function startSession(
   const { settings, folders } =
     (await settingsPromise) ?? shareSettingsAcrossFolders(readSettings(initialSettings), roots);
   const logFailure = (error: unknown): void => log("warn", formatStackWithoutMessage(error));
-  return openSession({
+  const signInHost = createEditorSignIn(connection, client.isOwnExtension, () => session.refresh());
+  const session = openSession({
     disk: {
       roots,
       liveGlobs: settings["live.files"],
@@ -100,7 +102,7 @@ async function startSession(
     ...(connected && { connected }),
     ...(contexts && { contexts }),
     cluster: () =>
-      ports.loadCluster(log).catch((error: unknown) => {
+      ports.loadCluster(log, signInHost).catch((error: unknown) => {
         log("error", `No cluster can be asked. ${formatStackWithoutMessage(error)}`);
         throw error;
       }),
@@ -118,6 +120,7 @@ async function startSession(
     },
     ...ports.timing,
   });
+  return session;
 }
 
 /** Requests the settings with a timeout, after which those sent at initialization are used. */

@@ -104,6 +104,14 @@ export function describeNetworkError(error: unknown, route: ApiServerRoute): str
   return (cause.message ?? "").trim().split("\n", 1)[0]?.slice(0, 300) || cause.code || "unknown reason";
 }
 
+/** Names the setting that chose the proxy, if the error is the proxy's. */
+export function adviseOnProxy(error: unknown, { proxy, cluster, server }: ApiServerRoute): { nextStep?: string } {
+  if (proxy === undefined || describeProxyError(unwrapCause(error), proxy) === undefined) return {};
+  if (cluster.proxyUrl !== "") return { nextStep: `Check the proxy, and proxy-url of cluster "${cluster.name}"` };
+  const variableName = server.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
+  return { nextStep: `Check the proxy and ${variableName}, or add ${server.hostname} to NO_PROXY` };
+}
+
 interface NodeError {
   readonly code?: string;
   readonly message?: string;

@@ -23,6 +23,9 @@ import {
   maxWatches,
   type ObjectKey,
   type ObjectReadResult,
+  type SignInHost,
+  type TargetProblem,
+  toOffAnswer,
 } from "./ports.ts";
 import { readStoredRelease } from "./releases/helmReleases.ts";
 import { createReleaseExistenceReader, type ReleaseExistenceReader } from "./releases/releaseExistence.ts";
@@ -61,6 +64,7 @@ export interface ClusterOptions extends KubeconfigEnvironment {
   /** The on-disk schema cache. */
   readonly schemas?: SchemaDiskCache;
   readonly log?: Log | undefined;
+  readonly signInHost?: SignInHost | undefined;
 }
 
 /** The defaults come from the process environment. */
@@ -83,7 +87,10 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     const resolvedTarget = kubeconfigs.resolve(target);
     if ("problem" in resolvedTarget) return resolvedTarget;
     if (target.identity !== undefined && target.identity !== resolvedTarget.value.identity) {
-      return { problem: "The kubeconfig changed a moment ago: refresh to use it as it is now" };
+      return {
+        problem: "The kubeconfig changed a moment ago: refresh to use it as it is now",
+        nextStep: "Check it again",
+      };
     }
     const connectionKey = getConnectionKey(resolvedTarget.value);
     const client = clientsByKey.get(connectionKey) ?? createClient(resolvedTarget.value, options, watchSlots);
@@ -95,11 +102,11 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
   /** Calls `read` with the target's client. If no client can be created, returns the result of `onProblem` instead. */
   async function withClient<T, Fallback>(
     target: ClusterTarget,
-    onProblem: (problem: string) => Fallback,
+    onProblem: (problem: TargetProblem) => Fallback,
     read: (client: TargetClient) => Promise<T>,
   ): Promise<T | Fallback> {
     const client = getClient(target);
-    return "problem" in client ? onProblem(client.problem) : read(client.value);
+    return "problem" in client ? onProblem(client) : read(client.value);
   }
 
   /**
@@ -114,7 +121,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     { readonly location: RestLocation; readonly client: ClusterClient } | { readonly answer: ObjectReadResult }
   > {
     const client = getClient(target);
-    if ("problem" in client) return { answer: toOffAnswer(client.problem) };
+    if ("problem" in client) return { answer: toOffAnswer(client) };
     const location = await resolveRestLocation(client.value.discovery, client.value.context, key, signal);
     return "answer" in location ? location : { location, client: client.value };
   }
@@ -221,8 +228,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
 }
 
 const toUnknown = (): undefined => undefined;
-const toProblem = (problem: string): { readonly problem: string } => ({ problem });
-const toOffAnswer = (message: string): ObjectReadResult => ({ state: "off", message });
+const toProblem = ({ problem }: TargetProblem): { readonly problem: string } => ({ problem });
 
 function closeClient({ connection }: ClusterClient): void {
   connection.close();
@@ -230,10 +236,10 @@ function closeClient({ connection }: ClusterClient): void {
 
 function createClient(
   target: PinnedClusterTarget,
-  { env, limits, log, schemas }: ClusterOptions,
+  { env, limits, log, schemas, signInHost }: ClusterOptions,
   watchSlots: Semaphore,
-): ClusterClient | { readonly problem: string } {
-  const endpoint = resolveEndpoint(target, env, limits);
+): ClusterClient | TargetProblem {
+  const endpoint = resolveEndpoint(target, env, limits, signInHost);
   if ("problem" in endpoint) return endpoint;
   const { serverName } = endpoint.value;
   log?.("info", `Context ${target.context} is read from ${serverName}`);

@@ -8,9 +8,10 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createBackoff } from "../async/backoff.ts";
+import { createDeadline } from "../async/deadline.ts";
 import { raceAbort } from "../async/orAborted.ts";
 import { createSemaphore } from "../async/semaphore.ts";
-import { describeNetworkError, parseApiResponse, readRetryAfterMs } from "./answers.ts";
+import { adviseOnProxy, describeNetworkError, parseApiResponse, readRetryAfterMs } from "./answers.ts";
 import type { RequestCredentials } from "./config/credentials.ts";
 import { type ApiAnswer, type ApiRequest, abortedFailure, type RequestFailure, type RequestLimits } from "./model.ts";
 import { refuseWrites } from "./refuseWrites.ts";
@@ -112,7 +113,11 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     consecutiveTimeouts = 0;
     if (answer.state === "signedOut") {
       rejectedCredentials = credentials;
-      return startBackoff({ ...answer, message: `${answer.message}: ${endpoint.signInAdvice}` });
+      return startBackoff({
+        ...answer,
+        message: `${answer.message}: ${endpoint.signInAdvice}`,
+        nextStep: endpoint.signInStep,
+      });
     }
     const retryAfterMs = readRetryAfterMs(response);
     if (answer.state === "unreachable" && (response.statusCode === 429 || retryAfterMs !== undefined))
@@ -126,6 +131,7 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
       return startBackoff({
         state: "unreachable",
         message: `${serverName} cannot be reached: ${describeNetworkError(error, endpoint)}`,
+        ...adviseOnProxy(error, endpoint),
       });
     const failure: RequestFailure = {
       state: "slow",
@@ -146,22 +152,22 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
 
   async function send(request: ApiRequest, signal: AbortSignal): Promise<ApiAnswer> {
     refuseWrites(request);
-    const { responseTimeoutMs: timeoutMs, signInTimeoutMs = timeoutMs } = limits;
+    const { responseTimeoutMs: timeoutMs } = limits;
     // Wait for the exec credential plugin first, so that the wait does not occupy a request slot. These credentials are
     // not passed on, because they may have been replaced by the time a slot is free.
-    const signInTimeout = AbortSignal.timeout(signInTimeoutMs);
+    const signInTimeout = createDeadline(timeoutMs);
     const credentials = await raceAbort(endpoint.getCredentials(), AbortSignal.any([signal, signInTimeout]));
     if (signal.aborted) return abortedFailure;
     if (credentials === undefined)
       return {
         state: "slow",
-        message: `${serverName} was not asked within ${signInTimeoutMs / 1000} s: ${endpoint.signInDelayReason}`,
+        message: `${serverName} was not asked within ${timeoutMs / 1000} s: ${endpoint.signInDelayReason}`,
       };
     if ("state" in credentials) return credentials;
     const isDryRun = request.method === "PATCH";
     const releaseSlot = await (isDryRun ? dryRunSlots : requestSlots).acquire(signal);
     if (releaseSlot === undefined) return abortedFailure;
-    const timeoutSignal = AbortSignal.timeout(timeoutMs);
+    const timeoutSignal = createDeadline(timeoutMs);
     const stopSignal = AbortSignal.any([signal, timeoutSignal]);
     let openedResponse: OpenResponse | undefined;
     try {
@@ -196,6 +202,7 @@ export function createApiServerConnection(endpoint: ApiServerEndpoint, limits: R
     refuseWrites({ path });
     const idleController = new AbortController();
     const stopSignal = AbortSignal.any([signal, idleController.signal]);
+    if (limits.waitsForSignIn) await raceAbort(endpoint.getCredentials(), signal);
     let idleTimer = setTimeout(() => idleController.abort(), limits.responseTimeoutMs);
     let openedResponse: OpenResponse | undefined;
     try {

@@ -35,6 +35,8 @@ export type UnsuccessfulAnswer = Exclude<ApiAnswer, { readonly state: "ok" }>;
 export interface RequestFailure {
   readonly state: "denied" | "signedOut" | "unreachable" | "slow";
   readonly message: string;
+  /** What cures this failure, if more is known than its state says. */
+  readonly nextStep?: string;
   /**
    * Replaces `message` in an error about a Secret. Set if `message` has text from the server that may quote the
    * object.
@@ -57,17 +59,17 @@ export function describeSecretFailure(failure: UnsuccessfulAnswer): string {
 export const abortedFailure: RequestFailure = { state: "unreachable", message: "No longer asked for" };
 
 /** A value, or a user-facing error message (a sentence or a fragment). */
-export type ValueOrErrorMessage<T> = { readonly value: T } | { readonly problem: string };
+export type ValueOrErrorMessage<T> = { readonly value: T } | { readonly problem: string; readonly nextStep?: string };
 
 /** Time and size limits for requests. */
 export interface RequestLimits {
   /** How long a response may take, retries included. */
   readonly responseTimeoutMs: number;
   /**
-   * How long a request waits for the exec plugin. Defaults to `responseTimeoutMs`; the plugin keeps running for later
-   * requests.
+   * Set if no read times out while an exec plugin runs. Otherwise a request gives up after `responseTimeoutMs`, and the
+   * plugin keeps running for later requests.
    */
-  readonly signInTimeoutMs?: number;
+  readonly waitsForSignIn?: true;
   /** How long a request may wait in total for `Retry-After`. */
   readonly retryBudgetMs: number;
   /** The idle timeout of a watch. The server sends a bookmark about every minute. */
@@ -79,7 +81,7 @@ export interface RequestLimits {
   /** The initial and maximum backoff after a connection failure. */
   readonly backoffMs: number;
   readonly maxBackoffMs: number;
-  /** An exec plugin's timeout, and its initial and maximum backoff after a failure. */
+  /** An exec plugin's timeout if no person is present, and its initial and maximum backoff after a failure. */
   readonly pluginTimeoutMs: number;
   readonly pluginBackoffMs: number;
   readonly maxPluginBackoffMs: number;
@@ -114,6 +116,6 @@ export function createCliRequestLimits(responseTimeoutMs: number = defaultLimits
     ...defaultLimits,
     responseTimeoutMs,
     retryBudgetMs: responseTimeoutMs,
-    signInTimeoutMs: 2 * defaultLimits.pluginTimeoutMs,
+    waitsForSignIn: true,
   };
 }

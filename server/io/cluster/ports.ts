@@ -9,6 +9,7 @@ import type { InstalledRelease } from "../../../shared/ownership/owners/installe
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { StoredRelease } from "../files/releaseSecret.ts";
 
+export type { SignIn, SignInFailure, SignInHost, SignInObserver } from "./config/signInHost.ts";
 export type { ObjectKey };
 export type ApiVersionKind = Pick<ObjectKey, "apiVersion" | "kind">;
 
@@ -27,6 +28,7 @@ export type ObjectReadResult =
       readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind";
       readonly source: LiveSource;
       readonly message: string;
+      readonly nextStep?: string;
     }
   | Extract<LiveLookupResult, { readonly state: "off" }>;
 
@@ -89,7 +91,18 @@ export type TargetDescription =
       /** A digest of the programs, files and hosts that a request involves. Signing in again doesn't change it. */
       readonly identity: string;
     }
-  | { readonly problem: string };
+  | TargetProblem;
+
+/** Why a target cannot be used. Without `nextStep`, the cure is to correct the kubeconfig. */
+export interface TargetProblem {
+  readonly problem: string;
+  readonly nextStep?: string;
+}
+
+/** The result of each read from a target that cannot be used. */
+export function toOffAnswer({ problem, nextStep }: TargetProblem): Extract<ObjectReadResult, { state: "off" }> {
+  return { state: "off", message: problem, nextStep: nextStep ?? "Correct the kubeconfig" };
+}
 
 /** What a request involves besides the server, shown to the user before connecting. */
 export interface ConnectionDetails {

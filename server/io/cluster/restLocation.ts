@@ -50,13 +50,22 @@ export async function resolveRestLocation(
   if (resourceLookup.state !== "found") {
     const { message } = resourceLookup;
     return {
-      answer: { state: resourceLookup.state === "notFound" ? "noSuchKind" : resourceLookup.state, source, message },
+      answer: {
+        state: resourceLookup.state === "notFound" ? "noSuchKind" : resourceLookup.state,
+        source,
+        message,
+        ...pickNextStep(resourceLookup),
+      },
     };
   }
   const invalidName = [source.namespace, key.name].find((name) => name !== undefined && !isValidPathSegment(name));
   if (invalidName !== undefined)
     return {
-      answer: { state: "off", message: `${JSON.stringify(invalidName.slice(0, 60))} can't be a name in a cluster` },
+      answer: {
+        state: "off",
+        message: `${JSON.stringify(invalidName.slice(0, 60))} can't be a name in a cluster`,
+        nextStep: "Correct the name",
+      },
     };
   const namespacePath = source.namespace === undefined ? "" : `/namespaces/${encodeURIComponent(source.namespace)}`;
   const { resource } = resourceLookup.resource;
@@ -69,9 +78,13 @@ export function toClusterAnswer(response: ApiAnswer, location: RestLocation): Ob
   if (response.state === "ok") return toLiveAnswer(response.body, { key, source });
   const message = key.kind === "Secret" ? describeSecretFailure(response) : response.message;
   if (response.state === "denied") return { state: "denied", source, message: describeDenial(message, location) };
-  if (response.state !== "notFound") return { state: response.state, source, message };
+  if (response.state !== "notFound") return { state: response.state, source, message, ...pickNextStep(response) };
   // A 404 that names the namespace also means that the object is absent.
   return response.name === undefined ? { state: "noSuchKind", source, message } : { state: "absent", source };
+}
+
+function pickNextStep({ nextStep }: { readonly message: string; readonly nextStep?: string }): { nextStep?: string } {
+  return nextStep === undefined ? {} : { nextStep };
 }
 
 /** A cap on managedFields entries. The API server keeps ten Update entries plus one per applier. */

@@ -120,7 +120,7 @@ export function summarizeOutcome(snapshot: Snapshot, isFullyParsed: boolean, has
     ...(readableRelease && { otherWrites: classifyNonHelmWrites(snapshot) }),
     schemaSource: kind.schemaSource,
     serverMessage: outcome.serverMessage,
-    notJudged: action === "notChecked" ? outcome.uncertain : [],
+    notJudged: action === "notChecked" ? listReasonsNotJudged(snapshot, outcome) : [],
     ...(action === "notChecked" && {
       notChecked: isFullyParsed ? explainNotChecked(snapshot, outcome) : unparsedReason,
     }),
@@ -310,6 +310,22 @@ function choosePlanAction(snapshot: Snapshot, verdict: ObjectOutcome["verdict"])
   return verdict === "changes" ? "update" : "unchanged";
 }
 
+/** The prediction knows only that a live object is missing, and the read knows why. */
+function listReasonsNotJudged({ live }: Snapshot, { uncertain }: FinalApplyOutcome): readonly string[] {
+  const hasFailed = live.state === "off" ? live.nextStep !== undefined : "source" in live;
+  return hasFailed && "message" in live ? [live.message] : uncertain;
+}
+
+/** The next step after a failed read that names none of its own. */
+const nextStepsByState = {
+  denied: "Ask for permission to get this object",
+  signedOut: "Sign in, and check again",
+  unreachable: "Check that kubectl can get this object",
+  slow: "Check that kubectl can get this object",
+  noSuchKind: "Correct its apiVersion and kind, or install its CustomResourceDefinition",
+  ownersNotTracked: "Compare with kubectl diff",
+} as const;
+
 function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: FinalApplyOutcome): NotCheckedReason {
   const { live, applier, kind, object, policy, renderFacts } = snapshot;
   const reason = uncertain[0] ?? "the result cannot be predicted";
@@ -328,7 +344,8 @@ function explainNotChecked(snapshot: Snapshot, { uncertain, unknownInput }: Fina
     return { cause, reason, nextStep: "Connect to its cluster, or save its live object" };
   if (live.state === "pending")
     return { cause, reason: "its live object has not been read yet", nextStep: "Check it again" };
-  if ("message" in live) return { cause, reason: live.message, nextStep: "Check that kubectl can get this object" };
+  if ("message" in live)
+    return { cause, reason: live.message, nextStep: live.nextStep ?? nextStepsByState[live.state] };
   if (findPendingCrdCaveat(snapshot) !== undefined) return { cause: "other-files", reason, nextStep: pendingCrdAdvice };
   if (findOutdatedCrdCaveat(snapshot) !== undefined)
     return {

@@ -14,6 +14,7 @@ import {
 } from "../../../shared/manifest/helmMetadata.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { toInstalledReleases, toReleaseMember } from "../../../shared/ownership/owners/installedReleases.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import type { HelmCapabilities, StoredRelease, StoredReleaseResult } from "../../io/cluster/ports.ts";
 import {
   decodeReleaseSecret,
@@ -104,7 +105,7 @@ export function createChartTargets(
     const savedCapabilities = saved ? readSavedCapabilities(saved) : {};
     const cluster = Object.keys(savedCapabilities).length > 0 ? undefined : await access?.loadAllowed();
     const capabilities =
-      (await cluster?.getCapabilities(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? savedCapabilities;
+      (await cluster?.getCapabilities(target, createDeadline(capabilitiesTimeoutMs))) ?? savedCapabilities;
     // As in Helm, `--api-versions` adds to the detected versions.
     const { capabilities: given } = options;
     return {
@@ -133,9 +134,8 @@ export function createChartTargets(
       const releases =
         savedObjects.length > 0
           ? toInstalledReleases(savedObjects.flatMap((object) => toReleaseMember(readObjectKey(object), object) ?? []))
-          : ((await (
-              await access?.loadAllowed()
-            )?.listHelmReleases(target, AbortSignal.timeout(capabilitiesTimeoutMs))) ?? []);
+          : ((await (await access?.loadAllowed())?.listHelmReleases(target, createDeadline(capabilitiesTimeoutMs))) ??
+            []);
       return releases.filter(({ namespace }) => namespace === (target.namespace ?? namespace));
     },
     async hasRelease(unit, { name, namespace }) {
@@ -144,7 +144,7 @@ export function createChartTargets(
       return (await access?.loadAllowed())?.hasRelease(
         target,
         { name, namespace },
-        AbortSignal.timeout(capabilitiesTimeoutMs),
+        createDeadline(capabilitiesTimeoutMs),
       );
     },
     async readLookup(unit, release, request) {
@@ -154,7 +154,7 @@ export function createChartTargets(
         cluster: await access?.loadAllowed(),
         target,
         releaseNamespace: release.namespace,
-        signal: AbortSignal.timeout(capabilitiesTimeoutMs),
+        signal: createDeadline(capabilitiesTimeoutMs),
       });
       return answer ?? (isUnserved(request, await findCapabilities(unit)) ? unservedApiAnswer : undefined);
     },
@@ -173,7 +173,7 @@ export function createChartTargets(
     async listRevisions(unit, { name, namespace }) {
       const { target, saved, access } = resolveTarget(unit);
       const cluster = hasSavedObjects(saved, { name, namespace }) ? undefined : await access?.loadAllowed();
-      return cluster?.listReleaseRevisions(target, { name, namespace }, AbortSignal.timeout(capabilitiesTimeoutMs));
+      return cluster?.listReleaseRevisions(target, { name, namespace }, createDeadline(capabilitiesTimeoutMs));
     },
     async readLastRelease(unit, { name, namespace }, mayAskCluster) {
       const { target, saved, access } = resolveTarget(unit);

@@ -4,7 +4,13 @@
  */
 import { toReleaseIdentity } from "../../../shared/messages.ts";
 import type { ConnectableContext, LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
-import type { Cluster, ClusterTarget, ObjectReadResult, TargetDescription } from "../../io/cluster/ports.ts";
+import {
+  type Cluster,
+  type ClusterTarget,
+  type ObjectReadResult,
+  type TargetDescription,
+  toOffAnswer,
+} from "../../io/cluster/ports.ts";
 import { isWithin } from "../../io/files/public.ts";
 
 /** Messages that explain why cluster access is disabled. */
@@ -77,7 +83,7 @@ export function createConsent({
     if (getPolicy().mode === "off") return { kind: "refused", refusal: { state: "off", message: connectOffMessage } };
     const description = cluster.describe(target);
     onTargetQueried(target, description);
-    if ("problem" in description) return { kind: "refused", refusal: { state: "off", message: description.problem } };
+    if ("problem" in description) return { kind: "refused", refusal: toOffAnswer(description) };
     const { allowed, allowsReleases, ...connect } = describe(target, description);
     if (allowed && subject === "releases" && !allowsReleases) {
       onReleaseConsentNeeded?.(connect.identity);

@@ -2,6 +2,7 @@
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { Cluster, ClusterTarget, DeployersHelm, ObjectKey } from "../../io/cluster/ports.ts";
 import type { DeployerObject, WorkspaceFiles } from "../../io/files/public.ts";
@@ -24,7 +25,7 @@ export function createDeployersHelmFinder(files: Pick<WorkspaceFiles, "findSaved
     const savedObject = target.insteadOf === undefined ? files.findSavedLiveObject(key)?.value() : undefined;
     if (savedObject !== undefined || cluster === undefined) return Promise.resolve(savedObject);
     return getOrCompute(reads, JSON.stringify([cluster.describe(target), key]), async () => {
-      const answer = await cluster.get(target, key, AbortSignal.timeout(timeoutMs)).catch(() => undefined);
+      const answer = await cluster.get(target, key, createDeadline(timeoutMs)).catch(() => undefined);
       return answer?.state === "live" ? answer.object : undefined;
     });
   }

@@ -6,7 +6,7 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
-import { computeBackoffMs } from "../../io/async/public.ts";
+import { computeBackoffMs, createDeadline } from "../../io/async/public.ts";
 import { LRUCache } from "../../io/caching/lruCache.ts";
 import type { ClusterTarget, ListableCustomResource, ListFailure, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
@@ -62,7 +62,7 @@ export function createLiveObjectListCache(
     const cluster = await clusters.loadAllowed();
     if (cluster === undefined) return notConnectedFailure;
     return cluster
-      .listObjects(target, resource, namespace, AbortSignal.timeout(timeoutMs))
+      .listObjects(target, resource, namespace, createDeadline(timeoutMs))
       .catch(() => ({ problem: "the request failed", isUnanswered: true }));
   }
 

@@ -19,6 +19,7 @@ import type { Applier, LiveObject, Snapshot } from "../../../shared/ownership/mo
 import type { InstalledRelease } from "../../../shared/ownership/owners/installedReleases.ts";
 import { mayApplyManifests } from "../../../shared/ownership/owners/managers.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type {
   ClusterTarget,
@@ -129,7 +130,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
     target: ClusterTarget,
     release: HelmRelease,
   ): Promise<readonly ReleaseRevision[] | undefined> {
-    return (await clusters.loadAllowed())?.listReleaseRevisions(target, release, AbortSignal.timeout(10_000));
+    return (await clusters.loadAllowed())?.listReleaseRevisions(target, release, createDeadline(10_000));
   }
 
   function getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined {
@@ -250,7 +251,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       }),
     // The timeout is short because a menu is waiting for the list.
     listClusterReleases: async (target) =>
-      (await (await clusters.loadAllowed())?.listHelmReleases(target, AbortSignal.timeout(3_000))) ?? [],
+      (await (await clusters.loadAllowed())?.listHelmReleases(target, createDeadline(3_000))) ?? [],
     evictAllExcept(ids) {
       historiesByRelease.clear();
       if (ids.size === 0) unreadReleases.set([]);

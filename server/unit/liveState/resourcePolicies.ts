@@ -8,6 +8,7 @@ import type { Value } from "../../../shared/fieldpath/value.ts";
 import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listCrdVersions } from "../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../shared/util/collections.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
@@ -53,7 +54,7 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
   async function fetchServerMinor(target: ClusterTarget): Promise<void> {
     const clearCountAtStart = clearCount;
     const capabilities = await Promise.resolve(clusters.loadAllowed())
-      .then((cluster) => cluster?.getCapabilities(target, AbortSignal.timeout(timeoutMs)))
+      .then((cluster) => cluster?.getCapabilities(target, createDeadline(timeoutMs)))
       .catch(() => undefined);
     const [, minor] = /^v?1\.(\d+)/.exec(capabilities?.kubeVersion ?? "") ?? [];
     if (minor !== undefined && clearCount === clearCountAtStart)
@@ -76,7 +77,7 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
     const lastRead = readsById.get(id);
     if (lastRead !== undefined && now() - lastRead.startedAt <= maxAgeMs) return lastRead.done;
     const done = Promise.resolve(clusters.loadAllowed())
-      .then((cluster) => cluster?.listObjects(target, resource, namespace || undefined, AbortSignal.timeout(timeoutMs)))
+      .then((cluster) => cluster?.listObjects(target, resource, namespace || undefined, createDeadline(timeoutMs)))
       .catch(() => undefined)
       .then((list: ObjectList | undefined) => {
         if (readsById.get(id) !== read) return;

@@ -8,7 +8,7 @@ import type { BeforeAfterPreview, LiveObjectResponse, LiveObjectUnavailable } fr
 import type { LiveLookupResult, Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { describeLiveSource } from "../../../shared/ownership/wording/words.ts";
 import { buildMigrationDiff, type LiveObjectWithSchema } from "../../checks/printers/public.ts";
-import { raceAbort } from "../../io/async/public.ts";
+import { createDeadline, raceAbort } from "../../io/async/public.ts";
 import { listObjectsOfFile } from "../analysis/fileObjects.ts";
 import { usesEmbeddedManagedFields } from "../liveState/dumps.ts";
 import { type LiveAnswerWithObject, toSavedAnswer } from "../liveState/liveAnswers.ts";
@@ -48,7 +48,7 @@ export async function buildLiveObjectDocument(
     object &&
     fieldPathAtOffset(object, offset, sources.kinds.getKindInfo(file.target, key.apiVersion, key.kind).type)?.path;
   const toLiveObjectResponse = async (describedObject: LiveObjectWithSchema): Promise<LiveObjectResponse> => {
-    const deadline = AbortSignal.timeout(maxLiveReadWaitMs);
+    const deadline = createDeadline(maxLiveReadWaitMs);
     const units = await readDeployingUnits(context, file.target, describedObject, () => deadline);
     return buildLiveObjectResponse({ ...describedObject, units }, id, path ?? [], manager);
   };
@@ -104,7 +104,7 @@ export async function waitForSnapshot(
   const { file, summary } = locatedObject;
   const { key } = summary;
   if (isComparedWithLive(summary, file.role) && sources.live.answer(file.target, key).state === "pending") {
-    await raceAbort(sources.live.fetch(file.target, key, true), AbortSignal.timeout(maxLiveReadWaitMs));
+    await raceAbort(sources.live.fetch(file.target, key, true), createDeadline(maxLiveReadWaitMs));
     await analysis.bringUpToDate(file);
   }
   const snapshot = analysis.getSnapshot(locatedObject);

@@ -3,6 +3,7 @@
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getOrCompute, groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getClusterObjectId } from "../openFiles/targets.ts";
@@ -66,7 +67,7 @@ export async function searchOtherNamespaces(
     getOrCompute(
       searches,
       getClusterObjectId(target, key),
-      async () => (await cluster.findNamespaces?.(target, key, AbortSignal.timeout(searchTimeoutMs))) ?? [],
+      async () => (await cluster.findNamespaces?.(target, key, createDeadline(searchTimeoutMs))) ?? [],
     );
   const namespaces = (await Promise.all(keys.slice(0, maxSearchedObjects).map(search))).flat();
   const groups = [...groupBy(namespaces, (namespace) => namespace)];

@@ -1,6 +1,7 @@
 /** The queries that both front ends need: plans, and questions about single objects. */
 
 import { findBundledKindByName } from "../../../shared/schema/kindNames.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import type { ObjectQueries, UnitPlanner } from "../types/session.ts";
 import { noObjectHereMessage, type QueryContext } from "./context.ts";
 import { readDeployingUnits } from "./deployerRecords.ts";
@@ -33,7 +34,7 @@ export function createUnitQueries(
       ),
     readDeployingUnits: (uri, object) =>
       withFile(uri, [], ({ target }) =>
-        readDeployingUnits(context, target, object, () => AbortSignal.timeout(maxLiveReadWaitMs)),
+        readDeployingUnits(context, target, object, () => createDeadline(maxLiveReadWaitMs)),
       ),
     readRollouts: (uri, { live }) => withFile(uri, [], ({ target }) => rollouts.read(target, live)),
     explainWriteAt: (uri, offset, write) =>

@@ -5,6 +5,7 @@ import { evaluateTrees, parseDocumentTrees } from "../../../shared/manifest/docu
 import { maskRequestBody } from "../../../shared/masking/requests.ts";
 import { YamlError } from "../../../shared/yaml/node.ts";
 import { explainWrite } from "../../checks/printers/public.ts";
+import { createDeadline } from "../../io/async/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { LocatedObject } from "../openFiles/openFile.ts";
 import type { ExplainedWrite, UserWriteRequest } from "../types/session.ts";
@@ -34,7 +35,7 @@ export async function explainUserWriteRequest(
   const parsedBody = text === undefined ? { body: value } : parseRequestBody(text);
   if ("problem" in parsedBody) return { problem: `The request body can't be read: ${parsedBody.problem}` };
   const body = text === undefined ? value : maskRequestBody(parsedBody.body, kind, hashWithProcessKey);
-  const deadline = AbortSignal.timeout(maxLiveReadWaitMs);
+  const deadline = createDeadline(maxLiveReadWaitMs);
   const { live, names } = snapshot;
   const units =
     "live" in live ? await readDeployingUnits(context, object.file.target, { live, names }, () => deadline) : [];

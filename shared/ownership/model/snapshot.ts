@@ -318,6 +318,8 @@ export type LiveLookupResult =
       readonly state: "denied" | "signedOut" | "unreachable" | "slow" | "noSuchKind" | "ownersNotTracked";
       readonly source: LiveSource;
       readonly message: string;
+      /** What cures the failure, if more is known than its state says. */
+      readonly nextStep?: string;
     }
   /** The request is in flight. */
   | { readonly state: "pending" }
@@ -331,7 +333,7 @@ export type LiveLookupResult =
       readonly message: string;
       /** The context that the user could connect to in order to get the live object. */
       readonly connect?: ConnectableContext;
-      /** What the user should do. Set only if `message` is specific to this object, and not about the whole cluster. */
+      /** What cures the reason in `message`. Absent if no cluster is meant to be asked, as with a dump. */
       readonly nextStep?: NextStep;
     };
 

@@ -6,9 +6,9 @@
 import type http from "node:http";
 import { createAgent, type TlsCertificates } from "../transport/agent.ts";
 import type { ApiServerRoute } from "../transport/route.ts";
-import type { ExecPluginCredentials } from "./execPlugin.ts";
 import type { CachedFileReader } from "./fileContents.ts";
 import type { UserEntry } from "./kubeconfigFile.ts";
+import type { ExecPluginCredentials } from "./runPlugin.ts";
 
 /** The headers and agent that authenticate a request. */
 export interface RequestCredentials {

@@ -56,7 +56,12 @@ interface KubeconfigResolver {
 }
 
 /** A resolved target with its identity and plugin path pinned, so that neither is looked up again. */
-export type PinnedClusterTarget = ResolvedTarget & ConsentTerms & { readonly contextCount: number };
+export type PinnedClusterTarget = ResolvedTarget &
+  ConsentTerms & {
+    readonly contextCount: number;
+    /** The kubeconfig's path, if a flag or a setting names it. */
+    readonly namedKubeconfig: string | undefined;
+  };
 
 /** The process environment that kubeconfig loading depends on. */
 export interface KubeconfigEnvironment {
@@ -137,7 +142,14 @@ export function createKubeconfigResolver(environment: KubeconfigEnvironment): Ku
       impersonation === undefined ? { value: ownUser } : impersonate(ownUser, impersonation, contextEntry.file);
     if ("problem" in user) return user;
     const finalTarget = { ...resolvedTarget.value, user: user.value };
-    return { value: { ...finalTarget, ...getConsentTerms(finalTarget), contextCount: config.value.contexts.size } };
+    return {
+      value: {
+        ...finalTarget,
+        ...getConsentTerms(finalTarget),
+        contextCount: config.value.contexts.size,
+        namedKubeconfig: target.kubeconfig ? files[0] : undefined,
+      },
+    };
   }
 
   return {
@@ -223,20 +235,29 @@ function addEntriesIfAbsent<T extends { readonly name: string }>(
   for (const entry of entries) if (!entriesByName.has(entry.name)) entriesByName.set(entry.name, entry);
 }
 
+const chooseContextStep = 'Name a context that "kubectl config get-contexts" lists';
+
 /** Resolves a target's context, namespace, cluster and user. `files`: the paths that were searched. */
 export function resolveTarget(
   config: Kubeconfig,
   target: ClusterTarget,
   files: readonly string[] = config.files,
 ): ValueOrErrorMessage<ResolvedTarget> {
-  if (config.files.length === 0) return { problem: describeMissingFiles(files) };
+  if (config.files.length === 0)
+    return { problem: describeMissingFiles(files), nextStep: "Name an existing kubeconfig, or save the live objects" };
   const kubeconfigLabel = `kubeconfig ${config.files.join(", ")}`;
   const contextName = target.context || config.currentContext;
   if (contextName === undefined)
-    return { problem: `The ${kubeconfigLabel} sets no current-context: choose one with kubectl config use-context` };
+    return {
+      problem: `The ${kubeconfigLabel} sets no current-context: choose one with kubectl config use-context`,
+      nextStep: chooseContextStep,
+    };
   const context = config.contexts.get(contextName);
   if (context === undefined)
-    return { problem: `The ${kubeconfigLabel} has no context "${contextName}"${formatContextNames(config.contexts)}` };
+    return {
+      problem: `The ${kubeconfigLabel} has no context "${contextName}"${formatContextNames(config.contexts)}`,
+      nextStep: chooseContextStep,
+    };
   const cluster = config.clusters.get(context.cluster);
   const user = config.users.get(context.user);
   if (cluster === undefined || (user === undefined && context.user !== "")) {
@@ -290,6 +311,7 @@ function buildInClusterConfig(
   if (context && context !== inClusterName) {
     return {
       problem: `There is no context "${context}", since this pod has no kubeconfig: leave the context out to use the pod's own cluster`,
+      nextStep: "Leave the context out, or name a kubeconfig that has it",
     };
   }
   const caFile = path.join(serviceAccount, "ca.crt");

@@ -5,15 +5,13 @@
  */
 
 import { createCredentials, type RequestCredentials, readRawCredentials } from "../config/credentials.ts";
-import {
-  buildPluginClusterInfo,
-  createExecCredentialCache,
-  type ExecCredentialCache,
-  type ExecPluginCredentials,
-} from "../config/execPlugin.ts";
+import { buildPluginClusterInfo, createExecCredentialCache, type ExecCredentialCache } from "../config/execPlugin.ts";
 import { createCachedFileReader } from "../config/fileContents.ts";
 import type { PinnedClusterTarget } from "../config/kubeconfig.ts";
 import type { ClusterEntry, ExecSpec, UserEntry } from "../config/kubeconfigFile.ts";
+import type { ExecPluginCredentials } from "../config/runPlugin.ts";
+import { adviseSigningIn } from "../config/signInAdvice.ts";
+import type { SignInHost } from "../config/signInHost.ts";
 import type { RequestFailure, RequestLimits, ValueOrErrorMessage } from "../model.ts";
 import { dropIdleSockets } from "./agent.ts";
 import { type ApiServerRoute, resolveRoute } from "./route.ts";
@@ -24,6 +22,8 @@ export interface ApiServerEndpoint extends ApiServerRoute {
   readonly serverName: string;
   /** What to do when the server does not accept the credentials. */
   readonly signInAdvice: string;
+  /** The same as a plan's next step. */
+  readonly signInStep: string;
   /** Explains in a timeout message why the credentials are not ready yet. */
   readonly signInDelayReason: string;
   /**
@@ -42,6 +42,7 @@ export function resolveEndpoint(
   target: PinnedClusterTarget,
   env: NodeJS.ProcessEnv,
   limits: RequestLimits,
+  signInHost?: SignInHost,
 ): ValueOrErrorMessage<ApiServerEndpoint> {
   const routeResult = resolveRoute(target, env);
   if ("problem" in routeResult) return routeResult;
@@ -61,6 +62,8 @@ export function resolveEndpoint(
       }
     | undefined;
   const serverName = `${server.host} (cluster "${cluster.name}")`;
+  const signInTarget = { kubeconfig: target.namedKubeconfig, context: target.context, user: user?.name ?? "" };
+  const credentialsStep = `Renew the credentials of context ${target.context} in the kubeconfig`;
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
   async function getPluginCredentials(): Promise<ExecPluginCredentials | RequestFailure | undefined> {
@@ -69,9 +72,10 @@ export function resolveEndpoint(
       const clusterInfo = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
       const messagePrefix = `No credentials for ${serverName}: the exec plugin ${user.exec.command} of user "${user.name}"`;
       pluginCredentials ??= createExecCredentialCache(
-        { spec: user.exec, program: target.program, cluster: clusterInfo, env },
+        { spec: user.exec, program: target.program, cluster: clusterInfo, env, target: signInTarget },
         messagePrefix,
         limits,
+        signInHost,
       );
     }
     return pluginCredentials.get();
@@ -92,7 +96,11 @@ export function resolveEndpoint(
       credentialCache.issuedCredentials = issuedCredentials;
       return credentialCache.credentials;
     } catch (error) {
-      return { state: "signedOut", message: `No credentials for ${serverName}: ${describeFileProblem(error)}` };
+      return {
+        state: "signedOut",
+        message: `No credentials for ${serverName}: ${describeFileProblem(error)}`,
+        nextStep: credentialsStep,
+      };
     }
   }
 
@@ -104,6 +112,7 @@ export function resolveEndpoint(
         user === undefined
           ? "the kubeconfig names no user"
           : buildSignInAdvice(user.name, user.exec?.command, user.tokenFile),
+      signInStep: user?.exec === undefined ? credentialsStep : adviseSigningIn(signInTarget).nextStep,
       signInDelayReason:
         user?.exec === undefined
           ? "reading its credentials takes long"
@@ -200,7 +209,5 @@ function validateExecSpec({ command, apiVersion, env, interactiveMode }: ExecSpe
     return "has an exec plugin without interactiveMode: set Never, IfAvailable or Always";
   if (interactiveMode !== "" && !interactiveModes.includes(interactiveMode))
     return `has an exec plugin with unknown interactiveMode "${interactiveMode}"`;
-  if (interactiveMode === "Always")
-    return `has the exec plugin ${command} with interactiveMode Always, which needs a terminal and has none here: use a plugin or a mode that needs none`;
   return undefined;
 }

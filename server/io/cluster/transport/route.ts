@@ -66,7 +66,10 @@ function parseProxyUrl(text: string, settingLabel: string): ValueOrErrorMessage<
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url !== undefined && url.hostname !== "" && ["http:", "https:", "socks5:", "socks5h:"].includes(url.protocol))
     return { value: url };
-  return { problem: `${settingLabel} is no http://, https:// or socks5://HOST:PORT` };
+  return {
+    problem: `${settingLabel} is no http://, https:// or socks5://HOST:PORT`,
+    nextStep: `Correct ${settingLabel}`,
+  };
 }
 
 /** The host without the brackets of an IPv6 address. */

@@ -1,8 +1,9 @@
-/** Runs a program without a terminal, within limits of time and output. Stopping it also stops its descendants. */
-import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, spawnSync } from "node:child_process";
+/** Runs a program within limits of time and output. Stopping it also stops its descendants. */
+import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { onExit, withSignalsCaught } from "../../process/exitHandlers.ts";
 import { getErrorCode } from "../readErrors.ts";
-import { findSystemProgram, toSpawnCommand } from "./spawnCommand.ts";
+import { killProcessTree } from "./killProcessTree.ts";
+import { toSpawnCommand } from "./spawnCommand.ts";
 
 export interface ProgramOptions {
   readonly cwd: string;
@@ -12,6 +13,12 @@ export interface ProgramOptions {
   readonly maxMs: number;
   readonly maxBytes: number;
   readonly signal?: AbortSignal | undefined;
+  /**
+   * By default the program has no terminal. With `session` it stays in this process's session, where it can open the
+   * terminal and gets Ctrl-C. With `input` it also reads this process's stdin.
+   */
+  readonly terminal?: "input" | "session" | undefined;
+  readonly onStderr?: (chunk: string) => void;
 }
 
 export interface ProgramResult {
@@ -34,17 +41,14 @@ export async function runProgram(
   args: readonly string[],
   options: ProgramOptions,
 ): Promise<ProgramResult> {
-  const { cwd, env, signal } = options;
+  const { cwd, env, signal, terminal } = options;
   if (signal?.aborted) return createFailedStartResult("ABORT_ERR");
   try {
     const { file, args: spawnArgs, windowsVerbatimArguments } = toSpawnCommand(program, args);
-    const detached = process.platform !== "win32";
-    return await withSignalsCaught(() =>
-      superviseProcess(
-        spawn(file, spawnArgs, { cwd, env, windowsHide: true, windowsVerbatimArguments, detached }),
-        options,
-      ),
-    );
+    const detached = process.platform !== "win32" && terminal === undefined;
+    const stdio: StdioOptions = [terminal === "input" ? "inherit" : "pipe", "pipe", "pipe"];
+    const spawnOptions = { cwd, env, stdio, windowsHide: terminal === undefined, windowsVerbatimArguments, detached };
+    return await withSignalsCaught(() => superviseProcess(spawn(file, spawnArgs, spawnOptions), options));
   } catch (error) {
     return createFailedStartResult(getErrorCode(error));
   }
@@ -59,8 +63,8 @@ export function createFailedStartResult(failure: string): ProgramResult {
 }
 
 function superviseProcess(
-  child: ChildProcessWithoutNullStreams,
-  { input, maxMs, maxBytes, signal }: ProgramOptions,
+  child: ChildProcess,
+  { input, maxMs, maxBytes, signal, terminal, onStderr }: ProgramOptions,
 ): Promise<ProgramResult> {
   return new Promise((resolve) => {
     const stdoutChunks: Buffer[] = [];
@@ -69,7 +73,7 @@ function superviseProcess(
     let failure: string | undefined;
     const stop = (reason: string): void => {
       failure ??= reason;
-      killProcessTree(child);
+      killProcessTree(child, terminal === undefined);
     };
     const abort = (): void => stop("ABORT_ERR");
     let timer = setTimeout(() => stop("ETIMEDOUT"), maxMs);
@@ -97,27 +101,17 @@ function superviseProcess(
       timer = setTimeout(() => setImmediate(finish), pipeDrainMs);
     });
     child.on("close", finish);
-    child.stdout.on("data", (chunk: Buffer) => {
+    child.stdout?.on("data", (chunk: Buffer) => {
       stdoutBytes += chunk.length;
       if (stdoutBytes > maxBytes) stop("EFBIG");
       else stdoutChunks.push(chunk);
     });
-    child.stderr.on("data", (chunk: Buffer) => {
-      stderr = (stderr + chunk.toString("utf8")).slice(-4_000);
+    child.stderr?.setEncoding("utf8").on("data", (chunk: string) => {
+      stderr = (stderr + chunk).slice(-4_000);
+      onStderr?.(chunk);
     });
     // The program may exit without reading its input.
-    child.stdin.on("error", () => undefined);
-    child.stdin.end(input);
+    child.stdin?.on("error", () => undefined);
+    child.stdin?.end(input);
   });
-}
-
-function killProcessTree({ pid }: ChildProcess): void {
-  if (pid === undefined) return;
-  try {
-    if (process.platform === "win32")
-      spawnSync(findSystemProgram("taskkill.exe"), ["/pid", String(pid), "/t", "/f"], { windowsHide: true });
-    else process.kill(-pid, "SIGKILL");
-  } catch {
-    // The process has already exited.
-  }
 }

@@ -37,3 +37,20 @@ test.each([
       ?.rendersValues;
   expect([rendersValues(`${root}/.cache`), rendersValues(folderWith().root)]).toEqual([false, true]);
 });
+
+test.each([
+  ["| less", { isStdinTerminal: true, stderrTerminal: true }, {}, true],
+  ["input from a pipe", { stderrTerminal: true }, {}, true],
+  ["2>&1 | jq", { isStdinTerminal: true }, { output: "json" }, true],
+  ["no terminal", {}, {}, false],
+  ["CI", { isStdinTerminal: true, stderrTerminal: true, variables: { CI: "true" } }, {}, false],
+  ["Azure Pipelines", { stderrTerminal: true, variables: { TF_BUILD: "True" } }, {}, false],
+  ["Jenkins", { stderrTerminal: true, variables: { BUILD_NUMBER: "7" } }, {}, false],
+  ["a redirected report for a pull request", { stderrTerminal: true }, { output: "markdown" }, false],
+  ["a second report for a pull request", { stderrTerminal: true }, { markdownFile: "plan.md" }, false],
+] as const)("whether a chart of the workspace gets the stored values with %s", (_, terminal, flags, expected) => {
+  const environment = { cwd: "/repo", variables: {}, ...terminal };
+  const unit = createReleaseUnit(localChart, ["/repo"]);
+  const access = decideReleaseAccess({ ...defaultCheckOptions, ...flags }, environment, unit, () => undefined);
+  expect(access?.rendersValues).toBe(expected);
+});

@@ -198,6 +198,10 @@ test("a missing kubeconfig is reported", async () => {
   const cluster = createCluster();
   const target = targetOf("/no/such/kubeconfig");
   const problem = "No kubeconfig: /no/such/kubeconfig does not exist";
-  expect(await cluster.get(target, web, never)).toEqual({ state: "off", message: problem });
+  expect(await cluster.get(target, web, never)).toEqual({
+    state: "off",
+    message: problem,
+    nextStep: expect.stringContaining("Name an existing kubeconfig"),
+  });
   expect(await cluster.kind(target, "apps/v1", "Deployment", never)).toBeUndefined();
 });

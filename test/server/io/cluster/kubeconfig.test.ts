@@ -76,7 +76,7 @@ test.each<[string, string, object, string]>([
     kubeconfig: file,
     ...target,
   });
-  expect(found).toEqual({ problem: problem.replace("FILE", file) });
+  expect(found).toMatchObject({ problem: problem.replace("FILE", file) });
 });
 
 test.each<[string | undefined, Record<string, string>, readonly string[]]>([

@@ -42,7 +42,7 @@ test("a changed, added or removed kubeconfig is noticed at once", () => {
   const { root, write } = folderWith();
   const file = path.join(root, "config");
   const kubeconfigs = createKubeconfigResolver({ env: { KUBECONFIG: file }, serviceAccount: "/none" });
-  expect(kubeconfigs.resolve(target)).toEqual({ problem: `No kubeconfig: ${file} does not exist` });
+  expect(kubeconfigs.resolve(target)).toMatchObject({ problem: `No kubeconfig: ${file} does not exist` });
   write("config", config("one"));
   expect(kubeconfigs.describe(target)).toMatchObject({ namespace: "one" });
   write("config", config("two"));

@@ -182,5 +182,6 @@ test("proxy-url wins over NO_PROXY; an invalid one is reported without its passw
   expect(withProxy("http://mine:1")).toMatchObject({ value: { proxy: new URL("http://mine:1") } });
   expect(withProxy("me:secret-word@mine")).toEqual({
     problem: 'proxy-url of cluster "c" is no http://, https:// or socks5://HOST:PORT',
+    nextStep: 'Correct proxy-url of cluster "c"',
   });
 });

@@ -193,9 +193,8 @@ test("a hanging plugin blocks no request beyond its timeout, and is killed with 
   await eventually(async () =>
     expect(await connection.get("/x", never)).toMatchObject({
       state: "signedOut",
-      message: expect.stringMatching(
-        /plugin of user "u" did not end within 120 s and was stopped\. .*sign in from a terminal/,
-      ),
+      message: expect.stringMatching(/plugin of user "u" did not end within 120 s and was stopped$/),
+      nextStep: expect.stringContaining("kubectl auth whoami"),
       retryAfterMs: expect.any(Number),
     }),
   );
