@@ -8,6 +8,7 @@ import { buildDeployers, programsIn } from "../cluster/repositories/programs.ts"
 import { deployment } from "../cluster/scenarios/deployments.ts";
 import { buildKubernetes, startServer, type TestServer } from "../cluster/server.ts";
 import { findKubernetes } from "../controllers/processes.ts";
+import { deviceLogin, writeSignInKubeconfig } from "../support/signInPlugins.ts";
 import type { Actions } from "./bridge.ts";
 import { prepareCharts } from "./chartsWorkspace.ts";
 import { prepareDay } from "./dayWorkspace.ts";
@@ -120,6 +121,16 @@ const withCluster = (suite: string): Launch => ({
     };
   },
 });
+
+/** The same cluster, behind a device login. The suite can replace that plugin. */
+const signIn: Launch = {
+  ...withCluster("signIn"),
+  prepare: async (place) => {
+    const prepared = await withCluster("signIn").prepare(place);
+    const kubeconfig = writeSignInKubeconfig(place.aside, prepared.env.KUBECONFIG ?? "", deviceLogin);
+    return { ...prepared, env: { ...prepared.env, KUBECONFIG: kubeconfig } };
+  },
+};
 
 /**
  * A real kube-apiserver with objects that were applied client-side, by kubectl and by Helm 3; since then their files
@@ -326,6 +337,7 @@ export const launches: readonly Launch[] = [
   restricted,
   withCluster("cluster"),
   withCluster("verify"),
+  signIn,
   kustomize,
   moves,
   { suite: "remote", trusted: true, installers: [buildKubernetes, buildDeployers], prepare: prepareRemote },

@@ -30,6 +30,7 @@ import {
   userPath,
 } from "./installations.ts";
 import { createProject, deployProject } from "./project.ts";
+import { testSignIn } from "./signInTests.ts";
 
 /** The first release of the oldest supported major version that conda-forge has. */
 const oldestNodeVersion = "20.1.0";
@@ -80,6 +81,7 @@ function testAllUses(openShell: ShellOpener): void {
   testEveryCommand(openShell);
   testResolveDialogue(openShell);
   testLazyCode(openShell);
+  testSignIn(openShell);
 }
 
 describe("the tarball", () => {

@@ -49,7 +49,7 @@ export function listStderrNotes(
     ...new Set(planNotes.map((text) => `note: ${text}`)),
     ...groupNotes(caveat === undefined ? plans.flatMap(noteInferredManagers) : []),
     ...groupNotes(sentObjects.flatMap(noteMissingSchema)),
-    ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath, caveat === undefined))),
+    ...groupNotes(sentObjects.flatMap((object) => noteMissingLiveObject(object, savedLivePath))),
     ...groupNotes(skippedNotes),
     ...suggestScope(sentObjects),
   ];
@@ -176,7 +176,6 @@ function noteMissingSchema({ object, live, schemaSource, action, caveats }: Sent
 function noteMissingLiveObject(
   { object, live, notChecked, findings }: SentObject,
   savedLivePath: string | undefined,
-  isRealCluster: boolean,
 ): StderrNote[] {
   // Skip the note if an `unknown-kind` finding says the same. The note adds something only if the server serves the
   // kind in other API versions.
@@ -188,7 +187,8 @@ function noteMissingLiveObject(
     return [];
   const subject = formatObjectKey(object);
   const reason = notChecked?.cause === "other-target" ? notChecked.reason : describeNotChecked(live, savedLivePath);
-  const nextStep = isRealCluster && "nextStep" in live ? live.nextStep : undefined;
+  // The message about a kubeconfig names what to correct by itself.
+  const nextStep = live.state !== "off" && "nextStep" in live ? live.nextStep : undefined;
   const suffix = nextStep === undefined ? "" : `. ${formatNextStep(nextStep)}`;
   return reason === undefined ? [] : [{ label: "not checked", subject, reason, suffix }];
 }

@@ -16,6 +16,8 @@ interface Failure {
   readonly flags?: string;
   readonly reason: string;
   readonly nextStep: string;
+  /** The text format then prints only the reason, which names what to correct. */
+  readonly isInKubeconfig?: true;
 }
 
 const failures: Readonly<Record<string, Failure>> = {
@@ -24,12 +26,18 @@ const failures: Readonly<Record<string, Failure>> = {
     flags: " --context tset",
     reason: "has no context",
     nextStep: "kubectl config get-contexts",
+    isInKubeconfig: true,
   },
-  "a missing kubeconfig": { reason: "config does not exist", nextStep: "Name an existing kubeconfig" },
+  "a missing kubeconfig": {
+    reason: "config does not exist",
+    nextStep: "Name an existing kubeconfig",
+    isInKubeconfig: true,
+  },
   "a sign-in method that kubectl removed": {
     kubeconfig: kubeconfigOf({ server }, { "auth-provider": { name: "gcp" } }),
     reason: "which kubectl removed",
     nextStep: "Correct the kubeconfig",
+    isInKubeconfig: true,
   },
   "a refused sign-in": {
     kubeconfig: kubeconfigOf({ server }, exec()),
@@ -48,7 +56,7 @@ const failures: Readonly<Record<string, Failure>> = {
   },
 };
 
-describe.each(Object.entries(failures))("%s", (_, { kubeconfig, flags = "", reason, nextStep }) => {
+describe.each(Object.entries(failures))("%s", (_, { kubeconfig, flags = "", reason, nextStep, isInKubeconfig }) => {
   test.each(reportFormats)("in the format %s", async (format) => {
     const { root, write } = folderWith({
       "web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\n",
@@ -61,8 +69,8 @@ describe.each(Object.entries(failures))("%s", (_, { kubeconfig, flags = "", reas
     });
     const report = (format === "text" ? stdout + stderr : stdout).replace(/\s+/g, " ");
     expect(report).toContain(reason);
-    expect(report).toContain(nextStep);
-    expect(report).not.toMatch(/no live object|Connect to its cluster/);
+    if (format !== "text" || !isInKubeconfig) expect(report).toContain(nextStep);
+    expect(report).not.toMatch(/no live object to compare with|Connect to its cluster/);
     expect(code).toBe(3);
   });
 });

@@ -1,7 +1,7 @@
 /** Passes on a credential plugin's stderr as it comes, as plain text and without credentials. */
 
 import { stripVTControlCharacters } from "node:util";
-import { redactSignInLine } from "../../../../shared/masking/pluginOutput.ts";
+import { hiddenCredential, hideCredentials, redactSignInLine } from "../../../../shared/masking/pluginOutput.ts";
 import { replaceUnsafeCharacters } from "../../../../shared/util/text.ts";
 
 export interface PluginMessageFilter {
@@ -13,8 +13,6 @@ export interface PluginMessageFilter {
 /** Text is held back this long, so that a credential that arrives in pieces is still recognized. */
 const quietMs = 100;
 const maxCharacters = 64 * 1024;
-/** A shorter value, such as "true", would also hide ordinary words. */
-const minSecretLength = 8;
 
 /** `isInteractive`: the person's answer ends a prompt's line, so what follows is not the value of a `Password:`. */
 export function createPluginMessageFilter(
@@ -33,7 +31,7 @@ export function createPluginMessageFilter(
     const hidesKey = isInPrivateKey || /BEGIN [A-Z ]{0,20}PRIVATE KEY/.test(line);
     isInPrivateKey = hidesKey && !/END [A-Z ]{0,20}PRIVATE KEY/.test(line);
     const plainLine = replaceUnsafeCharacters(stripVTControlCharacters(line).replaceAll("\t", "  "));
-    const safeLine = hidesKey && line !== "" ? "[hidden]" : redactSignInLine(hideSecrets(plainLine, secrets));
+    const safeLine = hidesKey && line !== "" ? hiddenCredential : redactSignInLine(hideCredentials(plainLine, secrets));
     let sameLength = 0;
     while (sameLength < shownPart.length && safeLine[sameLength] === shownPart[sameLength]) sameLength++;
     shownPart = safeLine;
@@ -69,10 +67,4 @@ export function createPluginMessageFilter(
       flush([...knownSecrets, ...secrets]);
     },
   };
-}
-
-export function hideSecrets(text: string, secrets: readonly string[]): string {
-  return secrets
-    .filter((secret) => secret.length >= minSecretLength)
-    .reduce((result, secret) => result.replaceAll(secret, "[hidden]"), text);
 }

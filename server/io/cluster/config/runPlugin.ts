@@ -8,12 +8,12 @@ import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { parseJson, printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { redactCredentials } from "../../../../shared/masking/pluginOutput.ts";
+import { hideCredentials, redactCredentials } from "../../../../shared/masking/pluginOutput.ts";
 import { findProgram } from "../../files/programs/findProgram.ts";
 import { type ProgramResult, runProgram } from "../../files/programs/runProgram.ts";
 import type { ValueOrErrorMessage } from "../model.ts";
 import type { ExecSpec } from "./kubeconfigFile.ts";
-import { createPluginMessageFilter, hideSecrets } from "./pluginMessages.ts";
+import { createPluginMessageFilter } from "./pluginMessages.ts";
 import { checkPluginPolicy } from "./pluginPolicy.ts";
 import { adviseOnMissingTerminal, adviseSigningIn, type SignInTarget } from "./signInAdvice.ts";
 import type { SignInFailure, SignInHost } from "./signInHost.ts";
@@ -89,7 +89,7 @@ export async function runPlugin(
     terminal: isInteractive ? "input" : terminal && "session",
     onStderr: messages.write,
   });
-  const result = readResult({ ...run, stderr: hideSecrets(run.stderr, secrets) }, spec.apiVersion, timeoutMs);
+  const result = readResult({ ...run, stderr: hideCredentials(run.stderr, secrets) }, spec.apiVersion, timeoutMs);
   messages.end("value" in result ? [result.value.token] : []);
   return "value" in result ? result : { problem: result.problem, ...adviseSigningIn(target) };
 }
