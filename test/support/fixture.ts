@@ -4,7 +4,7 @@
  *     //- manifest manager=ci also: with=client-side, force=on, manager=auto (inferred), namespace=other (by -n),
  *     levels=CODE:hint, release=NAME kind: Deployment spec:
  *       replicas: 3
- *       ^^^^^^^^ error apply-conflict 💡 kube-controller-manager (Update, scale) … 5 … 3
+ *       ^^^^^^^^ error apply-conflict 💡 the HPA … to 5
  *     //- live age=3h also: state=absent or stale, context=prod, records=unreadable, space=missing (its namespace),
  *     class=fixed spec:
  *       replicas: 5    # @kube-controller-manager=Update/scale

@@ -54,7 +54,7 @@ const newer = ["color", "shade"];
 
 test.each([
   [4, newer, "", /^error apply-conflict .*Apply the chart's CRDs yourself.* kubectl apply --server-side/],
-  [4, newer, "--server-side", /^error apply-conflict Install will fail/],
+  [4, newer, "--server-side", /^error apply-conflict Install of shop will fail/],
   [4, [], "", /^error apply-conflict .*Install with --skip-crds.*would drop color from all objects/],
   [4, ["color"], "", /^$/],
   [4, newer, "--skip-crds", /^$/],

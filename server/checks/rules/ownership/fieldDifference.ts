@@ -152,7 +152,9 @@ function isOutermostItem({ kind, path }: Hunk): boolean {
 
 function nameInnermostPart({ path, items }: Hunk): string {
   const step = path.at(-1);
-  return step?.kind === "field" ? step.name : nameItem(items.at(-1) ?? null);
+  const item = items.at(-1);
+  if (step?.kind !== "field") return nameItem(item ?? null);
+  return item === undefined ? step.name : `[${nameItem(item)}].${step.name}`;
 }
 
 /** The key or item of the field that a hunk lies in, and its name. */

@@ -89,13 +89,13 @@ data:
   expect(lines[2]).toMatch(/"m2".* 16 more/);
 });
 
-test("the hover on a value repeats the diagnostic shown on its key, without the values of its diff", () => {
+test("the hover on a value repeats the diagnostic shown on its key", () => {
   const conflict = (cursor: string): readonly string[] =>
     linesOf(
       `//- manifest\nkind: Deployment\nspec:\n  ${cursor}\n//- live\nspec:\n  replicas: 5   # @hpa=Update/scale\n`,
     );
   expect(conflict("repl$0icas: 3").join()).not.toContain("Apply will fail");
-  expect(conflict("replicas: $03")[0]).toBe('**Apply will fail: "hpa" sets replicas**');
+  expect(conflict("replicas: $03")[0]).toBe('**Apply will fail: "hpa" sets replicas to 5**');
   expect(conflict("replicas: $03").slice(1)).toEqual(conflict("repl$0icas: 3"));
 });
 

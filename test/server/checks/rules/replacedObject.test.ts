@@ -11,7 +11,7 @@ metadata: { name: web, namespace: shop, annotations: { argocd.argoproj.io/sync-o
 spec:
 ^^^^ warning removes-field 💡 cut replicas from 5 to 1, the default … Replace=true leaves only what the file has
   minReadySeconds: 3
-  ^^^^^^^^^^^^^^^ warning edited-by-hand 💡 undo a change … kubectl edit
+  ^^^^^^^^^^^^^^^ warning edited-by-hand 💡 undo kubectl edit
   selector: { matchLabels: { app: web } }
   template:
     metadata: { labels: { app: web } }

@@ -123,7 +123,7 @@ apiVersion: example.org/v1
 kind: Route
 spec:
   listeners:
-  ^^^^^^^^^ warning takes-over 💡 drops mode from the item "http"
+  ^^^^^^^^^ warning takes-over 💡 listeners loses [http].mode
     - name: http
 //- live
 spec:

@@ -54,7 +54,7 @@ describe("another manager gives apply-conflict", () => {
 kind: Deployment
 spec:
   replicas: 3
-  ^^^^^^^^ error apply-conflict 💡 5 … 3
+  ^^^^^^^^ error apply-conflict 💡 replicas to 5
 //- live
 spec:
   replicas: 5        # ${owner}

@@ -111,14 +111,14 @@ data:
   test("a long near-duration does not cause regex backtracking", () => {
     const endless = `${"1111111111m".repeat(17)}!`;
     checkDiagnostics(
-      widget(`  wait: ${endless}\n  ^^^^ error apply-conflict 💡 live "10m", file 1111`, "  wait: 10m", "other"),
+      widget(`  wait: ${endless}\n  ^^^^ error apply-conflict 💡 sets wait to "10m"`, "  wait: 10m", "other"),
     );
   });
   test("a different value is not called equivalent", () => {
-    checkDiagnostics(widget("  wait: 61s\n  ^^^^ error apply-conflict 💡 sets wait to 1m)", "  wait: 1m", "other"));
+    checkDiagnostics(widget("  wait: 61s\n  ^^^^ error apply-conflict 💡 sets wait to 1m.", "  wait: 1m", "other"));
     checkDiagnostics(
       policy(
-        '  ingress:\n  ^^^^^^^ error apply-conflict 💡 changes the port "80" (its protocol)\n  - ports:\n    - port: 80\n      protocol: UDP',
+        "  ingress:\n  ^^^^^^^ error apply-conflict 💡 an atomic list that differs in\n  - ports:\n    - port: 80\n      protocol: UDP",
         "other",
       ),
     );

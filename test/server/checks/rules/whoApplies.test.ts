@@ -10,7 +10,7 @@ data:
   a: one
   b: two
   c: three
-  ^ warning apply-conflict 💡 Apply will fail with --server-side, or else overwrite another manager's value: data.c was changed
+  ^ warning apply-conflict 💡 Apply will fail with --server-side, or else overwrite another manager's value: kubectl edit changed c
 //- live
 data:
   a: one         # @provisioner=Update
