@@ -23,7 +23,7 @@ describe("a release without a values file", () => {
       expect(stdout).toContain("in place of your value for tag");
       const cure = await followSteps(stdout);
       expect(cure).toBe(given.replace("1.0", "1.1"));
-      expect(await shell("git status --porcelain")).toBe("?? ownership-patches/\n");
+      expect(await shell("git status --porcelain")).toBe("");
       await upgradeWith(cure);
       expect(await shell(readImage)).toBe("example.test/queue:1.1");
     },

@@ -19,6 +19,9 @@ export interface PatchFile extends Pick<PatchCommand, "object" | "lineWithoutPat
 /** With `.json`, `kubectl apply -R`, Flux and Argo CD would take a patch for a manifest. */
 const patchExtension = ".json-patch";
 
+/** A patch is run once and may hold live values, so it must not be committed. The file ignores itself too. */
+const ignoreText = `/.gitignore\n*${patchExtension}\n`;
+
 export function toPatchFile({ object, lineWithoutPatch, body }: PatchCommand, prefix: "" | "undo-" = ""): PatchFile {
   const text = `${escapeInvisibleCharacters(body)}\n`;
   const digest = createHash("sha256").update(text).digest("hex").slice(0, 10);
@@ -44,8 +47,11 @@ export function composePatchFileLine({ lineWithoutPatch, name }: PatchFile, fold
 
 /** Undefined if all files are there afterwards. */
 export async function writePatchFiles(files: readonly PatchFile[], folder: string): Promise<WriteProblem | undefined> {
-  // Ignore an error of mkdir: the folder may exist already, and otherwise the first write reports the problem.
-  if (files.length > 0) await mkdir(path.join(folder, patchFolder)).catch(() => undefined);
+  if (files.length === 0) return undefined;
+  // Ignore an error of mkdir: the folder may exist already, and otherwise the first patch reports the problem.
+  await mkdir(path.join(folder, patchFolder)).catch(() => undefined);
+  // The same holds for this write, which also leaves a .gitignore of the user's as it is.
+  await writeNewFile(folder, `${patchFolder}/.gitignore`, ignoreText);
   for (const { name, text } of files) {
     const outcome = await writeNewFile(folder, name, text);
     if (outcome === "taken") return { problem: `${name} is there already with another patch, and is not written over` };

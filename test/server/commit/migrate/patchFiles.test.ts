@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { writeCommandFiles } from "../../../../server/commit/migrate/public.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { folderWith } from "../../../support/folder.ts";
+import { repositoryWith } from "../../../support/repository.ts";
 
 const deletion: AdvisedCommand = {
   line: "kubectl delete job/a",
@@ -48,4 +49,12 @@ test("an identical file is reused, and an edited one is not overwritten", async 
   expect(await writeFiles(root)).toEqual(lines);
   writeFileSync(findFile(root, lines[1]), "mine");
   expect(await writeFiles(root)).toEqual([expect.stringContaining("is not written over")]);
+});
+
+test("Git shows no patch as untracked, but still shows the user's own file beside one", async () => {
+  const { root, write, git } = repositoryWith({ "web.yaml": "" });
+  await writeFiles(root);
+  expect(git("status", "--porcelain")).toBe("");
+  write("ownership-patches/notes.md", "");
+  expect(git("status", "--porcelain", "--untracked-files=all").trim()).toBe("?? ownership-patches/notes.md");
 });
