@@ -4,7 +4,7 @@ import * as vscode from "vscode";
 import { couldBeManifest } from "../shared/manifest/couldBeManifest.ts";
 import type { DocumentPositionParams } from "../shared/messages.ts";
 import type { FileLocation } from "../shared/protocol/preview.ts";
-import { isValuesPath, mentionsRelease } from "./fileNames.ts";
+import { helmFilesGlob, isValuesPath, mentionsRelease } from "./fileNames.ts";
 
 /** Other extensions assign the language ID "helm" to chart templates. */
 export const supportedLanguageIds: readonly string[] = ["yaml", "json", "helm"];
@@ -25,17 +25,23 @@ export function isManifestDocument(document: vscode.TextDocument): boolean {
 }
 
 /**
- * Whether a document may be a Helm values file. Values look like any other YAML, so this checks the file name, and then
- * whether the nearest `.field-ownership.yaml` names a release or chart.
+ * Whether a document may be a Helm values file. Values look like any other YAML, so this checks the file name, then
+ * whether the nearest `.field-ownership.yaml` names a release or chart, and then whether the workspace folder has a chart
+ * or a helmfile.
  */
 export async function mayBeHelmValues(document: vscode.TextDocument): Promise<boolean> {
   if (!isSyncedWithServer(document) || document.languageId === "json") return false;
   if (isValuesPath(document.uri.path)) return true;
   for (const folder of listEnclosingFolders(document.uri)) {
     const text = await readTextIfExists(vscode.Uri.joinPath(folder, ".field-ownership.yaml"));
-    if (text !== undefined) return mentionsRelease(text);
+    if (text === undefined) continue;
+    if (mentionsRelease(text)) return true;
+    break;
   }
-  return false;
+  const workspaceFolder = vscode.workspace.getWorkspaceFolder(document.uri);
+  if (workspaceFolder === undefined) return false;
+  const pattern = new vscode.RelativePattern(workspaceFolder, helmFilesGlob);
+  return (await vscode.workspace.findFiles(pattern, "**/node_modules/**", 1)).length > 0;
 }
 
 /**

@@ -5,6 +5,9 @@ export function isKustomizationPath(file: string): boolean {
   return /(?:^|\/)(?:kustomization\.ya?ml|Kustomization)$/.test(file);
 }
 
+/** The files that show that a workspace deploys with Helm. */
+export const helmFilesGlob = "**/{Chart.yaml,helmfile*.yaml,helmfile*.gotmpl}";
+
 export function isValuesPath(file: string): boolean {
   return /(?:\/Chart|values[\w.-]{0,100})\.ya?ml$/.test(file);
 }

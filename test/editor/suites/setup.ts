@@ -40,6 +40,16 @@ function findRelease(file: string, release: string, liveReplicas: number): () =>
 }
 
 export const run: () => Promise<void> = suite({
+  "a values file of any name finds its release when it is the first file opened": async () => {
+    const settings = vscode.workspace.getConfiguration("fieldOwnership");
+    await settings.update("cluster.connect", "auto", vscode.ConfigurationTarget.Global);
+    await open("vendors/mail.yaml");
+    await shows(lens, "These values match release mail");
+    await picture("values-file-first");
+    await vscode.commands.executeCommand("workbench.action.closeAllEditors");
+    await settings.update("cluster.connect", undefined, vscode.ConfigurationTarget.Global);
+  },
+
   "a file without a namespace is found in the one that has it": async () => {
     const poll = await open("polls/poll.yaml");
     const connecting = vscode.commands.executeCommand("fieldOwnership.connect");
