@@ -104,6 +104,35 @@ test("a command that the live object contradicts is not proposed", async () => {
   await (await open("a.yaml")).expectLens("change nothing");
 });
 
+describe("a chart that a helmfile with templates names", () => {
+  const createFiles = (name: string) => ({
+    ...createReplicatedChart(name),
+    [`${name}/templates/app.yaml`]: printDeployment(name, "{{ .Values.replicas }}"),
+    "prod.yaml": "replicas: 3\n",
+    "deploy/dev.yaml.gotmpl": 'replicas: {{ env "REPLICAS" }}\n',
+    "deploy/helmfile.yaml": `releases:\n- {name: ${name}, namespace: dev, chart: ../${name}, values: [dev.yaml.gotmpl]}\n`,
+  });
+
+  test.each([
+    ["asked-hidden", "", "Found release asked-hidden in asked-hidden"],
+    ["asked-valued", " -f prod.yaml", "This chart runs as release asked-valued in asked-valued, with prod.yaml"],
+  ])("is offered the release that exists: %s", async (name, flags, title) => {
+    const { helm, kubectl, open } = setUp(createFiles(name));
+    await helm(`install ${name} ${name} -n ${name} --create-namespace${flags}`);
+    await kubectl(`scale -n ${name} deployment/${name} --replicas=6`);
+    const edited = await open(`${name}/values.yaml`);
+    await edited.expectLens(title);
+    await edited.expectLens("helmfile is never run");
+    await edited.accept();
+    await edited.expectLens("will fail: 1 conflict");
+  });
+
+  test("is offered the cluster that would show it", async () => {
+    const edited = await setUp(createFiles("asked-offline")).open("asked-offline/values.yaml", "ask");
+    await edited.expectLens("Connect…");
+  });
+});
+
 describe("a chart's only release", () => {
   test("is judged by its stored values, and gets the values file that matches", async () => {
     const { helm, open } = setUp({

@@ -24,6 +24,7 @@ import {
 import { createReleaseRecords } from "./releaseRecords.ts";
 import { findScriptKind } from "./scripts/fileNames.ts";
 import { findDeployCommands, readPastedCommands } from "./scripts/findCommands.ts";
+import { askForInstalledRelease, hasOnlyUnreadableReleases } from "./unreadableReleases.ts";
 
 export interface SetupQuestions {
   ask(file: OpenFile): Promise<SetupQuestion | undefined>;
@@ -81,6 +82,10 @@ export function createSetupQuestions(context: QueryContext): SetupQuestions {
       if (build?.release !== undefined) return askAboutRelease(scope, build);
       if (build === undefined && mayBelongToRelease(scope))
         return askForRelease(scope, await listDeployments(scope, "release"));
+      if (hasOnlyUnreadableReleases(context, file)) {
+        const question = await askForInstalledRelease(scope, await listDeployments(scope, "release"));
+        return question && { ...question, keepsVerdict: true };
+      }
       if (build?.deployer !== undefined) return undefined;
       return askAboutManifests(scope, build, () => listDeployments(scope, "manifests"));
     },

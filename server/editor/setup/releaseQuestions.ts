@@ -26,7 +26,7 @@ export interface Sourced<T> {
   readonly isUncertain: boolean;
 }
 
-type SourcedRelease = Sourced<ReleaseDeployment>;
+export type SourcedRelease = Sourced<ReleaseDeployment>;
 
 /** For a file without a release. */
 export async function askForRelease(
@@ -300,12 +300,12 @@ function describeRelease(
   return `release ${release}${place}${origin}${extras.length === 0 ? "" : `, with ${formatList(extras, switches.length + 2)}`}`;
 }
 
-function propose(scope: SetupScope, title: string, known: KnownRelease): readonly SetupProposal[] {
+export function propose(scope: SetupScope, title: string, known: KnownRelease): readonly SetupProposal[] {
   const entry = toReleaseEntry(scope, known);
   return entry === undefined ? [] : [{ title, entry }];
 }
 
-function toReleaseQuestion(proposals: readonly SetupProposal[]): SetupQuestion | undefined {
+export function toReleaseQuestion(proposals: readonly SetupProposal[]): SetupQuestion | undefined {
   const [first, second] = proposals;
   if (first === undefined) return undefined;
   const subject = "the release";

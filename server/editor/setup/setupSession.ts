@@ -20,6 +20,7 @@ import type { Session } from "../session/model.ts";
 import type { SetupQuestion } from "./model.ts";
 import { createSetupQuestions } from "./questions.ts";
 import { findScriptKind } from "./scripts/fileNames.ts";
+import { hasOnlyUnreadableReleases } from "./unreadableReleases.ts";
 
 export function withSetupQuestions(session: Session, context: QueryContext): Session {
   const questions = createSetupQuestions(context);
@@ -39,7 +40,8 @@ export function withSetupQuestions(session: Session, context: QueryContext): Ses
   /** A file without a release has no object whose lens would offer to connect, and only the cluster can propose one. */
   async function needsClusterToAsk(uri: string): Promise<boolean> {
     const file = context.sources.openFiles.get(uri);
-    if (file === undefined || !needsHelmReleaseChoice(context, file)) return false;
+    if (file === undefined || !(needsHelmReleaseChoice(context, file) || hasOnlyUnreadableReleases(context, file)))
+      return false;
     const target = await session.getTarget(uri);
     return (
       "connected" in target &&
