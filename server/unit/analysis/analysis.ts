@@ -387,7 +387,13 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
   }
 
   const getFileRequest = (file: OpenFile): HistoryRequest | undefined =>
-    combineDocumentRequests(deriveFile(file).allAnalyses.get());
+    combineRequests([combineDocumentRequests(deriveFile(file).allAnalyses.get()), requestValuesHistory(file)]);
+
+  /** Git shows whether the user has removed a stored value that an upgrade drops, also if no object differs by it. */
+  function requestValuesHistory(file: OpenFile): HistoryRequest | undefined {
+    const { keyPaths = [], storedAt } = findBuild(file)?.rendering.droppedValues ?? {};
+    return keyPaths.length === 0 || storedAt === undefined ? undefined : commits.requestVersionsSince(file, storedAt);
+  }
 
   /**
    * Reads the Git history once typing pauses. It arrives as a graph input, which makes the editor query the file again.

@@ -35,6 +35,8 @@ export interface CommitStore {
   getHistory(file: OpenFile, id: VersionedId): CommitHistory | undefined;
   /** Lists the commits that the files have been at since a time. One that is unread counts as unreadable. */
   listVersionsSince(file: OpenFile, time: number): readonly CommittedObjects[];
+  /** Requests what `listVersionsSince` needs. */
+  requestVersionsSince(file: OpenFile, time: number): HistoryRequest;
   /** Whether some of the requested history has not been read yet. */
   lacks(file: OpenFile, request: HistoryRequest): boolean;
   /** Reads the requested history from Git. If `file` holds rendered output, `build` is the unit that was rendered. */
@@ -208,6 +210,11 @@ export function createCommitStore({
       return listCommitsCurrentSince(reading.timeline, time).map(
         ({ id }) => reading.objectsByCommit.get(id) ?? unreadableObjects,
       );
+    },
+    requestVersionsSince(file, time) {
+      const timeline = getEntry(file).published.get()?.timeline;
+      const commits = timeline === undefined ? [] : listCommitsCurrentSince(timeline, time);
+      return { versions: commits.map(({ id }) => id).toReversed(), origins: [] };
     },
     async read(file, request, build) {
       if (!lacks(file, request)) return;
