@@ -7,11 +7,14 @@ import type { Plan } from "../types/plan.ts";
 import type { ApplyExtent, PlannedObject } from "../types/plannedObject.ts";
 import { isCertainLoss } from "./dataLoss.ts";
 import { isDeferred, isUncertain } from "./fate.ts";
-import { formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
+import { actionLabels, formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
 
 /** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
 export function describeSummary({ outcome, counts, extent }: Summary): string {
-  if (outcome === "fail") return extent.conflicts === 0 ? "apply will fail" : listFailureCounts(extent).join(" and ");
+  if (outcome === "fail" && extent.conflicts === 0) return "apply will fail";
+  // What was not checked may have further conflicts.
+  const uncheckedCount = counts.notChecked === 0 ? "" : `${counts.notChecked} ${actionLabels.notChecked}`;
+  if (outcome === "fail") return joinWithCommas(listFailureCounts(extent).join(" and "), uncheckedCount);
   const withoutUnchanged = { ...counts, unchanged: 0 };
   if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
   if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);

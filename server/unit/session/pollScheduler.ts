@@ -1,7 +1,7 @@
 /**
- * Schedules cluster reads: only for visible files, after typing pauses, and in a long file only for the first, edited
- * and hovered objects. Queries never wait for these reads. In interactive use, objects are then watched, or polled if
- * they can't be.
+ * Schedules cluster reads: only for visible files, and after typing pauses. In a long file, the first and the edited
+ * objects come first, and `remainingReads.ts` reads the others. Queries never wait for these reads. In interactive use,
+ * objects are then watched, or polled if they can't be.
  */
 
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
@@ -22,6 +22,7 @@ import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
 import type { OpenUnitPlacer } from "./placeOpenUnits.ts";
 import { fetchPodPolicies } from "./podPolicyReads.ts";
 import { followRelease } from "./releaseReads.ts";
+import { createRemainingReads, isClusterUnavailable } from "./remainingReads.ts";
 
 export interface PollScheduler {
   /** Schedules a debounced read of the file's live objects whose cached copy is older than `ageMs`. */
@@ -78,20 +79,29 @@ export function createPollScheduler(
     (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
   const listVisibleFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isVisible);
 
+  const readRemaining = createRemainingReads(sources, { isVisible, batchIntervalMs: pollIntervalMs });
+
   function cancel(file: OpenFile): void {
     clearTimeout(scheduledReadsByFile.get(file)?.timer);
     scheduledReadsByFile.delete(file);
   }
 
+  function listComparedObjects(file: OpenFile, documents: readonly YamlDocument[]): readonly ObjectSummary[] {
+    return documents.flatMap((document) =>
+      documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role)),
+    );
+  }
+
   /** Lists the objects that are read eagerly, edited ones first. */
   function listEagerlyReadObjects(file: OpenFile): readonly ObjectSummary[] {
-    const listComparedObjects = (document: YamlDocument): readonly ObjectSummary[] =>
-      documentCache.summary(document).objects.filter((object) => isComparedWithLive(object, file.role));
-    const editedObjects = file.parts.filter((document) => document.isEdited).flatMap(listComparedObjects);
+    const editedObjects = listComparedObjects(
+      file,
+      file.parts.filter((document) => document.isEdited),
+    );
     const priorityObjects: ObjectSummary[] = [];
     for (const document of builds.listDocumentsByPriority(file)) {
       if (priorityObjects.length >= objectsPerFile) break;
-      priorityObjects.push(...listComparedObjects(document));
+      priorityObjects.push(...listComparedObjects(file, [document]));
     }
     const eagerObjects = [...editedObjects, ...priorityObjects.slice(0, objectsPerFile)];
     return [...new Map(eagerObjects.map((object) => [object.id, object])).values()];
@@ -145,7 +155,7 @@ export function createPollScheduler(
       // The plan also depends on related objects, such as a StorageClass. These can be determined only after the reads
       // above have finished.
       const otherUnits = listOtherUnitReads(sources, file, listObjectsOfFile(analysis, file));
-      const readKeys = listEagerlyReadObjects(file).map(({ key }) => key);
+      const readKeys = listComparedObjects(file, file.parts).map(({ key }) => key);
       file.relatedObjectKeys = [
         ...listReleaseReads(sources, builds, file),
         ...listObjectsAtRisk(sources, file),
@@ -165,6 +175,24 @@ export function createPollScheduler(
     // A batch run analyzes a file only once all its reads have finished, and consults the neighbours then.
     if (!isBatch && isVisible(file)) await consultNeighbours(file);
     if (isVisible(file)) await placer?.place(file);
+    if (!isBatch && isVisible(file)) void readToEnd(file, ageMs);
+  }
+
+  async function readToEnd(file: OpenFile, ageMs: number): Promise<void> {
+    const eagerObjects = listEagerlyReadObjects(file);
+    if (eagerObjects.every(({ key }) => isClusterUnavailable(live.answer(file.target, key)))) return;
+    const eagerIds = new Set(eagerObjects.map(({ id }) => id));
+    const listRemainingKeys = (documents: readonly YamlDocument[]): readonly ObjectKey[] =>
+      listComparedObjects(file, documents).flatMap(({ id, key }) => (eagerIds.has(id) ? [] : key));
+    const keys = listRemainingKeys(file.parts);
+    if (keys.length === 0) return;
+    // A finding must go soon after the apply that settles it, so its object is read as often as the first ones.
+    const documentsWithFindings = file.parts.filter(
+      (part) => analysis.getDocumentAnalysis(file, part).findings.length > 0,
+    );
+    await readRemaining(file, listRemainingKeys(documentsWithFindings).slice(0, objectsPerFile), ageMs);
+    // The objects that were read for the first time may have related ones, such as a StorageClass.
+    if (await readRemaining(file, keys, ageMs)) scheduleLiveReads(file, Number.POSITIVE_INFINITY);
   }
 
   async function consultNeighbours(file: OpenFile): Promise<void> {

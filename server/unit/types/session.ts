@@ -123,7 +123,7 @@ export interface SessionOptions {
   readonly debounceMs?: number;
   /** How long a query waits for an unresponsive disk, in ms. Default 1,000. */
   readonly diskTimeoutMs?: number;
-  /** How many live objects per file are read eagerly; the rest are read on edit or hover. Default 50. */
+  /** How many live objects per file are read eagerly; the rest follow in batches of this size. Default 50. */
   readonly objectsPerFile?: number;
   /** Watches the objects of visible files, or polls them every 30 s. Default false: each is read once. */
   readonly keepsFresh?: boolean;

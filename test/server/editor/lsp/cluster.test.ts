@@ -32,8 +32,6 @@ const replicas = { line: 6, character: 3 };
 /** Requests for objects only, without schema requests and watches. */
 const askedOf = (server: ApiServer): readonly string[] =>
   server.requests.filter((path) => !path.startsWith("/openapi") && !path.includes("watch=true"));
-const objectsAskedOf = (server: ApiServer): ReadonlySet<string> =>
-  new Set(askedOf(server).filter((path) => path.startsWith(objectPath(""))));
 
 test("findings appear when the live object arrives, and the fix leaves only a hint", async () => {
   const { server, editor } = await start();
@@ -263,27 +261,35 @@ test("a save reads the live object again, and a change there is shown", async ()
   ).toEqual([]);
 });
 
-test("200 objects do not cause 200 requests, and a hover requests its own object", async () => {
+test("a long file is checked to its end, a few objects at a time, and a save does not read all again", async () => {
   const { server, editor } = await start();
-  const names = Array.from({ length: 200 }, (_, index) => `web-${index}`);
+  const names = Array.from({ length: 120 }, (_, index) => `web-${index}`);
   for (const name of names) server.answer(objectPath(name), { body: liveObject(name) });
   const documents = names.map((name) => manifest.replace("name: web\n  namespace", `name: ${name}\n  namespace`));
   await editor.open(uri, documents.join("---\n"));
   await editor.until(
-    () => codesOf(editor),
-    (codes) => codes.length === 50,
+    async () => statusOf(editor),
+    (text) => text === "120 apply conflicts · test",
   );
-  const first = objectsAskedOf(server);
-  expect(first.size).toBe(50);
+  expect(await codesOf(editor)).toHaveLength(120);
   expect(server.maxAtOnce()).toBeLessThanOrEqual(4);
+
+  for (const name of names) server.answer(objectPath(name), { body: liveObject(name, 3) });
+  await editor.save(uri);
   await editor.until(
     async () => statusOf(editor),
-    (text) => text === "50 apply conflicts · test",
+    (text) => text === "20 apply conflicts · test",
   );
-  const line = 17 * 150 + 6;
+});
+
+test("a count of conflicts says how many objects it leaves out", async () => {
+  const { server, editor } = await start();
+  server.answer(objectPath(), { body: liveObject("web") });
+  server.answer(objectPath("closed"), { status: 403, body: { kind: "Status", code: 403, reason: "Forbidden" } });
+  await editor.open(uri, `${manifest}---\n${manifest.replace("name: web\n  namespace", "name: closed\n  namespace")}`);
   await editor.until(
-    () => editor.hover(uri, { line, character: 3 }),
-    (hover) => JSON.stringify(hover).includes("kube-controller-manager"),
+    async () => statusOf(editor),
+    (text) => text === "1 apply conflict, 1 not checked · test",
   );
-  expect([...objectsAskedOf(server)].filter((path) => !first.has(path))).toEqual([objectPath("web-150")]);
+  expect(await codesOf(editor)).toEqual(["apply-conflict"]);
 });

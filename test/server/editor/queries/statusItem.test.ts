@@ -56,7 +56,7 @@ test.each<[string, readonly string[], object]>([
     [configMap("contested", '{b: "2"}'), configMap("contested2"), configMap("lost")],
     {
       icon: "fails",
-      text: "1 apply conflict · test",
+      text: "1 apply conflict, 1 not checked · test",
       tooltip: "Read-only: never applies anything\nApplied server-side as ci\n1 object: connection refused",
     },
   ],

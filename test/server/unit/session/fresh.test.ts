@@ -107,7 +107,7 @@ test("a stale object shows its age, has no findings, and does not affect other d
   await one.save();
   expect(await one.codes()).toEqual(["api apply-conflict"]);
   const status = await one.session.getStatus("web.yaml");
-  expect(status?.text).toBe("1 apply conflict · test");
+  expect(status?.text).toBe("1 apply conflict, 1 not checked · test");
   expect(status?.tooltip).toContain("1 object: stale, read 3 minutes ago: 10.0.0.1 cannot be reached");
   const hover = await one.session.hoverAt(
     "web.yaml",
