@@ -91,6 +91,15 @@ test("what the user has added to the export stays", async () => {
   expect(parse(read("x.yaml")).spec).toEqual({ ...cleanDeployment.spec, minReadySeconds: 10 });
 });
 
+test("the deprecated serviceAccount goes, also if it comes second, as in the API's JSON", async () => {
+  const object = parse(deployment);
+  Object.assign(object.spec.template.spec, { serviceAccountName: "web", serviceAccount: "web" });
+  const ownedFields = object.metadata.managedFields[1].fieldsV1["f:spec"]["f:template"]["f:spec"];
+  Object.assign(ownedFields, { "f:serviceAccountName": {}, "f:serviceAccount": {} });
+  const { read } = await run("fix --unowned --write -f x.json", { "x.json": JSON.stringify(object) });
+  expect(Object.keys(parse(read("x.json")).spec.template.spec)).toEqual(["containers", "serviceAccountName"]);
+});
+
 describe("dumps among manifests", () => {
   const otherDump = stringify(toList(parse(readData("fixes/exports/claimTemplate.yaml"))));
   const files = { "web.yaml": stringify(cleanDeployment), "live.yaml": stringify(list), "other.yaml": otherDump };

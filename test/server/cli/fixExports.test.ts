@@ -87,6 +87,14 @@ test("the status of a claim template stays if server-side apply would conflict w
   expect(stderr).toContain("kept volumeClaimTemplates[0].status of StatefulSet e/db: without it, server-side apply");
 });
 
+test("the status of a claim template stays if nothing shows how the file will be applied", async () => {
+  const live = parse(readExport("claimTemplate").replace("kubectl-client-side-apply", "kubectl-create"));
+  delete live.metadata.annotations;
+  delete live.metadata.managedFields[0].fieldsV1["f:metadata"];
+  const { manifest } = await fixExport("claimTemplate", "", stringify(live));
+  expect(manifest.spec.volumeClaimTemplates).toEqual(live.spec.volumeClaimTemplates);
+});
+
 test("what an unknown manager added stays, since it may be a person", async () => {
   const live = parse(readExport("claimTemplate"));
   live.spec.minReadySeconds = 30;

@@ -200,13 +200,14 @@ function wasEditedSinceExport({ live, snapshot }: UnownedFieldSearch, path: Fiel
 
 /**
  * Finds the keys that the server would default to the same values if they were removed. Keys are removed one at a time,
- * since one default can depend on another.
+ * since one default can depend on another. They are sorted, so that in any file the deprecated `serviceAccount` goes
+ * and `serviceAccountName` stays.
  */
 function findDefaultedKeys(context: UnownedFieldSearch, parentPath: FieldPath, map: ValueMap): readonly string[] {
   const { snapshot } = context;
   const applyDefaults = (value: Value): Value => withDefaults(snapshot, parentPath, value).value;
   let remainingMap = map;
-  for (const [key, value] of map) {
+  for (const [key, value] of [...map].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const path = [...parentPath, field(key)];
     const mayBeDefault =
       typeof findServerDefault(snapshot, path, map) !== "string" || (isMap(value) && value.size === 0);
