@@ -11,7 +11,7 @@ const gapCauses = [
   "stale",
   /** The cluster refused a request for lack of permission. */
   "not-permitted",
-  /** The user lacks permission to list some kinds, so a Helm upgrade may delete objects of those kinds unnoticed. */
+  /** Some kinds were not listed, for lack of permission or to save requests, so a Helm upgrade may delete objects of those kinds unnoticed. */
   "unlisted-kinds",
   /** The cluster did not answer, or did not accept the credentials. */
   "unreachable",

@@ -105,7 +105,8 @@ export async function installRelease(
       expect(code !== 0, stderr).toBe(fails);
       const after = await readObjects();
       for (const { units } of reports) {
-        expect(units.flatMap(({ notChecked }) => notChecked)).toEqual([]);
+        const causes = units.flatMap(({ notChecked }) => notChecked).map(({ cause }) => cause);
+        expect(causes).toEqual(units === reports.at(-1)?.units ? [] : ["unlisted-kinds"]);
         const planned = units
           .flatMap(({ objects }) => objects)
           .filter(({ action }) => (fails ? action === "fail" : action !== "unchanged"));

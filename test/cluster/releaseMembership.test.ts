@@ -223,7 +223,10 @@ describe.concurrent("Helm 3 without its last release", () => {
     project.write("chart/templates/all.yaml", configMap("settings"));
     expect(await project.check(`${check} --read-release=false`)).toMatchObject({
       code: 0,
-      gaps: [expect.stringContaining("deletes data.level if its last release had it")],
+      gaps: [
+        expect.stringContaining("deletes data.level if its last release had it"),
+        expect.stringContaining("only the chart's kinds and common ones were searched"),
+      ],
     });
     await project.helm("upgrade shop chart");
     expect(await project.kubectl("get configmap settings -o jsonpath={.data.level}")).toBe("");

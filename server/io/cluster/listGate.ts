@@ -1,5 +1,5 @@
 /**
- * Keeps a search of all kinds from filling the audit log with refused requests. After the first refusal, it sends only
+ * Keeps a search of many kinds from filling the audit log with refused requests. After the first refusal, it sends only
  * the lists that the server says are allowed. Where it does not say, they are tried until too many were refused.
  */
 import { setMaxListeners } from "node:events";
@@ -13,6 +13,8 @@ export interface ListGate {
   /** Calls `send`, unless the list would probably be refused. Returns undefined in that case. */
   pass(kind: ListedKind, namespace: string | undefined, send: SendList): Promise<ApiAnswer | undefined>;
   hasRefusal(): boolean;
+  /** Whether nothing has been refused yet, or else whether one of the user's rules allows the list. */
+  isGranted(kind: ListedKind, namespace: string | undefined): Promise<boolean>;
 }
 
 type SendList = () => Promise<ApiAnswer>;
@@ -21,11 +23,12 @@ type RefusalLimit = (send: SendList) => Promise<ApiAnswer | undefined>;
 /** `maxRefusalsPerScope` counts for the whole cluster, and again for each namespace. */
 export function createListGate(connection: Pick<ApiServerConnection, "send">, maxRefusalsPerScope: number): ListGate {
   const limitsByNamespace = new Map<string | undefined, RefusalLimit>();
-  const mayList = createListPermissionReader(connection);
+  const { mayList, hasRule } = createListPermissionReader(connection);
   let hasRefusal = false;
 
   return {
     hasRefusal: () => hasRefusal,
+    isGranted: async (kind, namespace) => !hasRefusal || hasRule(kind, namespace),
     async pass(kind, namespace, send) {
       const isAllowed = hasRefusal ? await mayList(kind, namespace) : undefined;
       if (isAllowed !== undefined) return isAllowed ? send() : undefined;

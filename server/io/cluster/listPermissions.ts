@@ -12,8 +12,13 @@ import type { ServedKind } from "./ports.ts";
 
 export type ListedKind = Pick<ServedKind, "apiVersion" | "resource" | "namespaced">;
 
-/** Whether the user may list the kind in `namespace`, or else in the whole cluster. Undefined if that is unknown. */
-export type ListPermissionReader = (kind: ListedKind, namespace: string | undefined) => Promise<boolean | undefined>;
+/** Both answer for the kind in `namespace`, or else in the whole cluster. */
+export interface ListPermissionReader {
+  /** Undefined if it is unknown. */
+  mayList(kind: ListedKind, namespace: string | undefined): Promise<boolean | undefined>;
+  /** Whether one of the user's rules allows the list. That takes no request for each kind. */
+  hasRule(kind: ListedKind, namespace: string | undefined): Promise<boolean>;
+}
 
 /** A review needs a namespace. None can have this name, so the answer has only the rules of the whole cluster. */
 const noNamespace = "-";
@@ -33,10 +38,16 @@ export function createListPermissionReader(connection: Pick<ApiServerConnection,
     return status;
   }
 
-  return async (kind, namespace) => {
-    const scope = namespace ?? noNamespace;
-    const status = await getOrCompute(statusByNamespace, scope, () => review({ namespace: scope }));
-    if (listAt(status, "resourceRules").some((rule) => allowsList(rule, kind))) return true;
+  function readRules(namespace = noNamespace): Promise<Value | undefined> {
+    return getOrCompute(statusByNamespace, namespace, () => review({ namespace }));
+  }
+
+  const hasRule: ListPermissionReader["hasRule"] = async (kind, namespace) =>
+    listAt(await readRules(namespace), "resourceRules").some((rule) => allowsList(rule, kind));
+
+  const mayList: ListPermissionReader["mayList"] = async (kind, namespace) => {
+    if (await hasRule(kind, namespace)) return true;
+    const status = await readRules(namespace);
     if (valueAt(status, "incomplete") === false && isList(valueAt(status, "resourceRules"))) return false;
     // A list across namespaces only saves requests, so it is not worth one of its own.
     if (kind.namespaced && namespace === undefined) return undefined;
@@ -49,6 +60,8 @@ export function createListPermissionReader(connection: Pick<ApiServerConnection,
     const isAllowed = valueAt(await review({ resourceAttributes }), "allowed");
     return typeof isAllowed === "boolean" ? isAllowed : undefined;
   };
+
+  return { mayList, hasRule };
 }
 
 function allowsList(rule: Value, { apiVersion, resource }: ListedKind): boolean {

@@ -207,6 +207,8 @@ export type ReleaseObjects =
   | {
       readonly objects: readonly ObjectKey[];
       readonly unlistedKinds: readonly string[];
+      /** The kinds that were left out to bound the number of requests. */
+      readonly unsearchedKinds?: readonly string[];
       /** Set if a list request failed for a reason other than missing permission. */
       readonly hasFailedRequest?: true;
     }

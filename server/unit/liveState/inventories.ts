@@ -59,7 +59,7 @@ export interface InventoryLookup {
   clear(): void;
 }
 
-/** How long a search result is reused. A search lists every kind, so it should be repeated rarely. */
+/** How long a search result is reused. A search lists many kinds, so it should be repeated rarely. */
 const searchMaxAgeMs = 300_000;
 
 export function createInventoryLookup(
@@ -83,6 +83,12 @@ export function createInventoryLookup(
       (lastRelease.method !== undefined || renderedKeys.some((key) => lastRelease.findManifest(key) !== undefined))
       ? lastRelease
       : undefined;
+  }
+
+  function mayHaveRecord(target: ClusterTarget, { name, namespace }: TrackingOwner): boolean {
+    if (namespace === undefined) return false;
+    const { releaseHistory = "none" } = releases.getHistory(target, { name, namespace });
+    return releaseHistory !== "none" || releases.isListingUnavailable(target, { name, namespace });
   }
 
   async function runSearch(
@@ -157,15 +163,12 @@ export function createInventoryLookup(
       const keys = [
         ...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values(),
       ];
-      if (searchResult.unlistedKinds.length === 0) return { appliedObjectKeys: keys };
-      return {
-        appliedObjectKeys: keys,
-        gap: describeUnlistedKinds(
-          searchResult.unlistedKinds,
-          searchResult.hasFailedRequest === true,
-          provideReleaseHint,
-        ),
-      };
+      const gap = describeUnlistedKinds(
+        searchResult,
+        keys.length > 0 || mayHaveRecord(target, release),
+        provideReleaseHint,
+      );
+      return { appliedObjectKeys: keys, ...(gap && { gap }) };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
       if (isPaused || findLastRelease(target, release, renderedKeys) !== undefined) return;
@@ -195,27 +198,30 @@ export function createInventoryLookup(
 }
 
 /**
- * Describes the gap for the kinds that could not be listed. A user whose RBAC role covers only some kinds always has
- * this gap. That case therefore has its own cause, `unlisted-kinds`, which the user can put out of scope.
+ * Describes the gap for the kinds that were not listed. An installed release nearly always has this gap, which
+ * therefore has its own cause, `unlisted-kinds`, that the user can put out of scope.
  */
 function describeUnlistedKinds(
-  kinds: readonly string[],
-  hasFailedRequest: boolean,
+  { unlistedKinds, unsearchedKinds = [], hasFailedRequest }: Exclude<ReleaseObjects, { problem: string }>,
+  mayBeInstalled: boolean,
   provideReleaseHint: NextStep,
-): NotCheckedReason {
-  const subject = `objects of the ${pluralize(kinds.length, "kind", "kinds")} ${formatList(kinds)}`;
+): NotCheckedReason | undefined {
+  // A first install deletes nothing, whatever kinds were left out.
+  const otherKinds = mayBeInstalled ? unsearchedKinds : [];
+  const kinds = [...unlistedKinds, ...otherKinds];
+  if (kinds.length === 0) return undefined;
+  const subject = `objects of the ${pluralize(unlistedKinds.length, "kind", "kinds")} ${formatList(unlistedKinds)}`;
   if (hasFailedRequest)
     return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
   const nextStep = extendNextStep(
     provideReleaseHint,
     `, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`,
   );
-  return {
-    cause: "unlisted-kinds",
-    kinds,
-    reason: `you may not list every kind, so ${subject} were not looked for`,
-    nextStep,
-  };
+  const reason =
+    unlistedKinds.length === 0
+      ? "the last release was not read, so only the chart's kinds and common ones were searched"
+      : `you may not list every kind, so ${subject} were not looked for${otherKinds.length > 0 ? ", nor uncommon kinds that the chart lacks" : ""}`;
+  return { cause: "unlisted-kinds", kinds, reason, nextStep };
 }
 
 export function belongsToRelease(release: TrackingOwner, object: Value): boolean {

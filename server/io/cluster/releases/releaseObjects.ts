@@ -12,7 +12,6 @@ import {
   toInstalledReleases,
   toReleaseMember,
 } from "../../../../shared/ownership/owners/installedReleases.ts";
-import { findBundledKind } from "../../../../shared/schema/bundled.ts";
 import { getGroupKind } from "../../../../shared/schema/kindNames.ts";
 import { mapConcurrently } from "../../async/mapConcurrently.ts";
 import { createSemaphore } from "../../async/semaphore.ts";
@@ -22,6 +21,14 @@ import { createListGate } from "../listGate.ts";
 import type { ObjectKey, ReleaseObjects, ReleaseSearch } from "../ports.ts";
 import type { DiscoveryClient, ListableKind } from "../schemas/discovery.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
+import {
+  isCommonKind,
+  isCustomKind,
+  mayBelongToRelease,
+  selectCommonKinds,
+  selectFirstKinds,
+  selectLikelyKinds,
+} from "./searchedKinds.ts";
 
 export interface ReleaseObjectFinder {
   /**
@@ -45,39 +52,13 @@ type ReleaseObjectListing = readonly HelmReleaseObject[] | "denied" | "failed";
 
 /** Kinds whose objects are too numerous or too sensitive to list across all namespaces. */
 const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "Endpoints", "EndpointSlice"]);
-/** Kinds that no Helm chart creates. */
-const skippedKinds = new Set([
-  "Event",
-  "Node",
-  "CSINode",
-  "VolumeAttachment",
-  "IPAddress",
-  "ControllerRevision",
-  "CSIStorageCapacity",
-]);
-/** The kinds that charts create most, all of which the built-in role `view` may list. */
-const commonKinds = [
-  "Deployment",
-  "Service",
-  "ConfigMap",
-  "ServiceAccount",
-  "StatefulSet",
-  "DaemonSet",
-  "PersistentVolumeClaim",
-  "Job",
-  "CronJob",
-  "Ingress",
-  "NetworkPolicy",
-  "HorizontalPodAutoscaler",
-  "PodDisruptionBudget",
-];
-/** The kinds that charts often create, but that a limited role often may not list. */
-const privilegedKinds = new Set(["Secret", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"]);
 /** The Accept header for metadata-only lists. It has no plain JSON fallback, so that no server sends Secret data. */
 export const metadataOnlyAccept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const helmLabelQuery = `labelSelector=${encodeURIComponent("app.kubernetes.io/managed-by=Helm")}&limit=250`;
 const maxRefusalsPerScope = 3;
-const maxKinds = 2_000;
+/** Custom kinds that the chart does not render are searched only if the user may list no more than this many. */
+const maxOtherCustomKinds = 16;
+const maxCachedListings = 4_000;
 const maxPages = 100;
 const cacheTtlMs = 60_000;
 /** Three of the connection's four request slots, which leaves one for reads that a user is waiting for. */
@@ -89,7 +70,7 @@ export function createReleaseObjectFinder(
 ): ReleaseObjectFinder {
   const listingCache = createSingleFlightCache<ReleaseObjectListing>(
     (listing) => (listing === "failed" ? 0 : cacheTtlMs),
-    2 * maxKinds,
+    maxCachedListings,
   );
   const requestSlots = createSemaphore(maxConcurrentLists);
   let gate = createListGate(connection, maxRefusalsPerScope);
@@ -158,6 +139,17 @@ export function createReleaseObjectFinder(
     return listing === "denied" ? [listing] : [listing, ...(await Promise.all(otherNamespaces.map(list)))];
   }
 
+  /** Returns none if there are too many, since nothing tells which of them a release may have had. */
+  async function selectFewCustomKinds(
+    kinds: readonly ListableKind[],
+    namespace: string,
+  ): Promise<readonly ListableKind[]> {
+    const granted: ListableKind[] = [];
+    for (const kind of kinds.filter(isCustomKind))
+      if (await gate.isGranted(kind, kind.namespaced ? namespace : undefined)) granted.push(kind);
+    return granted.length > maxOtherCustomKinds ? [] : granted;
+  }
+
   return {
     clear() {
       listingCache.evictAll();
@@ -165,7 +157,7 @@ export function createReleaseObjectFinder(
     },
     async listReleases(namespace, signal) {
       if (performance.now() - gateCreatedAt > cacheTtlMs) forgetRefusals();
-      const kinds = sortByLikelihood((await discovery.listableKinds(signal))?.filter(isCommonKind) ?? [], []);
+      const kinds = selectCommonKinds((await discovery.listableKinds(signal)) ?? []);
       const listKind = (kind: ListableKind) => listObjectsOfKind(kind, [namespace], { purpose: "existence" }, signal);
       const listings = (await Promise.all(kinds.map(listKind))).flat();
       // Return no releases if any list failed. A partial result could omit a release, and another release would then
@@ -175,60 +167,51 @@ export function createReleaseObjectFinder(
     },
     async find({ name, namespace }, search, signal) {
       if (performance.now() - gateCreatedAt > cacheTtlMs) forgetRefusals();
-      const kinds = (await discovery.listableKinds(signal))?.filter(({ kind }) => !skippedKinds.has(kind));
+      const kinds = (await discovery.listableKinds(signal))?.filter(mayBelongToRelease);
       if (kinds === undefined) return { problem: "the cluster does not list its kinds" };
-      if (kinds.length > maxKinds) return { problem: `the cluster has more than ${maxKinds} kinds` };
       const renderedKeys = search.purpose === "deletions" ? search.renderedKeys : [];
       const namespaces = [...new Set([namespace, ...renderedKeys.flatMap((key) => key.namespace ?? [])])];
       const indexesByKind = new Map(kinds.map((kind, index) => [getGroupKind(kind), index]));
       const keysById = new Map<string | ObjectKey, ObjectKey>();
       const unlistedKinds: string[] = [];
-      let hasFailedRequest = false;
+      const failedKinds: string[] = [];
       const listKind = async (kind: ListableKind) => ({
         kind,
         listings: await listObjectsOfKind(kind, namespaces, search, signal),
       });
       // Queue enough kinds that the other request slots stay busy while one slow list is awaited.
       const queueLength = search.purpose === "existence" ? maxConcurrentLists : 2 * maxConcurrentLists;
-      for await (const { kind, listings } of mapConcurrently(
-        sortByLikelihood(kinds, renderedKeys),
-        queueLength,
-        listKind,
-      )) {
-        if (listings.some((listing) => typeof listing === "string")) unlistedKinds.push(kind.kind);
-        hasFailedRequest ||= listings.includes("failed");
-        // Deduplicate by UID, because two API groups may serve the same object, as OpenShift does with roles. The kind
-        // that `sortByLikelihood` ranks first is kept.
-        for (const { release, uid, key } of listings.flatMap((listing) => (typeof listing === "string" ? [] : listing)))
-          if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key))
-            keysById.set(uid ?? key, key);
-        if (search.purpose === "existence" && keysById.size > 0) break;
+      const unsearchedKinds = new Set(kinds);
+      async function searchKinds(selection: readonly ListableKind[]): Promise<void> {
+        for await (const { kind, listings } of mapConcurrently(selection, queueLength, listKind)) {
+          unsearchedKinds.delete(kind);
+          if (listings.some((listing) => typeof listing === "string")) unlistedKinds.push(kind.kind);
+          if (listings.includes("failed")) failedKinds.push(kind.kind);
+          // Deduplicate by UID, because two API groups may serve the same object, as OpenShift does with roles. The
+          // kind that is searched first is kept.
+          for (const { release, uid, key } of listings.flatMap((listing) =>
+            typeof listing === "string" ? [] : listing,
+          ))
+            if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key))
+              keysById.set(uid ?? key, key);
+          if (search.purpose === "existence" && keysById.size > 0) break;
+        }
       }
+      await searchKinds(selectFirstKinds(kinds, renderedKeys));
+      if (search.purpose !== "existence" && keysById.size > 0)
+        await searchKinds(selectLikelyKinds([...unsearchedKinds]));
+      if (search.purpose === "deletions" && keysById.size > 0)
+        await searchKinds(await selectFewCustomKinds([...unsearchedKinds], namespace));
       const getDiscoveryIndex = (key: ObjectKey): number => indexesByKind.get(getGroupKind(key)) ?? 0;
       const objects = [...keysById.values()].sort((a, b) => getDiscoveryIndex(a) - getDiscoveryIndex(b));
-      return { objects, ...(hasFailedRequest && { hasFailedRequest }), unlistedKinds };
+      return {
+        objects,
+        ...(failedKinds.length > 0 && { hasFailedRequest: true }),
+        unlistedKinds,
+        unsearchedKinds: [...unsearchedKinds].map(({ kind }) => kind),
+      };
     },
   };
-}
-
-function isCommonKind({ apiVersion, kind }: ListableKind): boolean {
-  return commonKinds.includes(kind) && findBundledKind(apiVersion, kind) !== undefined;
-}
-
-/**
- * Sorts the kinds for a search, which may end early after a few forbidden requests. A kind comes earlier if a release
- * probably has objects of that kind, and if a user with limited permissions may probably list it.
- */
-function sortByLikelihood(kinds: readonly ListableKind[], renderedKeys: readonly ObjectKey[]): readonly ListableKind[] {
-  const renderedKinds = new Set(renderedKeys.map(getGroupKind));
-  function getRank(kind: ListableKind): number {
-    if (isCommonKind(kind)) return commonKinds.indexOf(kind.kind) - commonKinds.length;
-    const isBuiltIn = findBundledKind(kind.apiVersion, kind.kind) !== undefined;
-    if (renderedKinds.has(getGroupKind(kind))) return isBuiltIn ? 1 : 0;
-    if (!isBuiltIn) return 3;
-    return privilegedKinds.has(kind.kind) ? 2 : 4;
-  }
-  return kinds.toSorted((a, b) => getRank(a) - getRank(b));
 }
 
 function toHelmReleaseObject({ apiVersion, kind }: ListableKind, item: Value): HelmReleaseObject | undefined {

@@ -66,14 +66,28 @@ test.each([
 });
 
 test("asks only for the metadata of Secrets, and only in the release's namespace", async () => {
-  const { find, requests } = serve("Secret", () => page([]));
+  const { find, requests } = serve(["Service", "Secret"], () => page([item("a")]));
   await find();
-  expect(requests).toEqual([
+  expect(requests.slice(1)).toEqual([
     {
       path: expect.stringContaining("/namespaces/shop/secrets?"),
       accept: "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1",
     },
   ]);
+});
+
+describe("custom kinds that the chart lacks", () => {
+  const nameKinds = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `Custom${index}`);
+
+  test.each([
+    { when: "are searched if they are few", count: 16, items: [item("a")], isSearched: true },
+    { when: "are left out if they are many", count: 400, items: [item("a")], isSearched: false },
+    { when: "are left out if the release has no object", count: 1, items: [], isSearched: false },
+  ])("$when", async ({ count, items, isSearched }) => {
+    const { find, requests } = serve([...nameKinds(count), "Rendered", "Service"], () => page(items));
+    expect(await find()).toMatchObject({ unlistedKinds: [], unsearchedKinds: isSearched ? [] : nameKinds(count) });
+    expect(requests).toHaveLength(isSearched ? count + 2 : 2);
+  });
 });
 
 describe("under a limited role", () => {
@@ -96,7 +110,9 @@ describe("under a limited role", () => {
     const result = await find();
     if ("problem" in result) throw new Error(result.problem);
     const foundKinds = result.objects.map(({ kind }) => kind);
-    expect([...foundKinds, ...result.unlistedKinds].sort()).toEqual(manyKinds.toSorted());
+    expect([...foundKinds, ...result.unlistedKinds, ...(result.unsearchedKinds ?? [])].sort()).toEqual(
+      manyKinds.toSorted(),
+    );
     expect(refusalCount).toBeLessThanOrEqual(7);
     return foundKinds;
   }
@@ -111,9 +127,9 @@ describe("under a limited role", () => {
     expect(await search(ownKinds, { resourceRules, incomplete: false })).toEqual(["Custom99", "Rendered", "Service"]);
   });
 
-  test("asks for each other kind if the rules are incomplete", async () => {
+  test("asks only for the likely kinds if the rules are incomplete", async () => {
     const resourceRules = allow("services");
-    expect(await search(ownKinds, { resourceRules, incomplete: true })).toEqual(["Custom99", "Rendered", "Service"]);
+    expect(await search(ownKinds, { resourceRules, incomplete: true })).toEqual(["Rendered", "Service"]);
   });
 
   test.each([/(service|rendered)s\?/, /shop\/(service|rendered)s\?/])(
