@@ -1,8 +1,9 @@
 /** Key paths address a value by map keys and list indexes, as JSON patches and text edits do. They need no schema. */
 import { comparePathElements, type FieldPath, field } from "../fieldpath/pathElement.ts";
-import { isList, type Value } from "../fieldpath/value.ts";
+import { isList, isMap, type Value } from "../fieldpath/value.ts";
 import { deducedType } from "../schema/deduced.ts";
 import type { SchemaType } from "../schema/model.ts";
+import { getFieldType } from "../schema/resolve.ts";
 import { listValueChildren } from "../typed/atPath.ts";
 import type { YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
@@ -16,12 +17,19 @@ export function toKeyPath(root: Value | undefined, path: FieldPath, rootType: Sc
   let value: Value | undefined = root;
   let type: SchemaType | undefined = rootType;
   for (const element of path) {
-    const children = listValueChildren(value, type);
-    const index = children.findIndex((child) => comparePathElements(child.element, element) === 0);
+    if (element.kind === "field") {
+      if (!isMap(value) || !value.has(element.name)) return undefined;
+      keys.push(element.name);
+      value = value.get(element.name);
+      type = type && getFieldType(type, element.name);
+      continue;
+    }
+    const items = listValueChildren(value, type);
+    const index = items.findIndex((item) => comparePathElements(item.element, element) === 0);
     if (index < 0) return undefined;
-    keys.push(element.kind === "field" ? element.name : index);
-    value = children[index]?.value;
-    type = children[index]?.type;
+    keys.push(index);
+    value = items[index]?.value;
+    type = items[index]?.type;
   }
   return keys;
 }

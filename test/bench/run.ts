@@ -18,6 +18,7 @@ import { compareWithYamlServer, longFile, overlay, previewAndViews, smallFile, s
 import { type Bench, deploymentRows, withBench } from "./plans.ts";
 import { builtPrograms } from "./programs.ts";
 import { remoteChartRows } from "./remoteCharts.ts";
+import { resolveRows } from "./resolveRows.ts";
 import { verifyRows } from "./verifyRows.ts";
 
 type Rows = readonly Row[];
@@ -40,6 +41,7 @@ const groups: Readonly<Record<string, Group>> = {
     base: overlay,
   }),
   views: { parts: [""], measure: previewAndViews },
+  resolve: { parts: [""], measure: resolveRows },
   deployments: { parts: [""], measure: () => onServer(deploymentRows) },
   flux: {
     parts: ["empty", "large", "deployed", "editor", "changed"],

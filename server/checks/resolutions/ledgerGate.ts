@@ -35,16 +35,28 @@ export function passesLedger({ snapshot, field, leftovers }: Dispute, proposal: 
   const leavesOneField = proposal.leaving === "removal" || proposal.leaving === "ignore-rule";
   const ownRows = new Set(findRowsOf(snapshot, leavesOneField ? [field, ...leftovers] : fields));
   const result = predictStoredResult(applied);
-  // A command changes the live object before the apply, so only the first ledger has the values that it deletes.
-  const deletesForeignValue = listLedgerRows(snapshot).some((row) => {
-    const value = readRowValue(snapshot, result, row);
-    if (isSameStoredValue(snapshot, row.path, value, row.theirs)) return false;
-    if (!ownRows.has(row) && isSameStoredValue(snapshot, row.path, value, row.result)) return false;
-    return isDeleted(snapshot, applied, row, value) && isForeignValue(snapshot, row);
-  });
+  const deletesForeignValue = getForeignDeletionFinder(snapshot)(applied).some(
+    ({ row, isAnyway }) => ownRows.has(row) || !isAnyway,
+  );
   const undoesOwnRow = [...ownRows].some((row) => undoesChange(snapshot, row, readRowValue(snapshot, result, row)));
   return !deletesForeignValue && !undoesOwnRow && !unsettlesOtherRow(snapshot, applied, fields);
 }
+
+/**
+ * Lists the rows whose foreign value `applied` deletes, and whether the plain apply does that anyway. Memoized, since
+ * the fields of a joint trial share it.
+ */
+const getForeignDeletionFinder = memoize((snapshot: Snapshot) =>
+  memoize((applied: Snapshot) =>
+    // A command changes the live object before the apply, so only the first ledger has the values that it deletes.
+    listLedgerRows(snapshot).flatMap((row) => {
+      const value = readRowValue(snapshot, predictStoredResult(applied), row);
+      if (isSameStoredValue(snapshot, row.path, value, row.theirs)) return [];
+      if (!isDeleted(snapshot, applied, row, value) || !isForeignValue(snapshot, row)) return [];
+      return { row, isAnyway: isSameStoredValue(snapshot, row.path, value, row.result) };
+    }),
+  ),
+);
 
 /** Whether `value` is the forced apply's result, which reverts a change that was made in the cluster. */
 function undoesChange(snapshot: Snapshot, row: LedgerRow, value: Value | undefined): boolean {

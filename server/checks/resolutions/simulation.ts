@@ -42,7 +42,7 @@ import {
 import { findMistypedPlaceholders } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { findExclusiveFieldPairs, findReplacement } from "../../../shared/ownership/refusals/excludedFields.ts";
 import { valueAtPath } from "../../../shared/typed/atPath.ts";
-import { memoize } from "../../../shared/util/collections.ts";
+import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
 import { findOptOutAnnotation } from "../rules/advice/platforms.ts";
 import { isSecondDeployer } from "../rules/ledger/rowRemarks.ts";
 import { findDisputedKey } from "../rules/validity/changedKeys.ts";
@@ -68,12 +68,14 @@ export interface SimulationFailure {
 
 /**
  * Simulates the apply after a proposal's steps, and returns its outcome or why it fails. `prepared` is the dispute's
- * snapshot after those steps, and possibly after the steps of other resolutions.
+ * snapshot after those steps, and possibly after the steps of other resolutions. The `jointDisputes` of one object
+ * share the predictions of their next writes and of their later edits.
  */
 export function simulateResolution(
   dispute: Dispute,
   proposal: Proposal,
   prepared: Snapshot,
+  jointDisputes: readonly Dispute[] = [dispute],
 ): Outcome | SimulationFailure {
   const { snapshot, field } = dispute;
   if (findConflict(prepared, field.path) !== undefined) return { failure: "the field would still conflict" };
@@ -86,6 +88,7 @@ export function simulateResolution(
     return { failure: "the object could not be created on an empty cluster" };
   if (!reachesIntent(dispute, proposal, applied, state.object))
     return { failure: "the apply would not end with that value" };
+  const sequel = getOrCompute(getSequels(jointDisputes), applied, () => createSequel(jointDisputes, applied, state));
   return {
     get failsLedger() {
       return !passesLedger(dispute, proposal, prepared);
@@ -93,11 +96,11 @@ export function simulateResolution(
     get nextApply() {
       return proposal.leaving === "lookup" || proposal.leaving === "create-only"
         ? "holds"
-        : playNextApply(dispute, applied, state);
+        : playNextApply(dispute, sequel);
     },
     get laterEdit() {
       const readsOwnValue = proposal.leaving === "lookup" && replacesOwnValueByLookup(dispute);
-      return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, applied, state);
+      return readsOwnValue || proposal.leaving === "create-only" ? "ignored" : playLaterEdit(dispute, sequel);
     },
   };
 }
@@ -182,11 +185,72 @@ function readSentValue({ object, kind }: Snapshot, path: FieldPath): Value | und
   return valueAtPath(mergeStringDataIntoData(object.value), path, kind.type);
 }
 
+/** What follows the apply of some resolutions. Each prediction covers all of their fields, and is made on demand. */
+interface Sequel {
+  readonly applied: Snapshot;
+  readonly state: ObjectState;
+  /** The snapshot of the next apply, if nothing else changes. */
+  readonly next: Snapshot;
+  /** The snapshot of the next apply, after a manager has written its disputed fields again. */
+  getAfterRewrite(writer: Writer): Snapshot;
+  /** The snapshot of the next apply, after the user has edited the disputed fields. */
+  getAfterEdit(): Snapshot;
+}
+
+type Writer = Dispute["field"]["managers"][number];
+
+const getSequels = memoize((_: readonly Dispute[]) => new Map<Snapshot, Sequel>());
+
+function createSequel(disputes: readonly Dispute[], applied: Snapshot, state: ObjectState): Sequel {
+  const { type, resetFields } = applied.kind;
+  const original = disputes[0]?.snapshot ?? applied;
+  const next = toNextSnapshot(original, applied, state);
+  const rewrittenByWriter = new Map<string, Snapshot>();
+  let edited: Snapshot | undefined;
+
+  function rewrite({ manager, subresource }: Writer): Snapshot {
+    let { object } = state;
+    for (const dispute of disputes) {
+      const [writer] = dispute.field.managers;
+      if (writer?.manager !== manager || writer.subresource !== subresource) continue;
+      const keys = toKeyPath(state.object, dispute.field.path, type);
+      if (keys !== undefined)
+        object = withValueAtKeyPath(
+          object,
+          keys,
+          predictNextValue(dispute, valueAtKeyPath(state.object, keys) ?? null),
+        );
+    }
+    const live = { ...state, problems: [] };
+    const managedFields = predictUpdate({ live, object, type, manager, subresource, resetFields });
+    return toNextSnapshot(original, applied, { object, managedFields });
+  }
+
+  function edit(): Snapshot {
+    let { value } = next.object;
+    for (const path of disputes.map((dispute) => findPathAfterResolution(dispute, applied))) {
+      const keys = toKeyPath(next.object.value, toWrittenPath(next, path), type);
+      if (keys !== undefined && path.at(-1)?.kind === "field")
+        value = withValueAtKeyPath(value, keys, varyValue(valueAtKeyPath(value, keys) ?? null));
+    }
+    return { ...next, object: { ...next.object, value } };
+  }
+
+  return {
+    applied,
+    state,
+    next,
+    getAfterRewrite: (writer) =>
+      getOrCompute(rewrittenByWriter, `${writer.manager}\n${writer.subresource}`, () => rewrite(writer)),
+    getAfterEdit: () => (edited ??= edit()),
+  };
+}
+
 /**
  * Builds the snapshot for the apply that follows the resolution's. That apply drops the one-time force, and keeps the
  * other options.
  */
-function toNextSnapshot({ snapshot }: Dispute, applied: Snapshot, state: ObjectState): Snapshot {
+function toNextSnapshot(snapshot: Snapshot, applied: Snapshot, state: ObjectState): Snapshot {
   const { applier } = applied;
   const wasForced = snapshot.applier.decided && snapshot.applier.force === true;
   return {
@@ -203,14 +267,15 @@ export function looksLikeSingleWrite({ snapshot, field, habit, authorship }: Dis
   return habit === "former" && authorship.changedBy !== "them" && !isStillActive;
 }
 
-function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState): NextApply {
+function playNextApply(dispute: Dispute, sequel: Sequel): NextApply {
+  const { applied, state } = sequel;
   const { kind, field, habit } = dispute;
   if (kind === "lost-item" || (kind === "excluded" && field.managers.length === 0)) return "holds";
   const hasOptedOut =
     findOptOutAnnotation(dispute.snapshot, field.managers) && !findOptOutAnnotation(applied, field.managers);
   // The annotation only asks the platform to stop.
   if (hasOptedOut) return "contestedIfRewritten";
-  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, applied, state)) {
+  if (kind !== "excluded" && !isContestedAfterRewrite(dispute, sequel)) {
     // That the file has today's items of a program says nothing of those that it writes next.
     const isStillSent =
       readSentValue(applied, field.path) !== undefined && findIgnoredField(applied, field.path)?.isApplied !== false;
@@ -224,9 +289,9 @@ function playNextApply(dispute: Dispute, applied: Snapshot, state: ObjectState):
   return rewrites ? "contested" : "contestedIfRewritten";
 }
 
-function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: ObjectState): boolean {
+function isContestedAfterRewrite(dispute: Dispute, { applied, state, getAfterRewrite }: Sequel): boolean {
   const { path, managers } = dispute.field;
-  const { type, resetFields } = applied.kind;
+  const { type } = applied.kind;
   const [writer] = managers;
   const keys = toKeyPath(state.object, path, type);
   if (readSentValue(applied, path) === undefined) return isHelmReleaseMetadata(applied, path);
@@ -238,18 +303,7 @@ function isContestedAfterRewrite(dispute: Dispute, applied: Snapshot, state: Obj
   const storedValue = valueAtKeyPath(state.object, keys) ?? null;
   const nextValue = predictNextValue(dispute, storedValue);
   if (equalValues(nextValue, storedValue)) return false;
-  const object = withValueAtKeyPath(state.object, keys, nextValue);
-  const { manager, subresource } = writer;
-  const managedFields = predictUpdate({
-    live: { ...state, problems: [] },
-    object,
-    type,
-    manager,
-    subresource,
-    resetFields,
-  });
-  const next = toNextSnapshot(dispute, applied, { object, managedFields });
-  const valueAfter = valueAtPath(predict(next).result?.object, path, type);
+  const valueAfter = valueAtPath(predict(getAfterRewrite(writer)).result?.object, path, type);
   return valueAfter === undefined || !equalValues(valueAfter, nextValue);
 }
 
@@ -269,17 +323,15 @@ function predictNextValue(
   return equalValues(storedValue, live) ? varyValue(live) : live;
 }
 
-function playLaterEdit(dispute: Dispute, applied: Snapshot, state: ObjectState): LaterEdit {
+function playLaterEdit(dispute: Dispute, { applied, next, getAfterEdit }: Sequel): LaterEdit {
   const path = findPathAfterResolution(dispute, applied);
-  const next = toNextSnapshot(dispute, applied, state);
   const { object, kind } = next;
   const keys = toKeyPath(object.value, toWrittenPath(next, path), kind.type);
   if (keys === undefined) return "notInFile";
   // An edit of a whole list item cannot be simulated, since changing its merge keys would make it a different item.
   // Assume that an edit inside the item conflicts if another manager owns any part of the item.
   if (path.at(-1)?.kind !== "field") return isSharedUnderUnforcedApply(next, path) ? "conflicts" : "arrives";
-  const value = withValueAtKeyPath(object.value, keys, varyValue(valueAtKeyPath(object.value, keys) ?? null));
-  const edited = { ...next, object: { ...object, value } };
+  const edited = getAfterEdit();
   if (predict(edited).conflicts.some((conflict) => pathsOverlap(conflict.path, path))) return "conflicts";
   return findIgnoredField(edited, path)?.isApplied === false ? "ignored" : "arrives";
 }

@@ -31,9 +31,12 @@ export interface FieldChange {
   readonly live: Value | undefined;
 }
 
-/** Builds the text edits that make one change in the manifest; undefined if its text cannot be edited that way. */
-export function buildLiveValueEdits(snapshot: Snapshot, change: FieldChange): readonly TextEdit[] | undefined {
-  return buildChangeEdits(snapshot, [change]);
+/** Builds the text edits that make these changes in the manifest; undefined if its text cannot be edited that way. */
+export function buildLiveValueEdits(
+  snapshot: Snapshot,
+  ...changes: readonly FieldChange[]
+): readonly TextEdit[] | undefined {
+  return buildChangeEdits(snapshot, changes);
 }
 
 /** Like `buildValueWriteEdits`, but a new list item goes to its live position. */

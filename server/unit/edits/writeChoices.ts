@@ -8,6 +8,7 @@ import { shiftEdits } from "../../../shared/manifest/model.ts";
 import { postRendererScript } from "../../../shared/manifest/postRendererTexts.ts";
 import { formatFieldPaths } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
+import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import {
   buildLiveValueEdits,
@@ -76,20 +77,42 @@ export async function writeChoices(
   choices: readonly Choice[],
   earlierFiles: readonly FileEdits[],
 ): Promise<WrittenChoices | SimulationFailure> {
-  let files = earlierFiles;
+  const earlierTexts = listEditedTexts(earlierFiles);
+  const found = { texts: new Map<string, string>(), textsBefore: new Map<string, string>() };
   const writtenChoices: WrittenChoice[] = [];
-  for (const choice of choices) {
-    const change = await writeChoice(withoutOtherChoices(choice, choices), listEditedTexts(files));
+  for (const [choice, ...others] of batchPlainEdits(choices)) {
+    const texts = new Map([...earlierTexts, ...found.texts]);
+    const change = await writeChoice(withoutOtherChoices(choice, choices), texts, others);
     if ("failure" in change) return change;
     const { texts: editedTexts, textsBefore, ...written } = change;
-    files = addFoundTexts(choice.object.scope.context, files, change);
+    for (const [path, text] of editedTexts) {
+      if (!found.texts.has(path)) found.textsBefore.set(path, textsBefore.get(path) ?? "");
+      found.texts.set(path, text);
+    }
     const editedPaths = [...editedTexts.keys()].filter(
       (path) => path !== flagValuesName && editedTexts.get(path) !== textsBefore.get(path),
     );
     const effects = [...written.effects, ...judgeArrangement(written.proposal)];
     writtenChoices.push({ ...choice, ...written, effects, editedPaths });
+    for (const other of others) writtenChoices.push({ ...other, editText: describeEdit(other), effects, editedPaths });
   }
-  return { files, choices: writtenChoices };
+  // Each file is compared only once, since a diff costs more with every edit.
+  const context = choices[0]?.object.scope.context;
+  return { files: context ? addFoundTexts(context, earlierFiles, found) : earlierFiles, choices: writtenChoices };
+}
+
+/** Each edit parses its document again, so an object's edits are made in one step if there are more than this. */
+const maxSeparateEdits = 16;
+
+function batchPlainEdits(choices: readonly Choice[]): readonly (readonly [Choice, ...Choice[]])[] {
+  const editsInPlace = ({ object, dispute, proposal }: Choice): boolean =>
+    (proposal.leaving === undefined ? proposal.writes !== undefined : proposal.leaving === "removal") &&
+    proposal.coupled === undefined &&
+    isEditedInPlace(object.scope) &&
+    findProposalRefusal(dispute, proposal) === undefined;
+  const editsByObject = groupBy(choices.filter(editsInPlace), ({ object }) => object);
+  const batched = new Set([...editsByObject.values()].filter(({ length }) => length > maxSeparateEdits).flat());
+  return [...groupBy(choices, (choice) => (batched.has(choice) ? choice.object : choice)).values()];
 }
 
 function judgeArrangement({ leaving }: Proposal): readonly Effect[] {
@@ -108,7 +131,12 @@ function withoutOtherChoices(choice: Choice, choices: readonly Choice[]): Choice
   return { ...choice, proposal: { ...proposal, coupled } };
 }
 
-async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextChange | SimulationFailure> {
+/** `others` are the rest of the choice's batch. */
+async function writeChoice(
+  choice: Choice,
+  texts: CandidateTexts,
+  others: readonly Choice[],
+): Promise<TextChange | SimulationFailure> {
   const { proposal, dispute, object } = choice;
   const refusal = findProposalRefusal(dispute, proposal);
   if (refusal !== undefined) return { failure: refusal };
@@ -117,7 +145,7 @@ async function writeChoice(choice: Choice, texts: CandidateTexts): Promise<TextC
     return { proposal, texts: unchangedTexts, textsBefore: unchangedTexts, effects: [] };
   }
   const isInPlace = isEditedInPlace(object.scope);
-  if (isInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts);
+  if (isInPlace && proposal.leaving !== "ignore-rule") return editPlainFile(choice, texts, others);
   if (!isInPlace && !hasUnitToEdit(object.scope)) return { failure: explainUnpatchedManifest(object.scope.file) };
   return proposal.writes !== undefined ? writeByRendering(choice, texts) : leaveByRendering(choice, texts);
 }
@@ -138,15 +166,20 @@ function listFieldChanges({ dispute, proposal: { writes, displaced = [] } }: Cho
   ];
 }
 
-function editPlainFile(choice: Choice, texts: CandidateTexts): TextChange | SimulationFailure {
+function editPlainFile(
+  choice: Choice,
+  texts: CandidateTexts,
+  others: readonly Choice[],
+): TextChange | SimulationFailure {
   const { proposal, object } = choice;
   const { context, file } = object.scope;
   const path = getPlanFileName(file);
   const textBefore = texts.get(path) ?? file.text;
   let text = textBefore;
-  for (const change of listFieldChanges(choice)) {
+  const changes = [choice, ...others].flatMap(listFieldChanges);
+  for (const step of others.length > 0 ? [changes] : changes.map((change) => [change])) {
     const edited = simulateEditedFile(context.analysis, file, text)(object.located);
-    const edits = edited && buildLiveValueEdits(edited.snapshot, change);
+    const edits = edited && buildLiveValueEdits(edited.snapshot, ...step);
     if (edited === undefined || edits === undefined)
       return { failure: "its place in the file cannot be edited safely, as with a YAML anchor" };
     text = applyEdits(text, shiftEdits(edits, edited.documentStart));

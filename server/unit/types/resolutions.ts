@@ -26,6 +26,11 @@ export interface ResolutionRequest {
   choose(finding: Finding & { readonly object: ObjectKey }): Intent | "recommended" | undefined;
   /** What the edits may do. By default, all that a user may choose. */
   readonly policy?: EditPolicy;
+  /**
+   * Lets the resolutions of an object's many fields share one trial of all their edits. Their `files` and optional
+   * commands then cover all these fields, so this is only for a caller that does not show them.
+   */
+  readonly sharesEdits?: boolean;
   /** Is called before each search of a chart, which may take seconds. `position` starts at 1. */
   readonly onChartSearch?: (position: number, fieldCount: number) => void;
   /** Whether a unit with this many disputed fields is tried. By default each is. */

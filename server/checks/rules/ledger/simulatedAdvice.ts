@@ -21,6 +21,7 @@ import { isSameStoredValue } from "../../../../shared/ownership/prediction/ledge
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import { listRefusedFields } from "../../../../shared/ownership/refusals/outcome.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 
 declare const isSimulatedAdvice: unique symbol;
 
@@ -60,15 +61,21 @@ export function unsettlesOtherRow(
   fields: readonly { readonly path: FieldPath }[],
 ): boolean {
   const ownRows = new Set(findRowsOf(after, fields));
-  const plainResult = predictStoredResult(before);
-  return listLedgerRows(after).some((row) => {
-    if (ownRows.has(row) || isSameStoredValue(before, row.path, readRowValue(before, plainResult, row), row.result))
-      return false;
-    // Deleting what the user has removed from the file completes their edit.
-    if (row.written === undefined && row.isChanged) return isForeignValue(before, row);
-    return ["undone", "not-arriving"].includes(judgeRow(after, row));
-  });
+  return getUnsettledRowFinder(before)(after).some((row) => !ownRows.has(row));
 }
+
+/** Memoized, since the fields of a joint trial share both snapshots. */
+const getUnsettledRowFinder = memoize((before: Snapshot) =>
+  memoize((after: Snapshot) =>
+    listLedgerRows(after).filter((row) => {
+      const plainValue = readRowValue(before, predictStoredResult(before), row);
+      if (isSameStoredValue(before, row.path, plainValue, row.result)) return false;
+      // Deleting what the user has removed from the file completes their edit.
+      if (row.written === undefined && row.isChanged) return isForeignValue(before, row);
+      return ["undone", "not-arriving"].includes(judgeRow(after, row));
+    }),
+  ),
+);
 
 /** Whether a live value was in no known version of the user's files, and was not filled in by the server or a tool. */
 export function isForeignValue(snapshot: Snapshot, { path, theirs, written }: LedgerRow): boolean {

@@ -92,8 +92,9 @@ export async function tryChoices(
   if (contradiction !== undefined) return { failure: contradiction };
   const edits = await writeChoices(choices, earlier.files);
   if ("failure" in edits) return edits;
-  const written = coversWholeApply ? edits : await nameReachedObjects(edits, earlier.files);
-  const objects = coversWholeApply || !choices.every(staysInObject) ? unitObjects : choices.map(({ object }) => object);
+  const written = coversWholeApply || choices.length > 1 ? edits : await nameReachedObjects(edits, earlier.files);
+  const objects =
+    coversWholeApply || !choices.every(staysInObject) ? unitObjects : [...new Set(choices.map(({ object }) => object))];
   const givenUp = new Set(
     written.choices.flatMap(({ object, proposal }) => (proposal.leaving === "object" ? object : [])),
   );
@@ -297,10 +298,11 @@ function tryObject(
   const freeing = mayFree ? planCommandsWithFreeing(snapshot, uncommanded, choices) : undefined;
   const freed = freeing && prepare(freeing.after);
   const triedChoices: TriedChoice[] = [];
+  const disputes = choices.map(({ dispute }) => dispute);
   for (const choice of choices) {
-    const outcome = simulateResolution(choice.dispute, choice.proposal, prepared);
+    const outcome = simulateResolution(choice.dispute, choice.proposal, prepared, disputes);
     if ("failure" in outcome) return outcome;
-    const outcomeIfFreed = freed && simulateResolution(choice.dispute, choice.proposal, freed);
+    const outcomeIfFreed = freed && simulateResolution(choice.dispute, choice.proposal, freed, disputes);
     if (outcomeIfFreed !== undefined && "failure" in outcomeIfFreed) return outcomeIfFreed;
     triedChoices.push({
       ...choice,

@@ -30,7 +30,7 @@ import {
 import { adviseOnIgnoreRule } from "../../../checks/rules/public.ts";
 import { findAdviceContext } from "../../builds/sourceLocations.ts";
 import { findRefusedEffect, hasHazard, selectEffects } from "../../edits/judge/policy.ts";
-import type { Trial, TriedChoice } from "../../edits/judge/trial.ts";
+import type { TriedChoice } from "../../edits/judge/trial.ts";
 import { tryChoices } from "../../edits/judge/trial.ts";
 import { hasUnitToEdit, isEditedInPlace } from "../../edits/scope.ts";
 import type { Choice, UnitDispute, UnitObject } from "../../edits/unitObjects.ts";
@@ -38,12 +38,8 @@ import { deletesToo, findUndecidedConflict, listDisputes } from "../../edits/uni
 import type { Change } from "../../types/change.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution, ResolutionRequest } from "../../types/resolutions.ts";
+import type { JointTrialFinder, TriedResolution } from "./jointTrials.ts";
 import { canAdviseValuesUntried } from "./valuesAdvice.ts";
-
-interface TriedResolution {
-  readonly choice: TriedChoice;
-  readonly trial: Trial;
-}
 
 export interface ResolvedDispute {
   readonly target: UnitDispute;
@@ -55,6 +51,7 @@ export interface ResolvedDispute {
 export interface DisputeRequest extends ResolutionRequest {
   /** Set if the apply's other conflicts are decided, so that a harmless force can be chosen unasked. */
   readonly mayForceUnasked?: boolean;
+  readonly findJointTrial?: JointTrialFinder;
 }
 
 /** Simulates the resolutions of one dispute, each on top of the `earlier` steps, and selects the requested one. */
@@ -89,7 +86,9 @@ export async function resolveDispute(
     intent !== undefined;
     intent = listNeededIntents().find(isOpenToTrial)
   ) {
-    const result = await tryIntent(objects, { ...target, policy: request.policy ?? "chosen" }, intent, earlier);
+    const result =
+      (await request.findJointTrial?.(dispute, intent)) ??
+      (await tryIntent(objects, { ...target, policy: request.policy ?? "chosen" }, intent, earlier));
     if ("failure" in result) failures.set(intent, result.failure);
     else passed.set(intent, result);
   }

@@ -18,6 +18,7 @@ import type { PlannedObject } from "../../types/plannedObject.ts";
 import type { PlanOptions } from "../../types/planOptions.ts";
 import type { Recipe, ResolutionRequest } from "../../types/resolutions.ts";
 import { buildDiffsByFinding } from "./findingDiffs.ts";
+import { createJointTrialFinder } from "./jointTrials.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 
 export interface ResolvedUnit {
@@ -66,9 +67,10 @@ export async function resolveUnit(
 /** The conflicts that force does not harm come last, since they depend on the choices for the others. */
 async function resolveDisputes(
   objects: readonly UnitObject[],
-  request: ResolutionRequest,
+  unitRequest: ResolutionRequest,
 ): Promise<readonly ResolvedDispute[]> {
   const targets = objects.flatMap(listDisputes);
+  const request = { ...unitRequest, findJointTrial: createJointTrialFinder(objects, targets, unitRequest) };
   const contested = targets.filter(({ finding }) => !finding.isForceHarmless);
   const isChart = contested.some(({ object }) => object.scope.build?.release !== undefined);
   const searchSlots = createSemaphore(isChart ? maxConcurrentChartSearches : 1);
