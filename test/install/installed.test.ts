@@ -29,7 +29,9 @@ import {
   runScript,
   userPath,
 } from "./installations.ts";
+import { testManyKinds } from "./manyKindsTests.ts";
 import { createProject, deployProject } from "./project.ts";
+import { testSignals } from "./signalTests.ts";
 import { testSignIn } from "./signInTests.ts";
 
 /** The first release of the oldest supported major version that conda-forge has. */
@@ -82,12 +84,15 @@ function testAllUses(openShell: ShellOpener): void {
   testResolveDialogue(openShell);
   testLazyCode(openShell);
   testSignIn(openShell);
+  describe("a signal", () => testSignals(openShell));
 }
 
 describe("the tarball", () => {
   const { folder, openShell } = useInstallation(installTarball, () => process.execPath);
   testInstalledFiles(openShell);
   testAllUses(openShell);
+
+  describe.skipIf(isShortRun)("with 400 CRDs", () => testManyKinds(openShell));
 
   test("compiled code is cached in the installation", () => {
     execFileSync("kubectl", ["ownership", "--help"], openShell());
