@@ -53,7 +53,7 @@ export const sentences: readonly Sentence[] = [
     "C03c",
     "with force a warning names the replaced rule and its owner",
     "warning replaces-list",
-    'replaces-list: … the item "pods" from rules: Kubernetes\' role aggregation',
+    "replaces-list: … Kubernetes' role aggregation keeps setting: rules loses pods",
   ],
   ["C03c", "the rules are gone, and ownership moved", "null, owned by helm (Apply)"],
   [

@@ -1,7 +1,6 @@
 /** Two managers that force each other's field in turn, while the file is open in an editor. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
-import { leaveToThem } from "../support/intentLabels.ts";
 import type { LspClient } from "../support/lspClient.ts";
 import { show } from "./ask.ts";
 import { startLanguageServer } from "./languageServer.ts";
@@ -37,7 +36,5 @@ test("a field is reported as contested once the other manager has written its va
   await until(/^contested-field .* replicas \(4 times/);
   const line = `# field-manager: ci\n${ours}`.split("\n").findIndex((text) => text.includes("replicas"));
   const character = ours.split("\n")[line - 1]?.indexOf("replicas") ?? 0;
-  expect(JSON.stringify(await editor.hover(uri, { line, character }))).toMatch(
-    new RegExp(`Flipped 4 times .*${leaveToThem}`),
-  );
+  expect(JSON.stringify(await editor.hover(uri, { line, character }))).toMatch(/Flipped 4 times .*[Rr]emove the line/);
 });

@@ -3,10 +3,7 @@ import type { DetailText } from "../../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import {
-  type AttributedChanges,
-  attributeCollectionChanges,
-} from "../../../../shared/ownership/prediction/history/mergeBase.ts";
+import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { locateConflict } from "../ownership/applyConflict.ts";
 import { composeLossMessage } from "../ownership/overwriteMessages.ts";
@@ -33,7 +30,7 @@ export const replacesList: Rule = {
       report({
         ...locateConflict(snapshot, conflict),
         verdict: "changes",
-        ...describeReplacement(snapshot, conflict, itemDiff),
+        ...describeReplacement(snapshot, conflict),
       });
     }
   },
@@ -47,8 +44,8 @@ function isChangedInPlace({ live, sent }: FieldConflict): boolean {
   return isList(live) && isList(sent) && live.length === sent.length && !live.some(isCollection);
 }
 
-function describeReplacement(snapshot: Snapshot, conflict: FieldConflict, { lacks }: AttributedChanges): DetailText {
+function describeReplacement(snapshot: Snapshot, conflict: FieldConflict): DetailText {
   const { managers } = conflict;
   const messageId = areAllAutomaticWriters(snapshot, managers) ? "overwriteRepeatedly" : "overwrite";
-  return composeLossMessage(snapshot, isManualEdit(snapshot, managers) ? "undo" : messageId, conflict, lacks);
+  return composeLossMessage(snapshot, isManualEdit(snapshot, managers) ? "undo" : messageId, conflict);
 }

@@ -56,20 +56,24 @@ export function summarizeDifference(snapshot: Snapshot, change: FieldValueChange
   return summarizeValues(path, live, file);
 }
 
-/** The items or keys that only the live value has. `lostNames` stand in if other parts differ too. */
-export function summarizeLoss(
-  snapshot: Snapshot,
-  change: FieldValueChange,
-  lostNames: readonly string[],
-): DifferenceSummary {
+/** Names the items or keys that only the live value has, whatever else differs. */
+export function summarizeLoss(snapshot: Snapshot, change: FieldValueChange): DifferenceSummary {
   const difference = summarizeDifference(snapshot, change);
-  if (difference.shape === "liveOnly" && difference.changedBy === "them") return difference;
-  const parts = joinNames(lostNames) ?? formatCount(lostNames.length, isList(change.live) ? "item" : "key");
+  return difference.shape === "liveOnly" ? difference : (findLoss(snapshot, change) ?? difference);
+}
+
+/** An earlier version of the file can prove who added an item, without being the last applied one. */
+function findLoss(snapshot: Snapshot, change: FieldValueChange): PartDifference | undefined {
+  const items = attributeCollectionChanges(snapshot, change);
+  if (items === undefined || items.lacks.length === 0) return undefined;
+  const { lacks, nestedItems, noun, isProven } = items;
+  const names = joinNames(lacks.map((name) => nestedItems?.get(name)?.ownName ?? name));
+  const hunks = listFieldHunks(snapshot, change);
   return {
     shape: "liveOnly",
-    parts,
-    changedBy: "unknown",
-    isWhole: difference.shape === "liveOnly" && difference.isWhole,
+    parts: names ?? formatCount(lacks.length, noun),
+    changedBy: isProven ? "them" : "unknown",
+    isWhole: names !== undefined && hunks.length === lacks.length && hunks.every(isOutermostItem),
   };
 }
 
@@ -109,7 +113,9 @@ function summarizeParts(snapshot: Snapshot, change: FieldValueChange): Differenc
   const [first] = hunks;
   // A value that is too large to split, or whose type has changed, is one hunk without a place.
   if (first === undefined || (first.kind === "value" && first.path.length === 0)) return opaqueDifference;
-  const summary = { changedBy: findAuthor(snapshot, change, hunks), isWhole: false };
+  const summary = { changedBy: findAuthor(hunks), isWhole: false };
+  const loss = summary.changedBy === "unknown" ? findLoss(snapshot, change) : undefined;
+  if (loss !== undefined) return loss;
   if (!isCollection(change.live)) {
     const parts = hunks.length === 1 ? formatLineNumbers(first) : formatCount(hunks.length, "place");
     return { ...summary, shape: "lines", parts };
@@ -137,13 +143,9 @@ function summarizeParts(snapshot: Snapshot, change: FieldValueChange): Differenc
     : { ...summary, shape: "changedPart", parts: name };
 }
 
-function findAuthor(snapshot: Snapshot, change: FieldValueChange, hunks: readonly Hunk[]): PartDifference["changedBy"] {
+function findAuthor(hunks: readonly Hunk[]): PartDifference["changedBy"] {
   if (hunks.every(({ changedBy }) => changedBy === "me")) return "me";
-  if (hunks.every(({ changedBy }) => changedBy !== "unknown")) return "them";
-  // An earlier version of the file can prove an addition without being the last applied one.
-  const items = attributeCollectionChanges(snapshot, change);
-  const isProvenAddition = items?.isProven === true && items.removedNames.length === 0;
-  return isProvenAddition && hunks.every(({ file }) => file === undefined) ? "them" : "unknown";
+  return hunks.some(({ changedBy }) => changedBy === "unknown") ? "unknown" : "them";
 }
 
 function isOutermostItem({ kind, path }: Hunk): boolean {

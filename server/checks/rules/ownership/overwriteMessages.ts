@@ -63,9 +63,8 @@ export function composeLossMessage(
   snapshot: Snapshot,
   messageId: OverwriteMessageId,
   overwritten: OverwrittenField,
-  lostNames: readonly string[],
 ): DetailText {
-  const difference = summarizeLoss(snapshot, overwritten, lostNames);
+  const difference = summarizeLoss(snapshot, overwritten);
   return fillMessage(snapshot, messageId, overwritten, nameFieldBriefly(overwritten.path), difference);
 }
 

@@ -29,14 +29,14 @@ async function askAt(word: string, opened: string, text = opened, settings = {})
 test("a flag with another value is one changed item", async () => {
   const { fixes, ids } = await askAt("args:", manifest);
   expect(ids).toContain("take-theirs");
-  expect(fixes[0]?.findings[0]?.message).toContain("differs in --log=info");
+  expect(fixes[0]?.findings[0]?.message).toContain("args, an atomic list that differs in --log=info");
   expect(applyEdits(manifest, editsOf(fixes.find(({ id }) => id === "take-theirs")))).toBe(
     manifest.replace("--log=info", "--log=debug"),
   );
 });
 
-test.each(["args:", "--port", "key: pool"])("the hover at %s says that the list is owned as a whole", async (word) => {
-  expect((await askAt(word, manifest)).hover).toMatch(/atomic list, owned as a whole/i);
+test.each(["--port", "key: pool"])("the hover at %s says that the list is atomic", async (word) => {
+  expect((await askAt(word, manifest)).hover).toMatch(/an atomic list/);
 });
 
 const unscaled = manifest.replace(/ {2}replicas.*\n/, "").replace(/ {6}tolerations:.*NoSchedule\n/s, "");

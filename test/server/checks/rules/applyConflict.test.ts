@@ -59,7 +59,7 @@ spec:
 kind: Pod
 spec:
   tolerations:
-  ^^^^^^^^^^^ error apply-conflict 💡 "pools" owns tolerations, an atomic list that differs in 2 items
+  ^^^^^^^^^^^ error apply-conflict 💡 "pools" owns tolerations, an atomic list, and the file lacks spot
     - key: gpu
 //- live
 spec:

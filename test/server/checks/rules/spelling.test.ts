@@ -127,7 +127,7 @@ data:
 kind: ConfigMap
 data:
   wait: 60s
-  ^^^^ error apply-conflict 💡 "1m" … "60s"
+  ^^^^ error apply-conflict 💡 sets wait to 1m.
 //- live
 data:
   wait: 1m # @other

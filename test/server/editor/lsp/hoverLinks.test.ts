@@ -8,7 +8,6 @@ import { type ApplyWorkspaceEditParams, ApplyWorkspaceEditRequest, type Hover } 
 import { formatHoverLinks } from "../../../../server/editor/lsp/hoverLinks.ts";
 import { type ApplyFixParams, applyFixRequest, workspaceTrustedNotification } from "../../../../shared/messages.ts";
 import { folderWith } from "../../../support/folder.ts";
-import { keepMine, leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { startWire, type WireOptions } from "../../../support/wire.ts";
 
@@ -72,9 +71,9 @@ test("the VS Code client gets command links, and a fix link applies its edit unl
   expect(await editor.connection.sendRequest(applyFixRequest, params)).toMatch(/no longer offered/);
 });
 
-test("other editors get the fix names as plain text", async () => {
+test("other editors get the advice in place of links", async () => {
   const { lastLine } = await start({});
-  expect(await lastLine()).toBe(`${keepMine}… · ${takeTheirs} · ★ ${leaveToThem}`);
+  expect(await lastLine()).toBe("Remove the line to keep 5");
 });
 
 test("an untrusted workspace gets no links", async () => {

@@ -95,8 +95,11 @@ describe("a renamed release", () => {
     expect((await getStatus(release))?.text).toMatch(/^data loss: PVC queue\/queue-spool ·/);
     expect(losses).toMatchObject([
       {
-        message: expect.stringMatching(/delete PersistentVolumeClaim queue\/queue-spool .* set releaseName: queue$/),
-        relatedInformation: [{ message: "it also deletes Deployment queue/queue" }],
+        message: expect.stringMatching(/delete PersistentVolumeClaim queue\/queue-spool .* from queue to broker$/),
+        relatedInformation: [
+          { message: expect.stringMatching(/set releaseName: queue$/) },
+          { message: "it also deletes Deployment queue/queue" },
+        ],
       },
     ]);
     expect(await getProblems()).toEqual([]);

@@ -58,7 +58,7 @@ test("a missing namespace is an error until it is created", async () => {
   const [finding] = await editor.diagnostics(uri);
   expect(finding).toMatchObject({
     severity: 1,
-    message: "Apply will fail: context test has no namespace shop. Create the namespace first, or correct its name",
+    message: "Apply will fail: context test has no namespace shop",
     range: { start: { line: 4, character: 2 }, end: { line: 4, character: 11 } },
   });
   expect(JSON.stringify(await editor.hover(uri, { line: 1, character: 1 }))).not.toContain("creates it");

@@ -89,9 +89,9 @@ test("a 3 MB object arrives intact by GET and by watch", async () => {
   watch.write(event("MODIFIED", later(1001, 7, annotated("watched"))));
   const found = await editor.until(
     () => editor.diagnostics(uri),
-    (all) => !String(all[0]?.message).includes("live 5"),
+    (all) => !String(all[0]?.message).includes("replicas to 5"),
   );
-  expect(found).toMatchObject([{ code: "apply-conflict", message: expect.stringContaining("live 7") }]);
+  expect(found).toMatchObject([{ code: "apply-conflict", message: expect.stringContaining("replicas to 7") }]);
 });
 
 /** Replicas written by us, or by the autoscaler as before. */
@@ -115,7 +115,7 @@ test("a contested field is reported until the document is closed", async () => {
   watch.write(event("MODIFIED", written(1001, 3, true)));
   await shown(/^$/);
   watch.write(event("MODIFIED", written(1002, 6, false)));
-  await shown(/^apply-conflict .*live 6/);
+  await shown(/^apply-conflict .*replicas to 6/);
   watch.write(event("MODIFIED", written(1003, 3, true)));
   await shown(/^contested-field .*the HPA and this file .*replicas \(3 times/);
 
