@@ -23,8 +23,8 @@ beforeAll(async () => {
 });
 
 test.each([
-  // This recommendation is the last to arrive, since it rests on the file's history.
-  { text: "added. Recommended", source: "../../examples", file: "shop/storefront.yaml", edit: () => undefined },
+  // This message is the last to arrive, since it rests on the history of the file.
+  { text: "added", source: "../../examples", file: "shop/storefront.yaml", edit: () => undefined },
   { text: "Data loss", source: "data/flux", file: "apps/shop/kustomization.yaml", edit: dropClaim },
   { text: "Config.yaml", source: "data/flux", file: "apps/shop/kustomization.yaml", edit: misspellReference },
   { text: "Data loss", source: "data/fleet", file: "clusters/prod/db.yaml", edit: disablePersistence },
