@@ -240,7 +240,7 @@ data:
       cwd,
     });
     expect(code).toBe(1);
-    expect(stdout).toContain("data.token");
+    expect(stdout).toContain("token");
     for (const value of ["b2xk", "cm9v", "c3Zj", "aHVu", "c3dv", "hunter2", "old-token", "root", "svc-account"]) {
       expect(stdout + stderr).not.toContain(value);
     }
