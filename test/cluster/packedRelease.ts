@@ -106,7 +106,7 @@ export async function installPackedRelease(
         ".field-ownership.yaml",
         `paths:\n- {path: store/**, values: [prod.yaml], release: queue, namespace: ${namespace}}\n`,
       );
-      return openInSession(root, name, kubeconfig, variables);
+      return openInSession(root, name, kubeconfig, variables, { readsReleases: true });
     },
   };
 }

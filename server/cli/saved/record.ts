@@ -67,7 +67,9 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
     },
     async findReleaseObjects(target, release, search, signal) {
       const releaseObjects = await cluster.findReleaseObjects(target, release, search, signal);
-      saved.releases.set(toRequestId(release.namespace, release.name), releaseObjects);
+      const id = toRequestId(release.namespace, release.name);
+      // Only the search for deletions covers the chart's own kinds.
+      if (search.purpose === "deletions" || !saved.releases.has(id)) saved.releases.set(id, releaseObjects);
       return releaseObjects;
     },
     async hasRelease(target, release, signal) {
