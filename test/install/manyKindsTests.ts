@@ -135,12 +135,8 @@ export function testManyKinds(openShell: ShellOpener): void {
     await client.stop();
     const [, firstPoll, secondPoll] = listPolls();
     expect(listPaths()).toContain(`/apis/apps/v1/namespaces/default/deployments/${name}-0`);
-    // A server whose etcd reports no progress refuses the first form of each watch.
-    expectFewRequests(
-      listPaths()
-        .slice(0, firstPoll)
-        .filter((one) => !one.includes("watch=true")),
-    );
+    // The whole session reads few distinct things, and one idle period sends few requests, with its watches.
+    expectFewRequests([...new Set(listPaths().filter((one) => !one.includes("watch=true")))]);
     expectFewRequests(listPaths().slice(firstPoll, secondPoll));
   });
 }
