@@ -117,7 +117,7 @@ export interface FixResult {
   readonly copies?: string;
 }
 
-async function askSession<T>(
+export async function askSession<T>(
   kubeconfig: string,
   text: string,
   settings: object,

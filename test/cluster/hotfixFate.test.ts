@@ -1,6 +1,7 @@
 /** What `blame` and the hover say of a hotfix, beside what the deployer's next run does with it. */
 import path from "node:path";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { askSession } from "./ask.ts";
 import { createHelmProject } from "./helmProject.ts";
 import { runProgram } from "./runProgram.ts";
 import { sharedServer } from "./sharedServer.ts";
@@ -38,4 +39,31 @@ test.each([
     sent: verb === "undoes" ? "file" : "hotfix",
     extra: "hotfix",
   });
+});
+
+test.each(["helm3", "helm4"] as const)("the hover names the last run of %s", async (tool) => {
+  const cluster = sharedServer();
+  const project = createHelmProject(cluster, tool);
+  project.write(manifest, "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\ndata:\n  sent: file\n");
+  await project.kubectl(`create namespace ${project.namespace}`);
+  async function expectRun(line: string): Promise<void> {
+    const exported = await project.kubectl("get configmap/web -o yaml");
+    await askSession(cluster.kubeconfig, exported, {}, (session, uri) =>
+      // A hover does not wait for a slow read of the release.
+      vi.waitFor(
+        async () => expect((await session.hoverAt(uri, exported.indexOf("sent:")))?.markdown).toContain(line),
+        { timeout: 30_000 },
+      ),
+    );
+  }
+  for (const [version, line] of [
+    ["1.0.0", "Last install: revision 1, chart 1.0.0"],
+    ["1.1.0", "Last upgrade: revision 2, chart 1.1.0"],
+  ] as const) {
+    project.write("chart/Chart.yaml", `apiVersion: v2\nname: shop\nversion: ${version}\n`);
+    await project.helm("upgrade --install shop chart");
+    await expectRun(line);
+  }
+  await project.helm("rollback shop 1");
+  await expectRun("Last rollback: revision 3, chart 1.0.0");
 });

@@ -27,6 +27,7 @@ export interface SessionOverrides {
   readonly flags?: boolean;
   readonly debounceMs?: number;
   readonly keepsFresh?: boolean;
+  readonly readsReleasesOfObjects?: boolean;
   readonly now?: () => number;
   readonly log?: Log;
 }
@@ -68,6 +69,7 @@ export function startSession(
     // A busy machine must not be mistaken for a hung disk.
     diskTimeoutMs: 60_000,
     keepsFresh,
+    readsReleasesOfObjects: options.readsReleasesOfObjects === true,
     ...(options.log && { log: options.log }),
     ...(cluster === undefined ? {} : { cluster: async () => cluster }),
   });

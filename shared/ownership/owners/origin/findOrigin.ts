@@ -53,9 +53,10 @@ export function findValueOrigin(context: OriginContext, entry: ManagedFieldsEntr
  * later has written over another value.
  */
 function hasCreatedField(live: LiveObject, entry: ManagedFieldsEntry, path: FieldPath): boolean {
-  return (
-    holdsMostFields(entry, live) || path.some((_, length) => length > 0 && has(entry.fields, path.slice(0, length)))
-  );
+  const parentPath = path
+    .map((_, length) => path.slice(0, length))
+    .findLast((ancestor) => live.managedFields.some(({ fields }) => has(fields, ancestor)));
+  return parentPath === undefined ? holdsMostFields(entry, live) : has(entry.fields, parentPath);
 }
 
 /** Compares identities, because a Secret's entries are copied to rename `stringData`. */

@@ -104,3 +104,14 @@ test("the values are returned on request", async () => {
     values: { supplied: new Map([["a", "b"]]), chartDefaults: new Map([["c", "d"]]) },
   });
 });
+
+test.each([
+  [1, "deployed", "Install complete", { action: "install", isFailed: false }],
+  [2, "failed", 'Upgrade "web" failed: timed out', { action: "upgrade", isFailed: true }],
+  [3, "deployed", "Rollback to 1", { action: "rollback", isFailed: false }],
+])("revision %d tells its run and its chart's version", async (version, status, description, run) => {
+  const release = { manifest: "", version, info: { status, description }, chart: { metadata: { version: "2.4.0" } } };
+  expect(await read([secrets(secret(packRelease(release)))])).toMatchObject({
+    run: { ...run, revision: version, chartVersion: "2.4.0" },
+  });
+});

@@ -1,6 +1,6 @@
 /** Helm 3's last release is read on request, and is valid until Helm writes again. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
 import { liveCluster } from "../../../support/cluster.ts";
 import { listObjectReports } from "../../../support/objectReports.ts";
@@ -78,4 +78,28 @@ test("reading a release makes removals certain for all its open objects, until H
   helmAt = "2026-01-01T03:00:00Z";
   expect([await said("one.yaml"), await isKnown("one.yaml")]).toEqual([guess, false]);
   session.dispose();
+});
+
+test("a hover reads the release again after a while, since an upgrade need not write the object", async () => {
+  const writtenAt = "2026-01-01T00:00:00Z";
+  let now = Date.parse("2026-01-02T00:00:00Z");
+  let revision = 2;
+  const manifest = configMap("one", '{a: "1"}');
+  const cluster = {
+    ...liveCluster(
+      ({ name }) => live(name, writtenAt, writtenAt),
+      () => undefined,
+      0,
+    ).cluster,
+    readStoredRelease: async () => ({ manifest, run: { action: "upgrade", revision } as const }),
+  };
+  const { session, open } = startSession({}, { cluster, now: () => now, readsReleasesOfObjects: true });
+  open("one.yaml", manifest);
+  await session.waitForLiveReads("one.yaml");
+  await session.readReleaseAt("one.yaml", 0);
+  const readHover = async () => (await session.hoverAt("one.yaml", manifest.indexOf("kind")))?.markdown;
+  revision = 3;
+  expect(await readHover()).toContain("Last upgrade of web: revision 2");
+  now += 60_000;
+  await vi.waitFor(async () => expect(await readHover()).toContain("Last upgrade of web: revision 3"));
 });
