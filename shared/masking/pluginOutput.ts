@@ -6,7 +6,9 @@ const minCredentialLength = 8;
 
 const namedCredential =
   /(\bbearer\s+|\bauthorization["']?:\s*["']?basic\s+|(?:token|secret|password|assertion|(?:api|access)[_-]?key)["']?\s*[:=]\s*["']?)[^\s"']+/gi;
-const namedCode = /(\bcode["']?\s*[:=]\s*["']?)[^\s"']+/gi;
+const namedCode = /(\bcode["']?\s*[:=]\s*["']?)([^\s"']+)/gi;
+/** After "code: ", a word or a status number is the reason of the failure. */
+const wordOrStatus = /^(?:[A-Z]?[a-z]{1,15}|\d{1,3})[.,:]?$/;
 const longWord = /[A-Za-z0-9+=_-][A-Za-z0-9+=_.-]{39,}/g;
 
 export function hideCredentials(text: string, credentials: readonly string[]): string {
@@ -17,7 +19,12 @@ export function hideCredentials(text: string, credentials: readonly string[]): s
 
 /** For a failure, which may be saved in a report: hides what follows a name such as `token`, and long words. */
 export function redactCredentials(line: string): string {
-  return line.replace(namedCredential, "$1[hidden]").replace(namedCode, "$1[hidden]").replace(longWord, "[hidden]");
+  return line
+    .replace(namedCredential, "$1[hidden]")
+    .replace(namedCode, (match, name: string, value: string) =>
+      name.endsWith(": ") && wordOrStatus.test(value) ? match : name + hiddenCredential,
+    )
+    .replace(longWord, "[hidden]");
 }
 
 /** For a message to the person who signs in: keeps the code to enter, and the long parameters of an address. */

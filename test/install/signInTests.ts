@@ -1,5 +1,4 @@
 /** An installed command line signs in through plugins that deal with a person. */
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
@@ -73,12 +72,12 @@ export function testSignIn(openShell: ShellOpener): void {
       expect(exitCode).toBe(3);
     });
 
-    test("the command that is advised for a plugin that needs a terminal lets it run without one", async () => {
-      const { shell } = openWithPlugin("", "Always");
-      const { output } = await (await startWithPipes(conflictCheck, shell)).finish();
-      const [, command = ""] = /"(kubectl config set-credentials [^"]+)"/.exec(output) ?? [];
-      execFileSync("sh", ["-c", command], shell);
-      expect((await (await startWithPipes(conflictCheck, shell)).finish()).output).toContain("[apply-conflict]");
+    test("a plugin that always needs a terminal is not run without one", async () => {
+      const { shell } = openWithPlugin(mfaPrompt, "Always");
+      const { output, exitCode } = await (await startWithPipes(conflictCheck, shell)).finish();
+      expect(output).toContain("Set interactiveMode to IfAvailable");
+      expect(output).not.toContain("Enter MFA code");
+      expect(exitCode).toBe(3);
     });
 
     test.each(starters)("an interrupt ends a waiting plugin, %s", async (_, start) => {

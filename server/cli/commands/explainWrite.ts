@@ -102,7 +102,7 @@ async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnv
     options,
     environment,
   );
-  if ("problem" in session) return failWith(environment, session.problem);
+  if ("problem" in session) return failWith(environment, session.problem, session.exitCode);
   try {
     const { how, subresource, force, manager = defaultManagerByWriteType[how] } = options;
     const explainedWrite = await session.explainWriteAt(stubManifestUri, 0, { how, subresource, force, manager, text });

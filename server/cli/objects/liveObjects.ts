@@ -90,7 +90,7 @@ async function takeSnapshots(
   named: NamedObjects,
   options: ObjectSourceOptions & { readonly isOffline?: boolean },
   environment: CliEnvironment,
-): Promise<readonly ObjectSnapshot[] | { readonly problem: string }> {
+): Promise<readonly ObjectSnapshot[] | { readonly problem: string; readonly exitCode?: number }> {
   const session = await openSessionForNamedObjects(named, options, environment);
   if ("problem" in session) return session;
   const plans = await session.getPlans(stubManifestUri, { snapshots: true }).finally(() => session.dispose());
@@ -105,7 +105,7 @@ async function readNamedObjects(
 ): Promise<LiveObjectsResult> {
   const snapshots = await takeSnapshots(named, options, environment);
   return "problem" in snapshots
-    ? fail(environment, snapshots.problem)
+    ? fail(environment, snapshots.problem, snapshots.exitCode)
     : collectLiveObjects(snapshots, options, environment);
 }
 

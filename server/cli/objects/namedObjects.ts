@@ -6,18 +6,18 @@
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import { openObjectSession } from "../../commit/planner/public.ts";
-import type { ApiVersionKind } from "../../io/cluster/ports.ts";
+import type { KindLookup } from "../../io/cluster/ports.ts";
 import type { UnitSession } from "../../unit/session/session.ts";
 import { defaultCheckOptions } from "../flags/arguments.ts";
 import type { FlagGroup } from "../flags/flags.ts";
 import { toSavedLiveFilesOptions } from "../inputs/savedInputs.ts";
 import { readKubercForRun, toWorkspaceOptions } from "../inputs/workspaceOptions.ts";
-import type { CliEnvironment } from "../model.ts";
+import { type CliEnvironment, exitCodes } from "../model.ts";
 import { describeUnknownType, type ObjectSourceOptions, readOfflineObjects } from "./offlineObjects.ts";
 
 export const stubManifestUri = "object";
 
-type Problem = { readonly problem: string };
+type Problem = { readonly problem: string; readonly exitCode?: number };
 
 /** Objects as TYPE/NAME, or objects that carry their own kind and name. */
 export type NamedObjects = { readonly references: readonly string[] } | { readonly objects: readonly Value[] };
@@ -57,7 +57,7 @@ export async function openSessionForNamedObjects(
   const openStubDocument = (text: string): void =>
     session.open({ uri: stubManifestUri, path: undefined, text, version: 1 });
   openStubDocument("");
-  const findKind = async (type: string): Promise<ApiVersionKind | undefined> =>
+  const findKind = async (type: string): Promise<KindLookup> =>
     offlineObjects.findKind(type) ?? session.findKind(stubManifestUri, type);
   const stubs =
     "references" in named
@@ -90,13 +90,14 @@ function toStubManifest(object: Value): object | Problem {
 
 async function resolveTypeNameReference(
   reference: string,
-  findKind: (type: string) => Promise<ApiVersionKind | undefined>,
+  findKind: (type: string) => Promise<KindLookup>,
 ): Promise<object | Problem> {
   const [type = "", name = "", ...extraSegments] = reference.split("/");
   if (type === "" || name === "" || extraSegments.length > 0)
     return { problem: `"${reference}" is not of the form TYPE/NAME` };
   const resolvedKind = await findKind(type);
-  return resolvedKind === undefined
-    ? { problem: describeUnknownType(type) }
+  if (resolvedKind === undefined) return { problem: describeUnknownType(type) };
+  return "problem" in resolvedKind
+    ? { problem: `cannot look up the kind "${type}": ${resolvedKind.problem}`, exitCode: exitCodes.unreachable }
     : { apiVersion: resolvedKind.apiVersion, kind: resolvedKind.kind, metadata: { name } };
 }

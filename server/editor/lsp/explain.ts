@@ -49,15 +49,22 @@ export function handleExplanations(context: LspHandlerContext): void {
   handleRequest(context, liveObjectByNameRequest, requestFailed, async (session, { uri, type, name, namespace }) => {
     openStubManifest(session, uri, "");
     const kind = await session.findKind(uri, type);
-    if (kind !== undefined) {
+    if (kind !== undefined && !("problem" in kind)) {
       openStubManifest(session, uri, JSON.stringify({ ...kind, metadata: { name, namespace } }));
       return session.getLiveObject(uri, 0);
     }
     const target = await session.getTarget(uri);
-    if ("problem" in target)
-      return { problem: toSanitizedLine(`The kind "${type}" cannot be looked up: ${target.problem}`) };
-    return target.connected
+    const failLookup = (problem: string) => ({
+      problem: toSanitizedLine(`The kind "${type}" cannot be looked up: ${problem}`),
+    });
+    if ("problem" in target) return failLookup(target.problem);
+    if (!target.connected)
+      return {
+        problem: toSanitizedLine(`Connect to ${target.context} to look up "${type}"`),
+        next: "connect" as const,
+      };
+    return kind === undefined
       ? { problem: toSanitizedLine(`No kind "${type}" was found in ${target.context}`) }
-      : { problem: toSanitizedLine(`Connect to ${target.context} to look up "${type}"`), next: "connect" as const };
+      : failLookup(kind.problem);
   });
 }

@@ -168,7 +168,7 @@ export function createCluster(overrides: Partial<ClusterOptions> = {}): Cluster 
     kind: (target, apiVersion, kind, signal) =>
       withClient(target, toUnknown, (client) => findKind(client, apiVersion, kind, signal)),
     findKindByName: (target, name, signal) =>
-      withClient(target, toUnknown, ({ discovery }) => discovery.findKindByName(name, signal)),
+      withClient(target, toProblem, ({ discovery }) => discovery.findKindByName(name, signal)),
     getCapabilities: async (target, signal) =>
       (await withClient(target, toUnknown, (client) => client.readCapabilities(signal))) ?? {},
     async dryRun(target, key, request, signal) {

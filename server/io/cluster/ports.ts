@@ -13,6 +13,9 @@ export type { SignIn, SignInFailure, SignInHost, SignInObserver } from "./config
 export type { ObjectKey };
 export type ApiVersionKind = Pick<ObjectKey, "apiVersion" | "kind">;
 
+/** Undefined if the cluster has no such kind, and a problem if it could not be asked. */
+export type KindLookup = ApiVersionKind | { readonly problem: string } | undefined;
+
 /** The result of reading one object. Failures are states, never exceptions. */
 export type ObjectReadResult =
   | {
@@ -319,7 +322,7 @@ export interface Cluster {
    * Resolves a resource name such as `widgets` or `widgets.shop.example.org` as kubectl does; undefined if there is no
    * match.
    */
-  findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
+  findKindByName(target: ClusterTarget, name: string, signal: AbortSignal): Promise<KindLookup>;
   /** Returns the server's version and API versions for Helm; empty if the cluster is unavailable. */
   getCapabilities(target: ClusterTarget, signal: AbortSignal): Promise<HelmCapabilities>;
   /** Sends a dry-run apply. Call only at the user's request. */

@@ -140,7 +140,7 @@ export function createConsent({
         return () => undefined;
       },
       kind: guard(cluster, cluster.kind, () => undefined),
-      findKindByName: guard(cluster, cluster.findKindByName, () => undefined),
+      findKindByName: guard(cluster, cluster.findKindByName, ({ message }) => ({ problem: message })),
       getCapabilities: guard(cluster, cluster.getCapabilities, () => ({})),
       dryRun: guard(cluster, cluster.dryRun, (refusal) => refusal),
       listObjects: guard(cluster, cluster.listObjects, ({ message }) => ({ problem: message })),

@@ -73,7 +73,7 @@ export function planChartCrds(
       return planAsNotChecked({
         cause: getGapCauseOfRead(liveAnswer),
         reason: liveAnswer.message,
-        nextStep: "Check that kubectl can get this object",
+        nextStep: ("nextStep" in liveAnswer && liveAnswer.nextStep) || "Check that kubectl can get this object",
       });
     if (!("live" in liveAnswer)) return [];
     if (overwritesCrds && hasOtherSpec(crd.value, liveAnswer.live.object)) return planCrdWrite(crd, liveAnswer.live);

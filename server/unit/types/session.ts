@@ -19,6 +19,7 @@ import type { LRUCache } from "../../io/caching/lruCache.ts";
 import type {
   Cluster,
   HelmCapabilities,
+  KindLookup,
   KubercDefaults,
   Log,
   ObjectKey,
@@ -292,7 +293,7 @@ export interface ObjectQueries {
    */
   getPlans(uri: string, options?: PlanOptions): Promise<readonly Plan[]>;
   /** Resolves a resource name such as "deploy" to a kind, as kubectl would in the file's target cluster. */
-  findKind(uri: string, resourceName: string): Promise<Pick<ObjectKey, "apiVersion" | "kind"> | undefined>;
+  findKind(uri: string, resourceName: string): Promise<KindLookup>;
   /**
    * Predicts how a write request would change the live state of the object at an offset. Sends nothing to the cluster.
    */

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { reportFormats } from "../../../server/cli/flags/ciFlags.ts";
 import { createCluster } from "../../../server/io/cluster/cluster.ts";
 import { kubeconfigOf } from "../../support/apiServer.ts";
-import { cli } from "../../support/cli.ts";
+import { type Answer, cli } from "../../support/cli.ts";
 import { exec } from "../../support/credentialCases.ts";
 import { folderWith } from "../../support/folder.ts";
 
@@ -57,16 +57,31 @@ const failures: Readonly<Record<string, Failure>> = {
 };
 
 describe.each(Object.entries(failures))("%s", (_, { kubeconfig, flags = "", reason, nextStep, isInKubeconfig }) => {
-  test.each(reportFormats)("in the format %s", async (format) => {
+  function run(line: string): Promise<Answer> {
     const { root, write } = folderWith({
       "web.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\n",
       ...(kubeconfig && { config: JSON.stringify(kubeconfig) }),
     });
     write("plugin", "#!/bin/sh\necho your session has expired >&2\nexit 1\n", 0o755);
-    const { code, stdout, stderr } = await cli(`check -f web.yaml -o ${format}${flags}`, {
-      cwd: root,
-      client: createCluster({ env: { KUBECONFIG: `${root}/config` } }),
-    });
+    return cli(line + flags, { cwd: root, client: createCluster({ env: { KUBECONFIG: `${root}/config` } }) });
+  }
+
+  test.each([
+    "blame configmap/web",
+    "blame widget/web",
+    "extract widget/web --field-manager ci",
+    "blame configmaps",
+    "audit",
+    "diff -f web.yaml",
+    "resolve -f web.yaml --yes",
+    "fix -f web.yaml",
+  ])("in %s", async (line) => {
+    const { stdout, stderr } = await run(line);
+    expect(stdout + stderr).toContain(reason);
+  });
+
+  test.each(reportFormats)("in the format %s", async (format) => {
+    const { code, stdout, stderr } = await run(`check -f web.yaml -o ${format}`);
     const report = (format === "text" ? stdout + stderr : stdout).replace(/\s+/g, " ");
     expect(report).toContain(reason);
     if (format !== "text" || !isInKubeconfig) expect(report).toContain(nextStep);

@@ -58,7 +58,10 @@ export async function runPlugin(
 ): Promise<PluginResult> {
   const isInteractive = terminal === "input" && spec.interactiveMode !== "Never";
   if (spec.interactiveMode === "Always" && !isInteractive)
-    return { problem: "has interactiveMode Always, which needs a terminal", ...adviseOnMissingTerminal(target) };
+    return {
+      problem: "has interactiveMode Always, which needs a terminal on stdin",
+      ...adviseOnMissingTerminal(target),
+    };
   const program = "value" in resolvedProgram ? findProgram(resolvedProgram.value, env) : resolvedProgram;
   if ("problem" in program) {
     const hint = spec.installHint === "" ? "" : `. Its install hint: ${redactAndTruncateOutput(spec.installHint)}`;

@@ -7,29 +7,21 @@ export interface SignInTarget {
   /** Set if a flag or a setting names the kubeconfig. */
   readonly kubeconfig: string | undefined;
   readonly context: string;
-  readonly user: string;
 }
 
 type SignInAdvice = Omit<SignInFailure, "problem">;
 
 export function adviseSigningIn({ kubeconfig, context }: SignInTarget): SignInAdvice {
-  const command = composeKubectl(["auth", "whoami", `--context=${context}`], kubeconfig);
-  return {
-    nextStep: `Sign in on a terminal, so that ${command === undefined ? "kubectl" : `"${command}"`} works`,
-    command,
-  };
+  const flags = [`--context=${context}`, ...(kubeconfig ? [`--kubeconfig=${kubeconfig}`] : [])];
+  const command = composeCommandLine(["kubectl", "auth", "whoami", ...flags]);
+  return { nextStep: `Sign in on a terminal, so that ${command ? `"${command}"` : "kubectl"} works`, command };
 }
 
-/** Signing in elsewhere would not help: in this mode, kubectl too refuses to run the plugin without a terminal. */
-export function adviseOnMissingTerminal({ kubeconfig, user }: SignInTarget): SignInAdvice {
-  const command = composeKubectl(
-    ["config", "set-credentials", user, "--exec-interactive-mode=IfAvailable"],
-    kubeconfig,
-  );
-  const change = command === undefined ? "interactiveMode IfAvailable" : `"${command}"`;
-  return { nextStep: `Check with a terminal on stdin, or let the plugin run without one: ${change}`, command };
-}
-
-function composeKubectl(args: readonly string[], kubeconfig: string | undefined): string | undefined {
-  return composeCommandLine(["kubectl", ...args, ...(kubeconfig ? [`--kubeconfig=${kubeconfig}`] : [])]);
+/**
+ * In the mode Always, kubectl too refuses to run the plugin without a terminal, so signing in is not enough. `kubectl
+ * config set-credentials` could change the mode, but it breaks the path of a plugin that lies beside the kubeconfig.
+ */
+export function adviseOnMissingTerminal(target: SignInTarget): SignInAdvice {
+  const { nextStep, command } = adviseSigningIn(target);
+  return { nextStep: `Set interactiveMode to IfAvailable in the kubeconfig. ${nextStep}`, command };
 }

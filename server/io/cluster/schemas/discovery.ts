@@ -12,7 +12,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import type { UnsuccessfulAnswer } from "../model.ts";
-import type { ApiVersionKind, ClusterKind } from "../ports.ts";
+import type { ApiVersionKind, ClusterKind, KindLookup } from "../ports.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "../singleFlightCache.ts";
 
 export interface ApiResource extends Omit<ClusterKind, "type"> {
@@ -26,7 +26,7 @@ export type ListableKind = ApiVersionKind & ApiResource;
 export interface DiscoveryClient {
   findResource(apiVersion: string, kind: string, signal: AbortSignal): Promise<ResourceLookup | undefined>;
   /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
-  findKindByName(name: string, signal: AbortSignal): Promise<ApiVersionKind | undefined>;
+  findKindByName(name: string, signal: AbortSignal): Promise<KindLookup>;
   /**
    * Returns every kind that supports list and delete, at its preferred version. Undefined if the server has no
    * aggregated discovery.
@@ -130,7 +130,10 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
     },
     async findKindByName(name, signal) {
       for (const root of apiRoots) {
-        for (const [apiVersion, kinds] of listFreshVersions(await discoverRoot(root, signal)))
+        const result = await discoverRoot(root, signal);
+        if (result !== undefined && result.state !== "ok" && result.state !== "notFound")
+          return { problem: result.message };
+        for (const [apiVersion, kinds] of listFreshVersions(result))
           for (const [kind, resource] of kinds)
             if (isNameOfKind(name, { apiVersion, kind, ...resource })) return { apiVersion, kind };
       }

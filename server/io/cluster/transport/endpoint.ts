@@ -62,8 +62,8 @@ export function resolveEndpoint(
       }
     | undefined;
   const serverName = `${server.host} (cluster "${cluster.name}")`;
-  const signInTarget = { kubeconfig: target.namedKubeconfig, context: target.context, user: user?.name ?? "" };
-  const credentialsStep = `Renew the credentials of context ${target.context} in the kubeconfig`;
+  const signInTarget = { kubeconfig: target.namedKubeconfig, context: target.context };
+  const credentialsStep = `Correct or renew the credentials of context ${target.context}`;
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
   async function getPluginCredentials(): Promise<ExecPluginCredentials | RequestFailure | undefined> {

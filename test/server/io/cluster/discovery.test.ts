@@ -176,5 +176,5 @@ test.each([
     fakeConnection({ "/apis": apis, "/api": createAggregatedList(group("", { v1: ["pods Pod"] })) }),
   );
   const found = await discovery.findKindByName(name, never);
-  expect(found && `${found.apiVersion} ${found.kind}`).toBe(kind);
+  expect(found && ("problem" in found ? found.problem : `${found.apiVersion} ${found.kind}`)).toBe(kind);
 });

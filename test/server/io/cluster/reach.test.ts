@@ -138,6 +138,7 @@ test("a kubeconfig that changed after it was described is not used", async () =>
   expect(answer).toEqual({
     state: "off",
     message: "The kubeconfig changed a moment ago: refresh to use it as it is now",
+    nextStep: "Check it again",
   });
   expect(server.requests).toEqual([]);
   room.dispose();

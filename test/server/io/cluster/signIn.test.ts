@@ -91,9 +91,18 @@ test("a plugin that always needs a terminal is not run without one, and the next
   const { seen, connect } = await start("echo ran >&2", { interactiveMode: "Always" }, "session");
   expect(await connect().get("/x", never)).toMatchObject({
     state: "signedOut",
-    nextStep: expect.stringContaining("kubectl config set-credentials u --exec-interactive-mode=IfAvailable"),
+    nextStep: expect.stringMatching(/^Set interactiveMode to IfAvailable .*"kubectl auth whoami --context=test /),
   });
   expect(seen.text).toBe("");
+});
+
+test.each([
+  ["Enter MFA code: invalid input", "Enter MFA code: invalid input"],
+  ["status code: 403", "status code: 403"],
+  ["the code: WDJB-MJHT has expired", "the code: [hidden] has expired"],
+])("a failure, which may be saved, keeps its reason and no code: %s", async (output, expected) => {
+  const { connect } = await start(`echo "${output}" >&2; exit 1`);
+  expect(await connect().get("/x", never)).toMatchObject({ message: expect.stringContaining(expected) });
 });
 
 function filter(chunks: readonly string[]): string {
