@@ -19,14 +19,22 @@ export function labelIntent(intent: Intent): string {
   return labelsByIntent[intent];
 }
 
+/** The name of `leave` where it takes the field out of the files. */
+export const removalLabel = "Remove";
+
+/** The one name of a choice, for every lens, link, menu, review and question. */
+export function labelChoice({ intent, isRemoval }: Pick<Offer, "intent" | "isRemoval">): string {
+  return isRemoval ? removalLabel : labelIntent(intent);
+}
+
 /** A contested field with its offers. */
 export interface FieldOffers {
   /** Identifies the field within one apply, across edits of its files. */
   readonly id: string;
   /** The other managers' short names, such as "kubectl edit". The text is already sanitized. */
   readonly others: string;
-  /** Whether the others are edits by hand, and no program that would look after the field. */
-  readonly isEditByHand: boolean;
+  /** False if the files lack the field, so that its finding stands at a parent. */
+  readonly hasValueInFile: boolean;
   /** Whether the file has all of their changes, so that only a forced apply is left. */
   readonly isMerged: boolean;
   /** The unit that deploys this Helm release now, such as "Application shop". No choice lasts against it. Sanitized. */
@@ -40,6 +48,8 @@ export interface FieldOffers {
   readonly reversion?: Reversion | undefined;
   /** The recommended one first. */
   readonly offers: readonly Offer[];
+  /** Why the field cannot be removed: "a container needs one". Sanitized. */
+  readonly removalObstacle?: string | undefined;
 }
 
 export interface Reversion {
@@ -75,8 +85,8 @@ export function sortOffers(offers: readonly Offer[]): readonly Offer[] {
 }
 
 /** The text of a lens or a link: "★ Merge…". The star recommends it, and the ellipsis says that it opens the review. */
-export function formatOfferLabel({ intent, isRecommended, needsReview }: Offer): string {
-  return `${isRecommended ? "★ " : ""}${labelIntent(intent)}${needsReview ? "…" : ""}`;
+export function formatOfferLabel(offer: Offer): string {
+  return `${offer.isRecommended ? "★ " : ""}${labelChoice(offer)}${offer.needsReview ? "…" : ""}`;
 }
 
 /** The text of a menu's row, which has room for the whole title. */

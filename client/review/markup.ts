@@ -54,7 +54,7 @@ export function renderReview(state: ReviewState): string {
   const body =
     phase === "done"
       ? renderRemainingSteps(review) + renderUndo(review)
-      : renderRows(review.rows) + renderOtherChoices(review);
+      : renderRows(review.rows) + renderRemovalLinks(review);
   const content = `<div class="content" data-key="content" tabindex="-1">${body}</div>`;
   return header + renderFolderWarning(state) + renderApplierQuestion(state) + content + renderFooter(state);
 }
@@ -80,11 +80,18 @@ function renderLaterChanges({ differences = [] }: ReviewState): string {
     .join("");
 }
 
-function renderOtherChoices({ removal }: Review): string {
+function renderRemovalLinks({ removal, rows }: Review): string {
   if (removal === undefined) return "";
   const { rest } = removal;
-  const link = renderButton("link", "all", { kind: "showAllChoices" }, rest ? "Resolve" : "Show the other choices");
-  return `<p class="remark">${rest ? `${escapeHtml(rest)} · ` : ""}${link}</p>`;
+  const renderTickLink = (label: string, isTicked: boolean): string =>
+    renderButton("link", `tickAll ${isTicked}`, { kind: "tickAll", isTicked }, label, {
+      "aria-label": isTicked ? "Tick all fields" : "Untick all fields",
+    });
+  const tickLinks = rows.length < 2 ? "" : `${renderTickLink("All", true)} · ${renderTickLink("None", false)}`;
+  const linkText = escapeHtml(rest?.linkText ?? "Show the other choices");
+  const link = renderButton("link", "all", { kind: "showAllChoices" }, linkText);
+  const others = rest === undefined ? link : `${escapeHtml(rest.text)} · ${link}`;
+  return `<p class="remark removal-links"><span>${tickLinks}</span> <span>${others}</span></p>`;
 }
 
 function renderFolderWarning({ review: { folderWarning }, phase }: ReviewState): string {

@@ -35,6 +35,7 @@ export type ReviewAction =
   | { readonly kind: "showAllChoices" }
   | { readonly kind: "chooseApplier" }
   | { readonly kind: "choose"; readonly row: string; readonly choice: string }
+  | { readonly kind: "tickAll"; readonly isTicked: boolean }
   | { readonly kind: "compare"; readonly row: string }
   | { readonly kind: "guide"; readonly row: string }
   | { readonly kind: "copy"; readonly step: number }

@@ -12,6 +12,7 @@ import {
   acceptReviewRequest,
   compareFieldCommand,
   type FieldParams,
+  noChoice,
   type Review,
   type ReviewProgress,
   type ReviewScope,
@@ -141,14 +142,16 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     if (step?.kind === "undo" || progress === "pending") await copyLine(step?.line);
   }
 
-  async function choose(open: OpenReview, rowId: string, choice: string): Promise<void> {
+  async function choose(open: OpenReview, choicesByRowId: ReadonlyMap<string, string>): Promise<void> {
+    if (!takesChoices(open)) return;
     const { state, scope } = open;
-    const { coupledIds = [] } = state.review.rows.find(({ id }) => id === rowId) ?? {};
+    const coupledIds = state.review.rows.flatMap((row) => (choicesByRowId.has(row.id) ? row.coupledIds : []));
     const otherChoices = Object.entries(scope.choices ?? {}).filter(([id]) => !coupledIds.includes(id));
-    open.scope = { ...scope, choices: { ...Object.fromEntries(otherChoices), [rowId]: choice } };
-    const rows = state.review.rows.map((row) =>
-      row.id === rowId ? { ...row, chosen: choice, warnings: [], remarks: [], settlement: undefined } : row,
-    );
+    open.scope = { ...scope, choices: Object.fromEntries([...otherChoices, ...choicesByRowId]) };
+    const rows = state.review.rows.map((row) => {
+      const chosen = choicesByRowId.get(row.id);
+      return chosen === undefined ? row : { ...row, chosen, warnings: [], remarks: [], settlement: undefined };
+    });
     show(open, { ...state, phase: "checking", review: { ...state.review, rows } });
     await refresh(open);
   }
@@ -205,7 +208,8 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
     if (open === undefined) return;
     const { scope, state, column } = open;
     if (action.kind === "accept") return accept(open);
-    if (action.kind === "choose") return takesChoices(open) ? choose(open, action.row, action.choice) : undefined;
+    if (action.kind === "choose") return choose(open, new Map([[action.row, action.choice]]));
+    if (action.kind === "tickAll") return choose(open, tickAll(state.review, action.isTicked));
     if (action.kind === "includeSiblings") return widen(open, { includesSiblings: true });
     if (action.kind === "showAllChoices") return widen(open, { removal: undefined, choices: listTicks(open) });
     if (action.kind === "chooseApplier") return askForApplier(scope, state.review.applierQuestion);
@@ -251,6 +255,10 @@ export function registerReview(host: FeatureHost, diff: EditsDiff, extensionUri:
 
 function toRemovalScope(scope: ReviewScope | undefined): ReviewScope | undefined {
   return scope && { ...scope, removal: { clickedIds: [] } };
+}
+
+function tickAll({ rows }: Review, isTicked: boolean): ReadonlyMap<string, string> {
+  return new Map(rows.map(({ id, tickChoice = noChoice }) => [id, isTicked ? tickChoice : noChoice]));
 }
 
 /** The whole review preselects less than the list of removals, so the ticks become choices. */

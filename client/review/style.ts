@@ -50,6 +50,7 @@ del mark { background: none; }
 .choices { display: flex; flex-wrap: wrap; padding-left: 1px; }
 .badge { font-weight: 600; color: color-mix(in srgb, var(--accent) 75%, var(--vscode-foreground)); }
 .harm { color: color-mix(in srgb, var(--caution) 55%, var(--vscode-foreground)); }
+.removal-links { display: flex; flex-wrap: wrap; justify-content: space-between; column-gap: 16px; }
 .obstacles[open] { flex-basis: 100%; }
 
 footer { display: flex; flex: none; flex-direction: column; box-sizing: border-box; max-height: 55%; padding: 8px 14px;

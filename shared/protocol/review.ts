@@ -87,8 +87,8 @@ export interface Review {
   readonly folderWarning?: string | undefined;
   readonly applierQuestion?: ApplierQuestion | undefined;
   readonly rows: readonly ReviewRow[];
-  /** Set if the rows are only removals. `rest` is a sentence about the contested fields that are left out. */
-  readonly removal?: { readonly tickedCount: number; readonly rest: string | undefined };
+  /** Set if the rows are only removals. */
+  readonly removal?: RemovalSummary;
   /** What the apply will change in the cluster once the user has carried out `steps`, most serious first. */
   readonly consequences: readonly ConsequenceGroup[];
   /** The same in one line: "1 traffic change · pods restart · 2 other changes". Empty if there is nothing to say. */
@@ -104,6 +104,12 @@ export interface Review {
   readonly commandFolder?: string | undefined;
   /** Differs between two answers if the files or the live objects have changed in a way that bears on the review. */
   readonly fingerprint: string;
+}
+
+export interface RemovalSummary {
+  readonly tickedCount: number;
+  /** A sentence about the contested fields that are left out, and the text of the link to their choices. */
+  readonly rest: { readonly text: string; readonly linkText: string } | undefined;
 }
 
 export interface ConsequenceGroup {
@@ -252,6 +258,12 @@ export interface ResolvedField {
   readonly message?: string | undefined;
   /** The command that the message offers. */
   readonly line?: string | undefined;
+}
+
+/** The `data` of a disabled quick fix that the extension shows all the same. */
+export interface RefusedFixData {
+  /** A title that does not read like an offer: "Can't remove image: a container needs one". */
+  readonly refusal: string;
 }
 
 /** The command that shows the file's value of a field beside the other manager's value. Takes `FieldParams`. */

@@ -8,10 +8,10 @@ import { findUnownedFields } from "./unowned/unownedFields.ts";
 import { isExportedFromCluster } from "./unowned/usersContent.ts";
 
 /**
- * The text of the hover link that cleans up a manifest exported from a cluster. Clicking the link runs the first fix
- * that has this link text, which is the fix for the whole file.
+ * The name of the fix for a file that was exported from a cluster, on every surface. Clicking a hover's link of this name
+ * runs the first fix that has it, which is the fix for the whole file.
  */
-export const exportFixLink = "Clean up the export";
+export const exportFixName = "Turn into a manifest";
 
 /**
  * Removes all server-set fields that an export from a cluster left in one object.
@@ -47,7 +47,7 @@ export const removeServerSetFields: FixProvider = {
     const count = formatCount(removablePaths.length + movingPaths.length, "field");
     return {
       title: `Remove from the file what ${movingPaths.length > 0 ? "the cluster sets" : "only the server sets"} (${count})`,
-      link: isExportedFromCluster(snapshot) ? exportFixLink : `Remove ${count} from file`,
+      link: isExportedFromCluster(snapshot) ? exportFixName : `Remove ${count} from file`,
       preferred: !losesOwners && unremovablePaths.size === 0 && movingPaths.length === movingFields.length,
       isSkippedOnSave: movingFields.some(({ lack }) => lack !== undefined),
       fieldRemovals: [...removablePaths, ...movingPaths].map((removedPath) => ({ path: removedPath })),

@@ -1,6 +1,6 @@
 /** What other groups may use of this folder: the quick fixes of one object, and their simulation. */
 
-export { exportFixLink, removeServerSetFields } from "./cleanExport.ts";
+export { exportFixName, removeServerSetFields } from "./cleanExport.ts";
 export { leaveFieldId } from "./disputeFix.ts";
 export { addDrawbackToTitle, compareByDrawback } from "./drawbacks.ts";
 export type { FindingToFix, Fix, ObjectFix } from "./fix.ts";
@@ -11,5 +11,6 @@ export { type ChosenField, listValuesSetByHand, type OmittedField, selectLiveFie
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export { listFieldsNotRecreated } from "./unowned/creation.ts";
 export { listPossibleAppliers } from "./unowned/possibleAppliers.ts";
+export { isPlainlyRemovable } from "./unowned/reviewTicks.ts";
 export { findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
 export { isExportedFromCluster } from "./unowned/usersContent.ts";

@@ -35,8 +35,15 @@ import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
 import { explainRefusedProposal, findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
-import { findHarmlessForce, isSpecificToLiveObject, orderIntents, recommendIntent } from "./recommendation.ts";
+import {
+  findHarmlessForce,
+  isLastResort,
+  isSpecificToLiveObject,
+  orderIntents,
+  recommendIntent,
+} from "./recommendation.ts";
 import { isImageSetAtRelease } from "./releasedImages.ts";
+import { isRemoval } from "./removal.ts";
 import { keepPolicyInstruction } from "./secretPlaceholders.ts";
 import { describeOption, planCommands } from "./steps.ts";
 
@@ -86,7 +93,7 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
   const origin: Advice = {
     isForceHarmless: harmlessForce && true,
     isFromResolutions: true,
-    contested: describeContestedField(dispute, recommended, context.failures),
+    contested: describeContestedField(dispute, recommended, { failures: context.failures }),
     unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined,
   };
   const adoption = recommended === undefined ? findAdoption(dispute) : undefined;
@@ -149,6 +156,7 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
   const { kind, habit, field, authorship } = dispute;
   return orderIntents(dispute).filter((intent) => {
     if (kind === "extra") return isAvailable(intent);
+    if (isLastResort(dispute, intent)) return false;
     // A `lookup` is proposed for a patch by hand only if a script may well repeat that patch, as after a failover.
     if (intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "lookup") return isAvailable(intent);
     // Prefer copying the live value to leaving the field to a person or another deployer, who will not keep it up to
@@ -157,8 +165,8 @@ function listChoices(dispute: Dispute, isAvailable: (intent: Intent) => boolean)
       return false;
     // Do not advise removing a field that was edited by hand, even if the attempt to copy its live value failed. If a
     // chart has no Helm value that sets the field, it has no Helm value that removes the field either.
-    const isRemoval = intent === "leave" && listProposals(dispute, intent)[0]?.leaving === "removal";
-    if (isRemoval && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
+    const removes = listProposals(dispute, intent).slice(0, 1).some(isRemoval);
+    if (removes && habit === "hand" && listProposals(dispute, "take-theirs").length > 0) return false;
     // A merge that only respells keeps all of the user's values, as force does, and lasts. So it takes force's place.
     if (mergesOnlyNotation(dispute) && isAvailable("merge")) return intent !== "keep-mine" && isAvailable(intent);
     if (intent === "take-theirs" && (keepsMoving(dispute) || isAvailable("merge"))) return false;
@@ -335,12 +343,12 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
   if (advice?.ignoreField !== undefined && hasPendingEdit(snapshot, field.path))
     return stated.includes("merge") ? [] : ["An ignore rule would stop your edit too", guide];
   if (!correctsDrift && hasChildren(field.sent) && stated.length > Number(stated.includes("keep-mine"))) return [];
-  return [`The file can't leave it to ${ownerNames}`, guide];
+  return isLastResort(dispute, "leave") ? [reconfiguration] : [`The file can't leave it to ${ownerNames}`, guide];
 }
 
 /** Flux corrects a HelmRelease's drift against the last release, and an edit of the chart alone makes no new one. */
 function mentionDriftCorrection({ snapshot }: Dispute, proposals: readonly Proposal[]): readonly Sentence[] {
-  const leavesByRemoval = proposals.some(({ intent, leaving }) => intent === "leave" && leaving === "removal");
+  const leavesByRemoval = proposals.some(isRemoval);
   return leavesByRemoval && snapshot.policy?.correctsDrift
     ? ["Until the next upgrade, drift correction still resets it", pointToGuide("field-keeps-changing")]
     : [];

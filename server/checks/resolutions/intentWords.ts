@@ -24,12 +24,10 @@ import { findHarmlessForce } from "./recommendation.ts";
 import type { OptionText } from "./steps.ts";
 
 export interface IntentWords {
-  /** For a menu, where the words follow the intent's label. */
-  readonly short: {
+  /** For a menu, where the words follow the intent's label. A removal has `composeRemovalTitle` instead. */
+  readonly short?: {
     /** The action on the named field: "set replicas to 5". */
     readonly action: (name: string, isEditedInPlace: boolean) => string;
-    /** Set if the field leaves the files. The action is then the whole title, without the intent's label. */
-    readonly isRemoval?: true;
     /** Replaces `action` if that discards the user's edit. */
     readonly actionDroppingEdit?: (name: string) => string;
   };
@@ -235,11 +233,6 @@ const wordsByAction = {
   }),
 
   "leave: omit": (words, dispute, proposal) => ({
-    short: {
-      isRemoval: true,
-      action: (name) => describeRemovalForOwner(name, words.managers ?? "them"),
-      actionDroppingEdit: (name) => `Remove ${name}: drop your edit`,
-    },
     long: {
       effect: `Your files stop setting it, and leave it ${nameKeeper(words, dispute)}${proposal.resetsOnce ? ", after one reset" : ""}`,
       purpose: describePurposeOfLeaving(words, dispute),
@@ -448,12 +441,6 @@ function mentionReplacedFields({ kind, field: { path, sent, live } }: Dispute): 
     .map(([name]) => name)
     .filter((name) => !item.keys.some((key) => key.name === name));
   return names.length === 0 ? "" : `, which also replaces your ${formatList(names)}`;
-}
-
-const maxOwnerLength = 24;
-
-export function describeRemovalForOwner(name: string, owners: string): string {
-  return `Remove ${name}: leave it to ${owners.length > maxOwnerLength ? "its owner" : owners}`;
 }
 
 function describeOmission(name: string, isEditedInPlace: boolean): string {

@@ -67,6 +67,11 @@ export interface Proposal {
    * `create-only`, the annotation in `writes` makes the tool create the object and never update it.
    */
   readonly leaving?: "removal" | "ignore-rule" | "lookup" | "install-only" | "object" | "create-only";
+  /**
+   * Set for a removal that takes the user's own items along, or that leaves the field to nobody. It is never
+   * recommended, and never made unasked.
+   */
+  readonly isLastResort?: true;
   /** Set if a chart prints the live flags in another order. */
   readonly movesFlags?: true;
   /** Set if the first apply without the field resets it, until the other manager writes again. */

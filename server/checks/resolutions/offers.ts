@@ -5,7 +5,7 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { type FieldOffers, type Intent, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { getUpToDateLiveObject, isSimulated } from "../../../shared/ownership/model/snapshot.ts";
 import { describeReversion } from "../../../shared/ownership/wording/reversion.ts";
-import { formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
+import { capitalize, formatCount, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 import { findAdoption } from "./adoption.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
@@ -13,7 +13,15 @@ import { droppedEditWords, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import { findHarmlessForce, orderIntents } from "./recommendation.ts";
-import { fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
+import {
+  concernsRemoval,
+  findRemovalCost,
+  findRemovalObstacle,
+  isRemoval,
+  noRemovalCost,
+  removesAccessRule,
+} from "./removal.ts";
+import { composeRemovalTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 
 /** A lens has about 70 characters, for the managers and three offers. */
 const maxNameLength = 24;
@@ -27,6 +35,14 @@ export function identifyDispute({ snapshot: { object, live }, field }: Dispute):
   return `${object.kind}/${namespace}/${object.name}:${printPath(field.path)}`;
 }
 
+/** What the trials of a dispute's proposals have shown. */
+export interface TrialFacts {
+  readonly failures?: ReadonlyMap<Intent, string> | undefined;
+  /** The proposals as they were written. An ignore rule may have taken the place of a removal. */
+  readonly written?: ReadonlyMap<Intent, Proposal>;
+  readonly isEditedInPlace?: boolean;
+}
+
 /**
  * Lists the editor's offers for a dispute, with the recommended one first. Returns undefined if the live object is
  * simulated from a base revision, since its managedFields then exist in no real cluster.
@@ -34,47 +50,66 @@ export function identifyDispute({ snapshot: { object, live }, field }: Dispute):
 export function describeContestedField(
   dispute: Dispute,
   recommended: Intent | undefined,
-  failures?: ReadonlyMap<Intent, string>,
-  isEditedInPlace: boolean = dispute.snapshot.rendered === undefined,
+  { failures, written, isEditedInPlace = dispute.snapshot.rendered === undefined }: TrialFacts,
 ): FieldOffers | undefined {
   if (isSimulated(dispute.snapshot.live)) return undefined;
-  const offers: Offer[] = [];
-  for (const intent of new Set([recommended, ...orderIntents(dispute)])) {
-    if (intent === undefined || failures?.has(intent)) continue;
-    const [proposal] = listProposals(dispute, intent);
-    if (proposal === undefined) continue;
-    const isRecommended = intent === recommended;
-    const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
-    const { short, long } = getIntentWords(dispute, proposal);
-    const describeAction = (dropsEdit && short.actionDroppingEdit) || short.action;
-    const describe = (name: string): string => describeAction(name, isEditedInPlace);
-    const loss = dropsEdit ? `. ${droppedEditWords.describeEffect(getDisputeWords(dispute))}` : "";
-    offers.push({
-      intent,
-      title: toSanitizedLine(
-        short.isRemoval ? fitFieldIntoTitle(dispute.field.path, describe) : composeTitle(dispute, intent, describe),
-      ),
-      effect: toSanitizedLine(long.effect + loss),
-      isRecommended,
-      dropsEdit,
-      isRemoval: short.isRemoval,
-      isNoOp: hasNoSteps(proposal),
-      needsReview: !onlyEditsFiles(proposal),
-    });
-  }
+  const offers = [...new Set([recommended, ...orderIntents(dispute)])].flatMap((intent) => {
+    if (intent === undefined || failures?.has(intent)) return [];
+    const proposal = written?.get(intent) ?? listProposals(dispute, intent)[0];
+    return proposal === undefined ? [] : toOffer(dispute, proposal, intent === recommended, isEditedInPlace);
+  });
   const { managers, owners } = getDisputeWords(dispute);
   const others = truncate(toSanitizedLine(managers ?? owners), maxNameLength);
   const adopter = findAdoption(dispute)?.certainAdopter;
   return {
     id: identifyDispute(dispute),
     others,
-    isEditByHand: dispute.habit === "hand",
+    hasValueInFile: dispute.field.sent !== undefined && dispute.kind !== "extra",
     isMerged: findHarmlessForce(dispute) === "includesTheirs",
     adopterName: adopter && truncate(toSanitizedLine(adopter.name), maxNameLength),
     applyEffect: describeApplyEffect(dispute, others),
     reversion: isDrift(dispute) ? describeReversion(dispute.snapshot, dispute.field.path) : undefined,
     offers,
+    removalObstacle: offers.some(({ isRemoval }) => isRemoval) ? undefined : explainMissingRemoval(dispute, failures),
   };
+}
+
+function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, isEditedInPlace: boolean): Offer {
+  const { intent } = proposal;
+  const words = getDisputeWords(dispute);
+  const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
+  const { short, long } = getIntentWords(dispute, proposal);
+  const describeAction = (dropsEdit && short?.actionDroppingEdit) || short?.action;
+  const cost = isRemoval(proposal) ? findRemovalCost(dispute.snapshot, dispute.field) : noRemovalCost;
+  const { lack } = cost;
+  const keeper = isRecommended || lack === undefined ? (words.managers ?? "them") : undefined;
+  const title =
+    describeAction === undefined
+      ? composeRemovalTitle(dispute.field.path, { keeper, cost, dropsEdit })
+      : composeTitle(dispute, intent, (name) => describeAction(name, isEditedInPlace));
+  const effects = [
+    long.effect,
+    ...(lack !== undefined && keeper === undefined ? [capitalize(lack)] : []),
+    ...(dropsEdit ? [droppedEditWords.describeEffect(words)] : []),
+  ];
+  return {
+    intent,
+    title: toSanitizedLine(title),
+    effect: toSanitizedLine(effects.join(". ")),
+    isRecommended,
+    dropsEdit,
+    isRemoval: isRemoval(proposal) || undefined,
+    isNoOp: hasNoSteps(proposal),
+    needsReview: !onlyEditsFiles(proposal) || (!isRecommended && removesAccessRule(dispute, proposal)),
+  };
+}
+
+/** Undefined if a removal works, and only another way to leave the field is better. */
+function explainMissingRemoval(dispute: Dispute, failures: TrialFacts["failures"]): string | undefined {
+  if (!concernsRemoval(dispute)) return undefined;
+  const wasTried = listProposals(dispute, "leave").some(isRemoval);
+  const obstacle = (wasTried ? failures?.get("leave") : undefined) ?? findRemovalObstacle(dispute);
+  return obstacle && toSanitizedLine(obstacle);
 }
 
 /** A field that only the user has changed stays as it is until they push. */

@@ -1,7 +1,7 @@
 /**
  * Proposes the steps for each intent. This is cheap enough for a keystroke, and rules out only what needs no
- * simulation. Invariants: no proposal is listed whose values `editGate.ts` refuses, and no step removes a list that
- * holds the user's own items.
+ * simulation. Invariants: no proposal is listed whose values `editGate.ts` refuses, and only a last resort removes a
+ * list that holds the user's own items.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -17,11 +17,7 @@ import { isApplyEntryOf } from "../../../shared/ownership/owners/owners.ts";
 import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
 import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
-import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
-import {
-  findDroppedFields,
-  keepsLiveValueIfOmitted,
-} from "../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { findDroppedFields } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isFilledByClusterIfOmitted } from "../../../shared/ownership/prediction/fields/injectedFields.ts";
 import { getValueToKeep } from "../../../shared/ownership/prediction/fields/leftovers.ts";
@@ -60,8 +56,14 @@ import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
-import { keepsLiveValue, withoutManifestFields } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal, WriterHabit } from "./model.ts";
+import {
+  canForgetRemovedField,
+  concernsRemoval,
+  findRemovalObstacle,
+  isSuppliedByCluster,
+  keepsLiveValueWithout,
+} from "./removal.ts";
 import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
 import { withApplyOptions } from "./steps.ts";
 import { toWrittenPath } from "./writeLiveValue.ts";
@@ -130,7 +132,10 @@ const valueProposers: Proposers = {
   "keep-mine": proposeKeepingMine,
   "take-theirs": proposeTakingTheirs,
   merge: proposeMerge,
-  leave: (dispute) => addCreatingOnly(dispute, proposeLeaving(dispute)),
+  leave(dispute) {
+    const arrangements = addCreatingOnly(dispute, proposeLeaving(dispute));
+    return arrangements.length > 0 ? arrangements : proposeRemovalAsLastResort(dispute);
+  },
   "take-over": proposeTakeOver,
 };
 
@@ -245,9 +250,8 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   const replacements = proposeReplacement(dispute);
   if (replacements.length > 0) return replacements;
   const { snapshot, field } = dispute;
-  const { path, live, sent, managers } = field;
-  if (isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"))) return [];
-  if (isInjectedCertificate(snapshot, path)) return [];
+  const { path, live, sent } = field;
+  if (isSuppliedByCluster(snapshot, field) || isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
   if (live === null || sent === undefined || equalValues(live, sent)) return [];
   return [withCoupledWrites({ path, value: live }, listPartnersOfLiveValue(dispute))];
@@ -305,7 +309,7 @@ function proposeMerge(dispute: Dispute): readonly Steps[] {
 }
 
 /**
- * Adds the arrangement in which the tool only creates the object. It is the last resort, except for a Secret's
+ * Adds the arrangement in which the tool only creates the object. It is for want of another, except for a Secret's
  * placeholder: pods may need that key before its program has filled it in.
  */
 function addCreatingOnly(dispute: Dispute, others: readonly Steps[]): readonly Steps[] {
@@ -350,11 +354,9 @@ function proposeLeavingField({ snapshot, field, habit }: Dispute): readonly Step
     (owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own",
   );
   if (isAbandoned && !isScaleToZero(field)) return [];
-  const isFilledIn = isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
-  const isRemovable = isFilledIn || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
-  // The last release most likely had the chart's null too, even if it was not read.
-  const wasSentAsNull = applier.with === "helm3" && field.sent === null;
-  if (isRemovable && !wasSentAsNull && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
+  const isRemovable =
+    isSuppliedByCluster(snapshot, field) || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
+  if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
   if (policy?.advice?.ignoreField !== undefined)
     return hasPendingEdit(snapshot, path) ? [] : [{ leaving: "ignore-rule" }];
   // Without the field, the next apply would delete a certificate that its writer may not inject again.
@@ -365,8 +367,7 @@ function proposeLeavingField({ snapshot, field, habit }: Dispute): readonly Step
   )
     return [{ leaving: "lookup" }];
   if (!isRemovable) return canBeLookedUp(snapshot, field, habit) ? [{ leaving: "lookup" }] : [];
-  if (applier.with === "client-side" && policy === undefined)
-    return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];
+  if (canForgetRemovedField(snapshot)) return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];
   // If a manager is classified as an injector only because it wrote a `caBundle`, that write may have been a one-off
   // patch. Nothing would then restore the value after the apply resets it.
   const mayHaveWrittenOnce = managers
@@ -376,6 +377,18 @@ function proposeLeavingField({ snapshot, field, habit }: Dispute): readonly Step
   // A null deletes the field with every apply, so one more reset costs nothing, whichever program wrote it.
   const acceptsReset = habit === "rewrites" || habit === "controller" || (habit === "unknown" && field.sent === null);
   return acceptsReset ? [{ leaving: "removal", resetsOnce: true }] : [];
+}
+
+/** A removal that works is a choice even if the files lose items with it, or nobody is left to update the field. */
+function proposeRemovalAsLastResort(dispute: Dispute): readonly Steps[] {
+  const { snapshot, field } = dispute;
+  if (!concernsRemoval(dispute) || findRemovalObstacle(dispute) !== undefined) return [];
+  const removal: Steps = { leaving: "removal", isLastResort: true };
+  return [
+    keepsLiveValueWithout(snapshot, field)
+      ? removal
+      : { ...removal, liveChange: { kind: "forget", paths: [field.path] } },
+  ];
 }
 
 /**
@@ -392,13 +405,6 @@ function canBeLookedUp(
   if (!isMap(sent) || !isMap(live)) return !isCollection(sent) && habit !== "hand";
   const keepsOwnKeys = [...sent].every(([key, value]) => live.has(key) && !isCollection(value));
   return keepsOwnKeys && (sent.size === live.size || habit !== "hand");
-}
-
-function keepsLiveValueWithout(snapshot: Snapshot, field: FieldConflict): boolean {
-  const writtenPath = toWrittenPath(snapshot, field.path);
-  // `keepsLiveValueIfOmitted` is faster here, since it shares one prediction among all contested fields of the object.
-  if (findContestedField(snapshot, writtenPath) !== undefined) return keepsLiveValueIfOmitted(snapshot, field);
-  return keepsLiveValue(withoutManifestFields(snapshot, [writtenPath]), field.path);
 }
 
 function proposeTakeOver({ snapshot, kind, field, habit }: Dispute): readonly Steps[] {

@@ -49,7 +49,6 @@ export { getDisputeWords } from "./disputeWords.ts";
 export { findProposalRefusal } from "./editGate.ts";
 export {
   describeOptionStep,
-  describeRemovalForOwner,
   droppedEditWords,
   getIntentWords,
   ignoredLaterEditWords,
@@ -72,6 +71,7 @@ export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { explainRefusedProposal, explainUnkeptExclusion, listProposals } from "./proposals.ts";
 export { findHarmlessForce, orderIntents } from "./recommendation.ts";
+export { findRemovalCost, isRemoval, needsOwnClick, type RemovalCost, removesAccessRule } from "./removal.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
@@ -85,8 +85,15 @@ export {
   withCommands,
 } from "./steps.ts";
 export { computeTextEdits } from "./textEdits.ts";
-export { addRemarkToTitle, fitFieldIntoTitle, fitTextIntoTitle, maxTitleLength } from "./titles.ts";
-export { chooseForUnowned, explainNotLeaving } from "./unasked.ts";
+export {
+  addRemarkToTitle,
+  composeRemovalTitle,
+  fitFieldIntoTitle,
+  fitTextIntoTitle,
+  maxTitleLength,
+  nameRemoval,
+} from "./titles.ts";
+export { chooseForUnowned, explainNotLeaving, startsTickedInReview } from "./unasked.ts";
 export {
   buildLiveValueEdits,
   type FieldChange,

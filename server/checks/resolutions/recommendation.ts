@@ -49,6 +49,7 @@ const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
   losesSecretValue,
   blocksRequests,
   changesArrangement,
+  isLastResort,
   mayWidenAccess,
   failsLedgerUntried,
 ];
@@ -104,6 +105,10 @@ function changesArrangement(dispute: Dispute, intent: Intent): boolean {
   const leaving = intent === "leave" ? listProposals(dispute, intent)[0]?.leaving : undefined;
   if (leaving === "lookup") return !isInjectedCertificate(dispute.snapshot, dispute.field.path);
   return leaving === "object" || leaving === "create-only";
+}
+
+export function isLastResort(dispute: Dispute, intent: Intent): boolean {
+  return listProposals(dispute, intent)[0]?.isLastResort === true;
 }
 
 /** A webhook that keeps `Fail` while the apply resets its certificate refuses all requests until that is injected again. */

@@ -5,6 +5,7 @@
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
+import { removalLabel } from "../../../shared/intents.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import {
   formatItemName,
@@ -14,6 +15,7 @@ import {
   shortenFieldPath,
 } from "../../../shared/ownership/wording/words.ts";
 import { truncate } from "../../../shared/util/text.ts";
+import type { RemovalCost } from "./removal.ts";
 
 export const maxTitleLength = 60;
 
@@ -33,14 +35,43 @@ export function fitFieldIntoTitle(
     .find(({ length }) => length <= maxTitleLength);
   if (titleWithRemarks !== undefined) return titleWithRemarks;
   if (fullTitle.length <= maxTitleLength) return fullTitle;
-  const availableLength = maxTitleLength - composeTitle("").length;
+  return composeTitle(fitFieldName(path, maxTitleLength - composeTitle("").length));
+}
+
+const maxOwnerLength = 24;
+
+export interface RemovalTitleFacts {
+  /** The managers that look after the field from then on, if that is all there is to say. */
+  readonly keeper: string | undefined;
+  readonly cost: RemovalCost;
+  readonly dropsEdit: boolean;
+}
+
+/** Builds the title of a field's removal, which says what is lost, or else who keeps the field. */
+export function composeRemovalTitle(path: FieldPath, { keeper, cost, dropsEdit }: RemovalTitleFacts): string {
+  const lead = ": leave it to ";
+  // The field's name matters more than its owner's, which the squiggle has.
+  const room = Math.min(maxOwnerLength, maxTitleLength - nameRemoval(path).length - lead.length);
+  let ending = lead + (keeper !== undefined && keeper.length <= room ? keeper : "its owner");
+  if (dropsEdit) ending = cost.ownItems === undefined ? ": drop your edit" : ` and your edit (${cost.lack})`;
+  else if (keeper === undefined && cost.lack !== undefined) ending = ` (${cost.lack})`;
+  return fitFieldIntoTitle(path, (name) => `${removalLabel} ${name}${ending}`);
+}
+
+/** The title of a refused removal goes on with its obstacle. */
+const maxRemovedNameLength = 28;
+
+/** Such as "Remove limits.memory". */
+export function nameRemoval(path: FieldPath): string {
+  return `${removalLabel} ${fitFieldName(path, maxRemovedNameLength)}`;
+}
+
+/** The longest suffix of a field's name that fits. */
+function fitFieldName(path: FieldPath, maxLength: number): string {
   const nameSuffixes = path.flatMap((step, startIndex) =>
     startIndex === 0 || step.kind === "field" ? [formatFieldName(path.slice(startIndex))] : [],
   );
-  return composeTitle(
-    nameSuffixes.find((name) => name.length <= availableLength) ??
-      truncate(formatFieldName(path.slice(-1)), availableLength),
-  );
+  return nameSuffixes.find((name) => name.length <= maxLength) ?? truncate(formatFieldName(path.slice(-1)), maxLength);
 }
 
 /** Formats a field's name for a title. A leading list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */

@@ -15,11 +15,13 @@ import type { Dispute, Proposal } from "./model.ts";
 import { listProposals } from "./proposals.ts";
 import {
   findHarmlessForce,
+  isLastResort,
   isSpecificToLiveObject,
   mayDropOwnEdit,
   mayWidenAccess,
   recommendIntent,
 } from "./recommendation.ts";
+import { findRemovalCost, needsOwnClick } from "./removal.ts";
 
 /** A recommended proposal that only edits the file, which then still creates a working object on an empty cluster. */
 export interface SafeProposal extends Proposal {
@@ -62,7 +64,7 @@ export function explainNotLeaving(dispute: Dispute): string | undefined {
  * manager, and the items that a program added to the file's lists are kept.
  */
 export function chooseForUnowned(dispute: Dispute, isUnowned: boolean): Intent | undefined {
-  if (isUnowned && explainNotLeaving(dispute) === undefined) return "leave";
+  if (isUnowned && explainNotLeaving(dispute) === undefined && !isLastResort(dispute, "leave")) return "leave";
   const { kind, field, authorship, habit } = dispute;
   if (kind !== "conflict") return undefined;
   const recommended = findRecommendation(dispute);
@@ -72,6 +74,17 @@ export function chooseForUnowned(dispute: Dispute, isUnowned: boolean): Intent |
     const value = listProposals(dispute, intent)[0]?.writes?.[0]?.value;
     return isCollection(value) && onlyAddsTo(field.sent, value) && !mayWidenAccess(dispute, intent);
   });
+}
+
+/**
+ * Whether "Remove all" starts with the field ticked. The user sees the list before anything is written, so only their
+ * own items and edits, and access rules, need a click.
+ */
+export function startsTickedInReview(dispute: Dispute): boolean {
+  if (findRecommendation(dispute) === "leave") return true;
+  const [proposal] = listProposals(dispute, "leave");
+  if (proposal?.leaving !== "removal" || proposal.resetsOnce || dropsOwnEdit(dispute, "leave", false)) return false;
+  return !needsOwnClick(findRemovalCost(dispute.snapshot, dispute.field));
 }
 
 /** The intent of `fix --keep-live`. Undefined if none is known to keep the user's edit as well. */

@@ -1,10 +1,10 @@
 /** Lists the choices of a run, with the lines that each discards. */
 
-import { labelIntent } from "../../../shared/intents.ts";
+import { labelChoice } from "../../../shared/intents.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { describeCaveats } from "../../unit/queries/public.ts";
+import { describeCaveats, mentionNewCluster } from "../../unit/queries/public.ts";
 import { maxListedFields } from "../reports/findingText.ts";
 import { formatDiffLines } from "../terminal/diffLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -26,16 +26,17 @@ export function describeChosenFields(
     const caveats = [pinsValue ? pinningRemark : [], sharedFileCaveat, describeCaveats(resolution)].flat();
     const caveatLines = caveats.map((caveat) => sanitizeLine(indent + caveat));
     const objectName = formatObjectKey(finding.object);
-    return { objectName, fieldName: dispute.subject, diff: finding.diff, intent, caveatLines };
+    const label = labelChoice(resolution) + mentionNewCluster(resolution);
+    return { objectName, fieldName: dispute.subject, diff: finding.diff, intent, label, caveatLines };
   });
-  const getKey = ({ intent, caveatLines }: (typeof choices)[number]): string => [intent, ...caveatLines].join("\n");
+  const getKey = ({ label, caveatLines }: (typeof choices)[number]): string => [label, ...caveatLines].join("\n");
   const groupsByKey = groupBy(choices, getKey);
   return choices.flatMap((choice) => {
-    const { objectName, fieldName, diff, intent, caveatLines } = choice;
+    const { objectName, fieldName, diff, intent, label, caveatLines } = choice;
     const group = groupsByKey.get(getKey(choice)) ?? [choice];
     if (isVerbose || group.length <= maxListedFields)
       return [
-        sanitizeLine(`  ${objectName}: ${fieldName}: ${labelIntent(intent)}`),
+        sanitizeLine(`  ${objectName}: ${fieldName}: ${label}`),
         ...caveatLines,
         ...formatDiffLines(diff, { useColor, indent, chosen: intent }),
       ];
@@ -43,6 +44,6 @@ export function describeChosenFields(
     const objectCount = new Set(group.map((one) => one.objectName)).size;
     const objects = objectCount === 1 ? objectName : formatCount(objectCount, "object");
     const names = formatList([...new Set(group.map((one) => one.fieldName))], 4);
-    return [sanitizeLine(`  ${group.length} fields of ${objects} (${names}): ${labelIntent(intent)}`), ...caveatLines];
+    return [sanitizeLine(`  ${group.length} fields of ${objects} (${names}): ${label}`), ...caveatLines];
   });
 }

@@ -1,12 +1,12 @@
 /** Lists the fields that still need a choice, each with its `--choose` flag. Many of one manager are summarized. */
 
-import { labelIntent } from "../../../shared/intents.ts";
+import { labelChoice } from "../../../shared/intents.ts";
 import type { NonEmptyArray } from "../../../shared/ownership/wording/groupByAncestor.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { composeResolutionTitle, describeCaveats } from "../../unit/queries/public.ts";
+import { composeResolutionTitle, describeCaveats, mentionNewCluster } from "../../unit/queries/public.ts";
 import type { Resolution } from "../../unit/types/public.ts";
 import { maxListedFields } from "../reports/findingText.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -104,7 +104,8 @@ function summarizeResolution(resolutions: NonEmptyArray<Resolution>, fieldCount:
         .map(({ text }) => `${text} (${formatObjectKey(object)})`),
     ),
   );
-  const title = titles.size > 1 ? labelIntent(first.intent) : composeResolutionTitle(first);
+  const labels = new Set(resolutions.map((resolution) => labelChoice(resolution) + mentionNewCluster(resolution)));
+  const title = titles.size > 1 ? formatList([...labels], 2) : composeResolutionTitle(first);
   const extent = resolutions.length < fieldCount ? ` (possible for ${resolutions.length} of ${fieldCount})` : "";
   return [
     `  [${first.intent}] ${title}${extent}${first.isRecommended ? " (recommended)" : ""}`,

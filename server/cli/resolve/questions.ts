@@ -2,6 +2,7 @@
 
 import type { Intent } from "../../../shared/intents.ts";
 import { formatList } from "../../../shared/util/text.ts";
+import { needsOwnClick } from "../../checks/resolutions/public.ts";
 import type { CliEnvironment } from "../model.ts";
 import { toCharacterSet } from "../plan/layout.ts";
 import type { Menu } from "../terminal/menu.ts";
@@ -50,7 +51,7 @@ export async function askForChoices(
     if (answer === "back") answered.pop();
     else {
       const { intent, coversManager } = answer;
-      const covered = coversManager ? sameManagerGroups.filter(([other]) => offers(other, intent)) : [];
+      const covered = coversManager ? sameManagerGroups.filter(([other]) => canFollow(other, intent)) : [];
       const answeredGroups = [group, ...covered];
       const deleted = laterGroups.filter(([other]) => answeredGroups.some(([own]) => deletes(own, intent, other)));
       answered.push({ groups: [...answeredGroups, ...deleted], intent });
@@ -67,6 +68,13 @@ function listIntentsById({ groups, intent }: AnsweredGroups): readonly (readonly
 function deletes({ finding, dispute }: DisputedField, intent: Intent | undefined, other: DisputedField): boolean {
   const { deletedPaths = [] } = dispute.resolutions.find((resolution) => resolution.intent === intent) ?? {};
   return offers(other, intent) && deletedPaths.some((path) => identifyField({ ...finding, path }) === other.id);
+}
+
+/** A removal of the user's own items or of access rules gets a question of its own. */
+function canFollow({ dispute }: DisputedField, intent: Intent | undefined): boolean {
+  return dispute.resolutions.some(
+    (resolution) => resolution.intent === intent && !(resolution.removalCost && needsOwnClick(resolution.removalCost)),
+  );
 }
 
 function offers({ dispute }: DisputedField, intent: Intent | undefined): boolean {

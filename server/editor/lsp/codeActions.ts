@@ -2,7 +2,7 @@
 
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { rangesTouch } from "../../../shared/manifest/model.ts";
+import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import type { ChooseRoleParams, DocumentPositionParams } from "../../../shared/messages.ts";
 import { chooseRoleCommand } from "../../../shared/messages.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
@@ -12,6 +12,7 @@ import { comesBeforeChoices, maxExportLength } from "../../unit/queries/public.t
 import type { FileFinding, FileFix, FixRefusalHandler, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle, hasRows } from "../views/review.ts";
+import { selectFieldsAt, selectFindingsAt } from "./caretFields.ts";
 import type { LspHandlerContext } from "./feature.ts";
 import { toCodeAction, toFixAllAction } from "./fixActions.ts";
 import { listOfferActions } from "./offerActions.ts";
@@ -56,11 +57,15 @@ export function handleCodeActions(context: LspHandlerContext): void {
   ): Promise<CodeAction[]> {
     const { uri } = document;
     const range = fromProtocolRange(document, params.range);
-    const offered = await listOfferActions(context, session, document, params);
+    const findingsAtCaret = selectFindingsAt(document, await session.getDiagnostics(uri), range);
+    const keyRanges = findingsAtCaret.map((finding) => finding.range).filter((key) => !rangesTouch(key, range));
+    // A line's indentation or comment belongs to no object of a chart, and the field's key does.
+    const offset = keyRanges[0]?.start ?? range.start;
+    const offered = await listOfferActions(context, session, document, params, findingsAtCaret);
     const roleActions = clientAbilities.isOwnExtension
-      ? toRoleActions(offered.findings, { uri, position: params.range.start })
+      ? toRoleActions(offered.findings, { uri, position: document.positionAt(offset) })
       : [];
-    const otherFixes = (await session.fixesAt(uri, range, onRefusal))
+    const otherFixes = (await listFixesInRanges(session, uri, [range, ...keyRanges], onRefusal))
       .filter(({ copies }) => copies === undefined || clientAbilities.isOwnExtension)
       .filter(
         ({ files }) => files.every(({ creation }) => creation === undefined) || clientAbilities.supportsFileOperations,
@@ -72,13 +77,12 @@ export function handleCodeActions(context: LspHandlerContext): void {
       ...offered.actions,
       ...toActions(otherFixes.filter((fix) => !comesBeforeChoices(fix))),
     ];
-    const removal = await session.getUnownedFields(uri, { offset: range.start, skipsRendering: true, skipsCommands });
-    const fieldsInRange =
-      removal?.fields.filter((field) => field.state !== "locked" && rangesTouch(field.range, range)) ?? [];
+    const removal = await session.getUnownedFields(uri, { offset, skipsRendering: true, skipsCommands });
+    const fieldsInRange = selectFieldsAt(document, removal?.fields ?? [], range, () => true);
     if (!removal?.isExportedLiveObject && fieldsInRange.length === 0) return [...fixes, ...roleActions];
     if (removal?.isExportedLiveObject === false) {
       const findings = await context.contestedFields.list(session, uri);
-      const clicked = { document, offset: range.start, removal, fields: fieldsInRange, findings };
+      const clicked = { document, offset, removal, fields: fieldsInRange, findings };
       const allFieldsActions = clientAbilities.isOwnExtension
         ? listRemoveAllActions(context, clicked)
         : toRemoveUnownedActions(document, removal, CodeActionKind.QuickFix, { uri });
@@ -147,6 +151,21 @@ export function handleCodeActions(context: LspHandlerContext): void {
   }
 
   connection.onCodeAction((params, token) => answer(token, [], (session) => findActions(session, params)));
+}
+
+/** Two ranges may share a fix, such as the one that cleans a whole export. */
+async function listFixesInRanges(
+  session: Session,
+  uri: string,
+  ranges: readonly Range[],
+  onRefusal: FixRefusalHandler,
+): Promise<readonly FileFix[]> {
+  const fixes: FileFix[] = [];
+  for (const range of new Map(ranges.map((one) => [`${one.start} ${one.end}`, one])).values()) {
+    const earlierTitles = new Set(fixes.map(({ title }) => title));
+    fixes.push(...(await session.fixesAt(uri, range, onRefusal)).filter(({ title }) => !earlierTitles.has(title)));
+  }
+  return fixes;
 }
 
 /**

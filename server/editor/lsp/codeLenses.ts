@@ -13,7 +13,7 @@ import {
 import { type PreviewTarget, previewApplyCommand } from "../../../shared/protocol/preview.ts";
 import { type ReviewScope, reviewCommand } from "../../../shared/protocol/review.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { removeServerSetFields } from "../../checks/fixes/public.ts";
+import { exportFixName, removeServerSetFields } from "../../checks/fixes/public.ts";
 import { getViewObjectId } from "../../unit/plan/public.ts";
 import type { FileFinding, LensStep, LocatedLens } from "../../unit/types/public.ts";
 import type { LensRow } from "./lensRows.ts";
@@ -84,7 +84,7 @@ export function listExportRows(document: TextDocument, findings: readonly FileFi
   const position = document.positionAt(finding.range.start);
   const scope: ReviewScope = { uri: document.uri };
   const command = {
-    title: `${fixPrefix}Turn this export into a manifest…`,
+    title: `${fixPrefix}${exportFixName}…`,
     command: reviewCommand,
     arguments: [scope],
   };

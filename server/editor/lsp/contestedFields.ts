@@ -24,6 +24,8 @@ export interface ContestedFields {
    * Returns the resolutions to offer for a finding. The list is empty if the finding is not about a contested field.
    */
   getOffers(finding: Finding): readonly Offer[];
+  /** Like `getOffers`, with the reason if a removal is not among them. */
+  describe(finding: Finding): CurrentOffers;
   tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined>;
   /** Simulates the offers of the fields that have no current trial, after a pause in typing. Debounced per file. */
   tryLater(uri: string, findings: readonly ContestedFinding[]): void;
@@ -40,9 +42,10 @@ interface ContestedFieldsHost {
   onChange(uri: string): void;
 }
 
-interface KnownTrial {
+type CurrentOffers = Pick<FieldOffers, "offers" | "removalObstacle">;
+
+interface KnownTrial extends CurrentOffers {
   readonly signature: string;
-  readonly offers: readonly Offer[];
 }
 
 const pauseMs = 600;
@@ -55,22 +58,26 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
   const writesByKeptField = new LRUCache<string, string>({ max: maxKnownTrials });
   const timersByUri = new Map<string, ReturnType<typeof setTimeout>>();
 
-  function getOffers(finding: Finding): readonly Offer[] {
-    const offers = finding.contested?.offers ?? [];
+  function describe(finding: Finding): CurrentOffers {
+    const { offers = [], removalObstacle } = finding.contested ?? {};
     const known = offers.length === 0 ? undefined : trialsByField.get(getKey(finding));
-    if (known === undefined) return offers;
-    if (known.signature === getSignature(finding)) return known.offers;
+    if (known === undefined) return { offers, removalObstacle };
+    if (known.signature === getSignature(finding)) return known;
     // The last simulation is outdated. Still hide the kinds of offer that failed in it: they will probably fail again,
     // and would otherwise flicker while the user types.
-    return offers.filter(({ intent }) => known.offers.some((offer) => offer.intent === intent));
+    const passed = offers.filter(({ intent }) => known.offers.some((offer) => offer.intent === intent));
+    return { offers: passed, removalObstacle };
   }
+
+  const getOffers = (finding: Finding): readonly Offer[] => describe(finding).offers;
 
   async function tryNow(session: Session, uri: string, finding: ContestedFinding): Promise<TriedField | undefined> {
     const tried = await session.tryField(uri, toFocus(finding));
     if (tried === undefined) return undefined;
     const shown = JSON.stringify(getOffers(finding));
-    trialsByField.set(getKey(finding), { signature: getSignature(finding), offers: tried.offers });
-    if (JSON.stringify(tried.offers) !== shown) onChange(uri);
+    const { offers, removalObstacle } = tried;
+    trialsByField.set(getKey(finding), { signature: getSignature(finding), offers, removalObstacle });
+    if (JSON.stringify(offers) !== shown) onChange(uri);
     return tried;
   }
 
@@ -90,6 +97,7 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
 
   return {
     getOffers,
+    describe,
     tryNow,
     list: async (session, uri) => (await session.getDiagnostics(uri)).filter(isContestedFinding),
     keep(uri, findings) {

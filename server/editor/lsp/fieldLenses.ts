@@ -102,7 +102,7 @@ function listOpenCommands(
   if (findings.every(({ contested }) => contested.adopterName !== undefined))
     return [{ ...heading, title: escapeTitle(`${adopterName} deploys this now: commit, and do not upgrade`) }];
   if (findings.length > 1) return [heading, toSharedCommand(uri, findings)];
-  const choices = selectLensChoices(finding, listChoices(finding, fields)).map((offer) => ({
+  const choices = listChoices(finding, fields).map((offer) => ({
     command: toChoiceCommand(uri, finding, offer),
     isOptional: isSecondary(offer),
   }));
@@ -126,14 +126,6 @@ function nameFieldsWithoutLine(findings: readonly ContestedFinding[]): string {
 /** Whether a choice gives way in a row that is too long. The hover and the quick fixes have all choices. */
 function isSecondary({ intent, isRecommended }: Offer): boolean {
   return (intent === "leave" || intent === "take-over") && !isRecommended;
-}
-
-/** A field that is left to an edit by hand has nobody to look after it, so the lens offers that only for want of better. */
-function selectLensChoices({ contested }: ContestedFinding, offers: readonly Offer[]): readonly Offer[] {
-  const canKeepTheirs = offers.some(({ intent }) => intent === "take-theirs");
-  return contested.isEditByHand && canKeepTheirs
-    ? offers.filter(({ intent, isRecommended }) => intent !== "leave" || isRecommended)
-    : offers;
 }
 
 /** Whether the apply succeeds, and takes something from the other manager without a word. */

@@ -3,17 +3,16 @@
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import { formatOfferTitle, type Offer } from "../../../shared/intents.ts";
-import { rangesTouch } from "../../../shared/manifest/model.ts";
 import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
-import type { Resolution } from "../../unit/types/public.ts";
+import type { FileFinding, Resolution } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
-import type { ContestedFinding } from "./contestedFields.ts";
+import { type ContestedFinding, isContestedFinding } from "./contestedFields.ts";
 import type { LspHandlerContext } from "./feature.ts";
 import { selectDiagnostics } from "./fixActions.ts";
 import { toOfferCommand } from "./offers.ts";
-import { fromProtocolRange } from "./protocol.ts";
+import { toRefusedRemoval } from "./removalActions.ts";
 import { toCodeActionEdit } from "./workspaceEdits.ts";
 
 /** The fields per menu are limited, because simulating one field's offers may render its unit several times. */
@@ -29,11 +28,10 @@ export async function listOfferActions(
   session: Session,
   document: TextDocument,
   params: CodeActionParams,
+  findingsAtCaret: readonly FileFinding[],
 ): Promise<OfferActions> {
   const { uri, version } = document;
-  const range = fromProtocolRange(document, params.range);
-  const allFindings = await contestedFields.list(session, uri);
-  const findings = allFindings.filter((finding) => rangesTouch(finding.range, range)).slice(0, maxFieldsPerMenu);
+  const findings = findingsAtCaret.filter(isContestedFinding).slice(0, maxFieldsPerMenu);
   // Skip the simulation for automatic requests, which VS Code sends after each keystroke only to show the light bulb.
   // If the user picks a fix, its command simulates the resolution anyway.
   const skipsTrial = clientAbilities.isOwnExtension && params.context.triggerKind === CodeActionTriggerKind.Automatic;
@@ -56,7 +54,8 @@ export async function listOfferActions(
   const actions: CodeAction[] = [];
   for (const finding of findings) {
     const tried = skipsTrial ? undefined : await contestedFields.tryNow(session, uri, finding);
-    for (const offer of contestedFields.getOffers(finding)) {
+    const { offers, removalObstacle } = contestedFields.describe(finding);
+    for (const offer of offers) {
       const resolution = tried?.resolutions.find(({ intent }) => intent === offer.intent);
       const effect = toEffect(finding, offer, resolution);
       if (effect === undefined) continue;
@@ -74,6 +73,8 @@ export async function listOfferActions(
         ...effect,
       });
     }
+    if (removalObstacle !== undefined && clientAbilities.supportsDisabledActions)
+      actions.push(toRefusedRemoval(finding.path, removalObstacle, describePlace(finding, findings)));
   }
   return { findings, actions };
 }

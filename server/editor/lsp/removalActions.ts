@@ -2,10 +2,17 @@
 
 import { type CodeAction, CodeActionKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
-import { keepChoice, type ReviewScope, removeChoice, reviewCommand } from "../../../shared/protocol/review.ts";
-import { toSanitizedLine } from "../../../shared/util/text.ts";
-import { describeRemovalForOwner, fitFieldIntoTitle } from "../../checks/resolutions/public.ts";
+import {
+  keepChoice,
+  type RefusedFixData,
+  type ReviewScope,
+  removeChoice,
+  reviewCommand,
+} from "../../../shared/protocol/review.ts";
+import { capitalize, lowerFirst, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
+import { composeRemovalTitle, nameRemoval } from "../../checks/resolutions/public.ts";
 import type { LocatedUnownedField, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle } from "../views/review.ts";
@@ -27,43 +34,69 @@ function findFinding({ findings }: ClickedFields, field: LocatedUnownedField): C
   return findings.find(({ range, path }) => rangesTouch(range, field.range) && path.length <= field.path.length);
 }
 
-/** Removes one field that nobody contests. A contested field's offers have its removal. */
+const maxRefusalLength = 90;
+
+/** Stands in the place of a removal that does not work. */
+export function toRefusedRemoval(path: FieldPath, obstacle: string, place = ""): CodeAction {
+  const title = truncate(toSanitizedLine(`${nameRemoval(path)}${place}: ${obstacle}`), maxRefusalLength);
+  return {
+    title,
+    data: { refusal: `Can't ${lowerFirst(title)}` } satisfies RefusedFixData,
+    kind: CodeActionKind.QuickFix,
+    disabled: { reason: toSanitizedLine(capitalize(obstacle)) },
+  };
+}
+
+/**
+ * Removes one field. A contested field's offers have its removal or its obstacle, unless they leave the field in another
+ * way, such as by an ignore rule.
+ */
 export async function listSingleRemovalActions(
-  { clientAbilities }: LspHandlerContext,
+  { clientAbilities, contestedFields }: LspHandlerContext,
   session: Session,
   clicked: ClickedFields,
 ): Promise<readonly CodeAction[]> {
   const { document, offset, removal } = clicked;
   const [field] = clicked.fields;
-  if (field?.cause !== "otherManager" || field.changesLiveValue || findFinding(clicked, field) !== undefined) return [];
-  const title = toSanitizedLine(fitFieldIntoTitle(field.path, (name) => describeRemovalForOwner(name, field.writer)));
+  if (field?.otherManagers === undefined) return [];
+  const finding = findFinding(clicked, field);
+  const offered = finding && contestedFields.describe(finding);
+  if (offered?.removalObstacle !== undefined || offered?.offers.some(({ isRemoval }) => isRemoval)) return [];
+  if (field.state === "locked" || field.changesLiveValue)
+    return clientAbilities.supportsDisabledActions ? [toRefusedRemoval(field.path, field.reason)] : [];
+  const { keeper, cost } = field.otherManagers;
+  const dropsEdit = offered?.offers.some((offer) => offer.dropsEdit) === true;
+  const title = toSanitizedLine(composeRemovalTitle(field.path, { keeper, cost, dropsEdit }));
   const choices = new Map(removal.fields.map(({ id }) => [id, id === field.id ? removeChoice : keepChoice]));
-  // In an overlay or a chart, an unticked field may need another edit, or serve other units.
-  if (field.command !== undefined || (removal.unitName !== undefined && field.state !== "ticked"))
-    return clientAbilities.isOwnExtension ? [toReviewAction(title, clicked, choices)] : [];
+  const needsReview =
+    field.command !== undefined ||
+    (cost.isAccessRule && clientAbilities.isOwnExtension) ||
+    // In an overlay or a chart, an unticked field may need another edit, or serve other units.
+    (removal.unitName !== undefined && field.state !== "ticked");
+  // The review asks for a contested field's choice, which is not this removal.
+  if (needsReview)
+    return clientAbilities.isOwnExtension && finding === undefined ? [toReviewAction(title, clicked, choices)] : [];
   const single = await session.getUnownedFields(document.uri, { offset, skipsRendering: true, review: { choices } });
   if (single === undefined || single.files.length === 0) return [];
   return [{ title, kind: CodeActionKind.QuickFix, ...toCodeActionEdit(document, single, clientAbilities) }];
 }
 
-/** Opens the review of all fields that can be removed, with the clicked ones ticked. */
+/** Opens the review of all fields that can be removed, with the clicked ones first. */
 export function listRemoveAllActions(
   { contestedFields }: LspHandlerContext,
   clicked: ClickedFields,
 ): readonly CodeAction[] {
   const { removal, fields } = clicked;
-  const toChoices = (field: LocatedUnownedField): readonly (readonly [string, string])[] => {
+  const toRowIds = (field: LocatedUnownedField): readonly string[] => {
     const finding = findFinding(clicked, field);
-    if (finding === undefined) return field.state === "locked" ? [] : [[field.id, removeChoice]];
-    return contestedFields
-      .getOffers(finding)
-      .flatMap(({ intent }) => (intent === "leave" ? [[finding.contested.id, intent]] : []));
+    if (finding === undefined) return field.state === "locked" ? [] : [field.id];
+    return contestedFields.getOffers(finding).some(({ intent }) => intent === "leave") ? [finding.contested.id] : [];
   };
-  const count = removal.fields.flatMap(toChoices).length;
+  const count = removal.fields.flatMap(toRowIds).length;
   if (count === 0) return [];
   // The other files of an overlay or a release are searched only once the review opens.
   const title = getRemoveUnownedTitle(removal) + (removal.unitName === undefined ? ` (${count})` : "");
-  return [toReviewAction(title, clicked, new Map(fields.flatMap(toChoices)))];
+  return [toReviewAction(title, clicked, new Map(), fields.flatMap(toRowIds))];
 }
 
 /** The review covers a whole overlay or release, since a single unresolved conflict still fails its apply. */
@@ -71,11 +104,12 @@ function toReviewAction(
   title: string,
   { document, offset, removal }: ClickedFields,
   choices: ReadonlyMap<string, string>,
+  clickedIds: readonly string[] = [...choices].flatMap(([id, choice]) => (choice === removeChoice ? id : [])),
 ): CodeAction {
   const scope: ReviewScope = {
     uri: document.uri,
     ...(removal.unitName === undefined ? { position: document.positionAt(offset) } : { unit: removal.unit }),
-    removal: { clickedIds: [...choices].flatMap(([id, choice]) => (choice === keepChoice ? [] : id)) },
+    removal: { clickedIds },
     choices: Object.fromEntries(choices),
   };
   return {

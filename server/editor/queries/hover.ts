@@ -2,7 +2,7 @@
 
 import { containsOffset, shiftRange } from "../../../shared/manifest/model.ts";
 import { decodeLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
-import { exportFixLink, listHoverLinkFixes } from "../../checks/fixes/public.ts";
+import { exportFixName, listHoverLinkFixes } from "../../checks/fixes/public.ts";
 import { buildHover, buildLiveObjectHover, type Hover, type HoverRequest } from "../../checks/hovers/public.ts";
 import { escapeMarkdown } from "../../checks/printers/public.ts";
 import { removesObject } from "../../checks/rules/public.ts";
@@ -255,7 +255,7 @@ function buildObjectHover(
  */
 function selectHoverLinkFixes(fixes: readonly ProposedFix[]): LocatedHover["fixes"] {
   return fixes.flatMap(({ title, link }) =>
-    link === undefined ? [] : [{ title: link === exportFixLink ? link : title, link }],
+    link === undefined ? [] : [{ title: link === exportFixName ? link : title, link }],
   );
 }
 

@@ -2,6 +2,7 @@
 
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { exportFixName } from "../../checks/fixes/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import { describeOpenChoices, describeWhatNewClusterLacks } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
@@ -11,7 +12,7 @@ import { countDisputes, listReviewRows } from "./reviewRows.ts";
 export type ReviewContent = Omit<Review, "files" | "sourceUris" | "steps" | "fingerprint">;
 
 export function getRemoveUnownedTitle({ isExportedLiveObject }: UnownedFieldRemoval): string {
-  return isExportedLiveObject ? "Turn into a manifest" : "Remove all fields I don't own";
+  return isExportedLiveObject ? exportFixName : "Remove all fields I don't own";
 }
 
 export function hasRows({ fields, disputes }: UnownedFieldRemoval): boolean {
@@ -28,9 +29,14 @@ export function buildReviewContent(removal: UnownedFieldRemoval, fileName: strin
   const openNames = rows.filter(({ needsChoice }) => needsChoice).map((row) => row.name);
   const verdictText =
     openNames.length > 0 && verdict.outcome === "fails" ? describeOpenChoices(openNames) : verdict.text;
-  const consequences = groupConsequences(removal);
+  // The row of a contested field says what a new cluster would lack.
+  const disputedIds = new Set(removal.disputes.map(({ fieldId }) => fieldId));
+  const consequences = groupChanges(
+    removal,
+    removal.fields.filter(({ id }) => !disputedIds.has(id)),
+  );
   return {
-    title: isExportedLiveObject ? "Turn into a manifest" : "Review",
+    title: isExportedLiveObject ? exportFixName : "Review",
     heading: composeHeading(removal, rows),
     subject: toSanitizedLine(clusterName === undefined ? name : `${name} · ${clusterName}`),
     unit,
@@ -94,8 +100,11 @@ function countConsequences({ preview, fields, verdict }: UnownedFieldRemoval): s
   return parts.join(" · ");
 }
 
-/** The rows of the plan after the choices, and what a new cluster would lack. */
-function groupConsequences({ preview, fields, problems }: UnownedFieldRemoval): readonly ConsequenceGroup[] {
+/** The rows of the plan after the choices, and which of `fields` a new cluster would lack. */
+export function groupChanges(
+  { preview, problems }: UnownedFieldRemoval,
+  fields: UnownedFieldRemoval["fields"],
+): readonly ConsequenceGroup[] {
   const objects = preview?.effects.map(({ object, consequences }) => toChangedObject(object, consequences)) ?? [];
   const changes = listPlainRows(objects).map(({ heading, lines }) => ({
     ...(heading !== undefined && { objects: toSanitizedLine(heading) }),

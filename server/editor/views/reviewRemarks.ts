@@ -6,7 +6,7 @@ import type { Intent, Reversion } from "../../../shared/intents.ts";
 import { composeShortHeadline, type FindingStatement } from "../../../shared/ownership/model/finding.ts";
 import { patchFolder } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { capitalize, formatCount, formatList } from "../../../shared/util/text.ts";
-import { droppedEditWords } from "../../checks/resolutions/public.ts";
+import { droppedEditWords, type RemovalCost } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { describeCaveats } from "../../unit/queries/public.ts";
 import type { Resolution, ReviewedDispute, ReviewNotice } from "../../unit/types/public.ts";
@@ -49,12 +49,23 @@ function describeHarm(
   return overwrites && theirItems !== undefined ? `${category}: removes ${theirItems}` : undefined;
 }
 
-/** `members` are the fields of one row. */
-export function listRowRemarks(members: readonly ReviewedDispute[]): readonly string[] {
+/** Says what a new cluster would lack, and counts the user's own items if they go too. */
+export function describeRemovalCost(cost: RemovalCost | undefined): readonly string[] {
+  if (cost?.ownItems !== undefined) return [`a new cluster lacks your ${cost.ownItems}`];
+  return cost?.lack === undefined ? [] : [cost.lack];
+}
+
+/** `members` are the fields of one row. A row of a checklist has its cost already, whether or not it is ticked. */
+export function listRowRemarks(
+  members: readonly ReviewedDispute[],
+  layout: "choices" | "checklist",
+): readonly string[] {
+  const isChecklist = layout === "checklist";
   const remarks = members.flatMap((member) => {
     const chosen = findChosen(member);
-    if (chosen === undefined) return member.leadId === undefined ? describeOpenField(member) : [];
+    if (chosen === undefined) return member.leadId === undefined && !isChecklist ? describeOpenField(member) : [];
     return [
+      ...(isChecklist ? [] : describeRemovalCost(chosen.removalCost)),
       ...describeEdits(member, chosen),
       ...describeNewFiles(member, chosen),
       ...describeCommands(chosen),
@@ -99,12 +110,11 @@ function describeOpenField({ finding }: ReviewedDispute): readonly string[] {
   return [headline];
 }
 
-function describeEdits({ edit }: ReviewedDispute, { intent, editTexts }: Resolution): readonly string[] {
+function describeEdits({ edit }: ReviewedDispute, { editTexts }: Resolution): readonly string[] {
   if (edit === undefined) return [];
   // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
   if (!edit.isPlain) return [`in your files: ${editTexts.join(", and ")}`];
-  if (!edit.isInOpenFile) return [`edits ${formatList(edit.paths.map((file) => path.basename(file)))}`];
-  return intent === "leave" ? ["removes it from the file"] : [];
+  return edit.isInOpenFile ? [] : [`edits ${formatList(edit.paths.map((file) => path.basename(file)))}`];
 }
 
 function describeNewFiles({ edit }: ReviewedDispute, { files }: Resolution): readonly string[] {

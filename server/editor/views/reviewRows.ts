@@ -1,7 +1,7 @@
 /** Builds the review's rows: one for each change of another manager, each notice, and each uncontested field. */
 
 import { equalPaths, type FieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
-import { labelIntent } from "../../../shared/intents.ts";
+import { labelChoice, labelIntent, removalLabel } from "../../../shared/intents.ts";
 import { composeShortHeadline } from "../../../shared/ownership/model/finding.ts";
 import { buildFieldDiff } from "../../../shared/ownership/wording/buildFieldDiff.ts";
 import { formatObjectKey, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
@@ -66,7 +66,7 @@ function toChangeRow(lead: ReviewedDispute, partners: readonly ReviewedDispute[]
     choices,
     chosen: dispute.chosen,
     warnings: [...new Set(members.flatMap(listWarnings))],
-    remarks: listRowRemarks(members),
+    remarks: listRowRemarks(members, "choices"),
     guide: dispute.chosen === undefined ? finding.guide : undefined,
     obstacles: dispute.chosen === undefined ? [...new Set(members.flatMap(listObstacles))] : [],
     isContested: true,
@@ -97,8 +97,9 @@ function listChoices({ finding }: ReviewedDispute, partners: readonly ReviewedDi
         dispute.resolutions.some((resolution) => resolution.intent === intent),
     ),
   );
-  return shared.map(({ intent, isRecommended }) => {
-    const label = labelIntent(intent);
+  return shared.map((resolution) => {
+    const { intent, isRecommended } = resolution;
+    const label = labelChoice(resolution);
     const effect = finding.contested?.offers.find((offer) => offer.intent === intent)?.effect ?? label;
     const others = formatList(partners.map((partner) => formatShortFieldPath(partner.finding.path)));
     return {
@@ -111,7 +112,13 @@ function listChoices({ finding }: ReviewedDispute, partners: readonly ReviewedDi
 }
 
 function listObstacles({ finding }: ReviewedDispute): readonly string[] {
-  return [...finding.dispute.failures].map(([intent, reason]) => `${labelIntent(intent)}: ${reason}`);
+  const { removalObstacle } = finding.contested ?? {};
+  return [
+    ...[...finding.dispute.failures]
+      .filter(([intent, reason]) => intent !== "leave" || toSanitizedLine(reason) !== removalObstacle)
+      .map(([intent, reason]) => `${labelIntent(intent)}: ${reason}`),
+    ...(removalObstacle === undefined ? [] : [`${removalLabel}: ${removalObstacle}`]),
+  ];
 }
 
 function toNoticeRow(notice: ReviewNotice): ReviewRow {
@@ -153,7 +160,7 @@ function toRemovalRow({ id, name, object, reason, cause, state, isSafeToRemove }
   };
   if (state === "locked") return { ...row, choices: [], group: "Cannot be removed" };
   const choices = [
-    { id: removeChoice, label: "Remove", effect: `Removes ${name} from the file`, isRecommended: isSafeToRemove },
+    { id: removeChoice, label: removalLabel, effect: `Removes ${name} from the file`, isRecommended: isSafeToRemove },
     { id: keepChoice, label: "Keep", effect: `Keeps ${name} in the file`, isRecommended: false },
   ];
   return {

@@ -15,6 +15,7 @@ import {
   type FieldChange,
   findProposalRefusal,
   getIntentWords,
+  isRemoval,
   type Proposal,
   type SimulationFailure,
 } from "../../checks/resolutions/public.ts";
@@ -25,7 +26,7 @@ import { findSameObject } from "../builds/sameObject.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { getPlanFileName } from "../plan/fragment.ts";
 import type { FileEdits } from "../types/change.ts";
-import type { CandidateTexts } from "./candidate.ts";
+import type { CandidateEdit, CandidateTexts } from "./candidate.ts";
 import { listEditedTexts } from "./change.ts";
 import { simulateEditedFile } from "./editedScope.ts";
 import type { FieldToChange } from "./goals/fieldChange.ts";
@@ -246,11 +247,9 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   if (unit === undefined) return { failure: "the Kustomization or Application that applies it cannot be rendered" };
   const result = await searchLeaving(choice, unit, earlierTexts);
   if ("reason" in result) return { failure: result.reason };
-  const { texts, textsBefore, keepsField, instruction, removalPlace } = result;
+  const { texts, textsBefore, instruction, removalPlace } = result;
   const drawback = describeLeavingEffects(result.effects);
-  const written: Proposal = keepsField
-    ? { intent: proposal.intent, leaving: "ignore-rule" }
-    : { ...proposal, leaving: proposal.leaving === "ignore-rule" ? "removal" : (proposal.leaving ?? "removal") };
+  const written = toWrittenProposal(proposal, result);
   const isJointEdit = written.leaving === "install-only" || written.leaving === "object";
   // The edit of the first placeholder has left the others too.
   if (isJointEdit && texts.size === 0) return { proposal, texts, textsBefore, effects: [] };
@@ -258,7 +257,8 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   const fellows = isJointEdit || removalPlace !== undefined ? (proposal.coupled ?? []) : [];
   const name = formatList([field.path, ...fellows].map(formatShortFieldPath).sort());
   const remark = drawback === undefined ? "" : ` (${drawback})`;
-  const edit = (removalPlace === undefined ? `for ${name}, ${instruction}` : `remove ${name} ${removalPlace}`) + remark;
+  const indirectEdit = isRemoval(written) ? `remove ${name}: ${instruction}` : `for ${name}, ${instruction}`;
+  const edit = (removalPlace === undefined ? indirectEdit : `remove ${name} ${removalPlace}`) + remark;
   const effects = [...result.effects, ...(proposal.intent === "take-theirs" ? judgePinning(unit, texts) : [])];
   return {
     proposal: written,
@@ -270,6 +270,14 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
     texts,
     textsBefore,
   };
+}
+
+/** The edit that was found may leave the field in another way than proposed. */
+function toWrittenProposal(proposal: Proposal, { keepsField, isKeptOnInstall }: CandidateEdit): Proposal {
+  const { intent, leaving = "removal" } = proposal;
+  if (keepsField) return { intent, leaving: "ignore-rule" };
+  if (isKeptOnInstall && intent === "leave") return { ...proposal, leaving: "install-only" };
+  return { ...proposal, leaving: leaving === "ignore-rule" ? "removal" : leaving };
 }
 
 async function searchLeaving(choice: Choice, unit: RenderedUnit, earlierTexts: CandidateTexts): Promise<SearchResult> {

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Range, rangesTouch } from "../../../shared/manifest/model.ts";
 import { formatCount } from "../../../shared/util/text.ts";
-import { exportFixLink, removeServerSetFields } from "../../checks/fixes/public.ts";
+import { exportFixName, removeServerSetFields } from "../../checks/fixes/public.ts";
 import { maxTitleLength } from "../../checks/resolutions/public.ts";
 import { listFixEdits } from "../analysis/fileFixes.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
@@ -53,7 +53,7 @@ export async function addExportFix(
   const fix: FileFix = {
     id: "export-to-manifest",
     title: composeTitle(removal),
-    link: exportFixLink,
+    link: exportFixName,
     preferred:
       copies === undefined && removedFields.every(({ lack, name }) => lack === undefined || name === "replicas"),
     findings: resolvedFindings,
@@ -65,11 +65,11 @@ export async function addExportFix(
 }
 
 function composeTitle({ fields, problems, unknownAppliers, copies }: UnownedFieldRemoval): string {
-  if (copies !== undefined) return "Turn into a manifest and copy the command to run first";
+  if (copies !== undefined) return `${exportFixName} and copy the command to run first`;
   const removedFields = fields.filter(({ state }) => state === "ticked");
   if (removedFields.every(({ cause }) => cause === "serverSet") && problems.length > 0)
     return `Remove what only the server sets from ${formatCount(new Set(removedFields.map(({ object }) => object)).size, "object")}`;
-  const title = "Turn the file into a manifest";
+  const title = exportFixName;
   if (problems.length > 0) return `${title} (some owners not known)`;
   const names = [...new Set(removedFields.flatMap(({ lack, name }) => (lack === undefined ? [] : name)))];
   if (names.length === 0) return unknownAppliers.length === 0 ? title : `${title} (keeps every manager's fields)`;

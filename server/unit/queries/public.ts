@@ -33,6 +33,7 @@ export {
   describeAuthor,
   describeCaveats,
   listRemarks,
+  mentionNewCluster,
 } from "./resolutions/resolutionText.ts";
 export { needsDecision } from "./review/disputeChoices.ts";
 export { describeNewCluster, describeWhatNewClusterLacks } from "./review/newCluster.ts";

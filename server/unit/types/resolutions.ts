@@ -9,7 +9,14 @@ import type { Intent } from "../../../shared/intents.ts";
 import type { ObjectKey } from "../../../shared/manifest/model.ts";
 import type { AdvisedCommand, Finding } from "../../../shared/ownership/model/finding.ts";
 import type { ChangedBy } from "../../../shared/ownership/prediction/history/authorship.ts";
-import type { Adoption, Dispute, LaterEdit, NextApply, OptionText } from "../../checks/resolutions/public.ts";
+import type {
+  Adoption,
+  Dispute,
+  LaterEdit,
+  NextApply,
+  OptionText,
+  RemovalCost,
+} from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import type { Approved, EditPolicy } from "./change.ts";
 
@@ -62,6 +69,9 @@ export interface DisputeReport {
 
 export interface Resolution extends Preview {
   readonly intent: Intent;
+  /** Both are set if it takes the field out of the files. */
+  readonly isRemoval?: true;
+  readonly removalCost?: RemovalCost;
   readonly isRecommended: boolean;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;

@@ -6,6 +6,7 @@ import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts"
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ReviewFocus, UnitChoice, VerdictAfterEdits } from "../../../shared/protocol/review.ts";
 import type { UnownedField } from "../../checks/fixes/public.ts";
+import type { RemovalCost } from "../../checks/resolutions/public.ts";
 import type { Approved } from "./change.ts";
 import type { ObjectFinding, PlanFinding } from "./findings.ts";
 import type { DisputeReport, Preview } from "./resolutions.ts";
@@ -31,7 +32,7 @@ export interface ReviewRequest {
   readonly choices: ReadonlyMap<string, string>;
   /** The field from which the review was opened. Fields that nobody contests are then left alone. */
   readonly focus?: ReviewFocus | undefined;
-  /** Set if only safe removals start chosen, and no other resolution. */
+  /** Set if removals start chosen, and no other resolution. */
   readonly onlyRemoves?: boolean | undefined;
   /** Adds the files of a plain manifest's folder whose apply fails. */
   readonly includesSiblings?: boolean | undefined;
@@ -135,6 +136,14 @@ export interface UnownedFieldRemoval extends UnitRemoval {
   readonly version: number;
 }
 
+export interface OtherManagers {
+  /** Their names, if they keep writing the field. */
+  readonly keeper: string | undefined;
+  readonly cost: RemovalCost;
+  /** Whether "Remove all" starts with the field ticked, even if no command removes it unasked. */
+  readonly isPlainlyRemovable: boolean;
+}
+
 export interface LocatedUnownedField
   extends Pick<UnownedField, "cause" | "state" | "reason" | "isUsersContent" | "changesLiveValue"> {
   readonly id: string;
@@ -142,8 +151,8 @@ export interface LocatedUnownedField
   /** The object's display name, such as "Deployment shop/web". */
   readonly object: string;
   readonly name: string;
-  /** The names of the managers that own it. */
-  readonly writer: string;
+  /** Set if other managers own the field. */
+  readonly otherManagers?: OtherManagers | undefined;
   /** Whether it is removed unless the user chooses otherwise. */
   readonly isSafeToRemove: boolean;
   readonly path: FieldPath;

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { keepMine, leaveToThem, takeOver, takeTheirs } from "../../support/intentLabels.ts";
+import { keepMine, remove, takeOver, takeTheirs } from "../../support/intentLabels.ts";
 import {
   findings,
   inTheme,
@@ -130,7 +130,7 @@ export const contestedFieldSteps: Tests = {
     await open("skipped/web.yaml");
     await showsDecoration(/live: 6/);
     await openWholeReview();
-    await chooseInReview("replicas", leaveToThem);
+    await chooseInReview("replicas", remove);
     await acceptReviewAndCopy("copy the command");
     await runInShell("kubectl apply -f skipped");
     await showsVerdict("replicas is 1, and you chose to keep 6");

@@ -5,7 +5,7 @@
 
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { leaveToThem, mergeBoth, takeTheirs } from "../../support/intentLabels.ts";
+import { mergeBoth, remove, takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   chooseQuickFix,
@@ -63,7 +63,7 @@ interface Job {
 }
 
 async function showsAllConflicts(): Promise<void> {
-  await showsChosen("replicas", leaveToThem);
+  await showsChosen("replicas", remove);
   await showsChosen("tolerations", takeTheirs);
   assert.equal((await listReviewedFields()).length, 3);
 }
@@ -86,7 +86,7 @@ async function hoverFixAndApply({ name, replicasAt: [file, text], fixedFrom, dep
     await showsAllConflicts();
   }
   await picture(`day-${name}-review`);
-  await chooseInReview("cpu", leaveToThem);
+  await chooseInReview("cpu", remove);
   await showsVerdict("will succeed");
   await clickReviewLink("Show the edits");
   await shows(".editor.modified .view-line", "spot");

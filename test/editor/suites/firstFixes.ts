@@ -1,7 +1,7 @@
 /** First fixes that must finish their job, as steps of a suite that is connected and has kubectl on its PATH. */
 import assert from "node:assert/strict";
 import * as vscode from "vscode";
-import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
+import { remove, takeTheirs } from "../../support/intentLabels.ts";
 import {
   findings,
   fixes,
@@ -67,7 +67,7 @@ export const firstFixSteps: Tests = {
     const document = await open("first/portal.yaml");
     // The hints come before the live objects, whose arrival would cancel the request for the menu.
     await shows(statusItem, "no change");
-    await takeFirstFix(document, "creationTimestamp", "Turn the file into a manifest", "export");
+    await takeFirstFix(document, "creationTimestamp", "Turn into a manifest", "export");
     await run("kubectl apply -f portal.yaml");
     await autoscale(11);
     assert.equal(
@@ -91,7 +91,7 @@ export const firstFixSteps: Tests = {
     await eventually("both findings", () => assert.equal(findings(document).length, 2));
     await openQuickFixes(document, "caBundle", ": leave it to");
     await press("Enter");
-    for (const name of names) await showsChosen(name, leaveToThem);
+    for (const name of names) await showsChosen(name, remove);
     await showsVerdict("will succeed");
     await picture("first-command-review");
     await runInShell(await acceptReviewAndCopy("Save hooks.yaml and copy the command"));

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { LanguageClient, TransportKind } from "vscode-languageclient/node";
-import { leaveToThem } from "../../support/intentLabels.ts";
+import { remove } from "../../support/intentLabels.ts";
 import { applyFix, findings, hoverNow, open, openHover, placeOf, squiggles } from "./editor.ts";
 import { picture, shows, statusBar } from "./page.ts";
 import { eventually, suite } from "./suite.ts";
@@ -67,7 +67,7 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
     const before = document.getText();
-    await openHover(document, "replicas:", "kube-controller-manager", leaveToThem);
+    await openHover(document, "replicas:", "kube-controller-manager", remove);
     await shows(".notifications-toasts .notification-list-item", "read-only");
     await picture("read-only");
     assert.equal(document.getText(), before);

@@ -1,7 +1,7 @@
 /** Takes the pictures of the README and the walkthrough, which scripts/pictures.ts then cuts out. */
 
 import * as vscode from "vscode";
-import { keepMine, leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
+import { keepMine, remove, takeTheirs } from "../../support/intentLabels.ts";
 import { applyFix, findings, hover, open, putCaret, settle, showHover } from "./editor.ts";
 import { hides, picture, press, shows } from "./page.ts";
 import { lens, showsDecoration, showsInPreview } from "./preview.ts";
@@ -76,7 +76,7 @@ const inTheme = (name: keyof typeof themes) => async (): Promise<void> => {
   await narrowEditor();
   await vscode.commands.executeCommand("fieldOwnership.previewApply");
   await showsInPreview("Apply will fail");
-  await shows(lens, leaveToThem);
+  await shows(lens, remove);
   await picture(`preview-${name}`);
   await vscode.commands.executeCommand("workbench.action.closeActiveEditor");
 

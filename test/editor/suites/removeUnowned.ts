@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import type { ClusterClient } from "../../cluster/connect.ts";
-import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
+import { remove, takeTheirs } from "../../support/intentLabels.ts";
 import {
   chooseQuickFix,
   findings,
@@ -109,19 +109,23 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
       await eventually("the removal", () => assert.doesNotMatch(document.getText(), /replicas/));
       await vscode.commands.executeCommand("undo");
       await eventually("the undo", () => assert.equal(document.getText(), manifest));
-      await chooseQuickFix(document, "memory:", "Remove all fields I don't own (2)", "remove-all-menu");
+      await chooseQuickFix(document, "memory:", "Remove all fields I don't own (3)", "remove-all-menu");
       await showsInReview("Remove 2 fields");
-      await toggleRemoval("limits.memory", "Remove 1 field");
-      await showsInReview("1 more conflict cannot be solved by a removal");
+      await showsInReview("a new cluster lacks your 2 items");
       await pictures("remove-all");
-      await clickReviewLink("Resolve");
-      await showsChosen("replicas", leaveToThem);
+      await clickReviewLink("All");
+      await showsInReview("Remove 3 fields");
+      await clickReviewLink("None");
+      await showsInReview("Choose above");
+      await toggleRemoval("replicas", "Remove 1 field");
+      await clickReviewLink("Show the other choices");
+      await showsChosen("replicas", remove);
       await showsVerdict("will fail until you choose");
-      await showsInReview("A new cluster would lack replicas (defaults to 1)");
+      await showsInReview("A new cluster starts with 1");
       await pictures("remove-unowned");
       await clickReviewLink("Show the edits");
       await eventually("the diff", () => assert.equal(readProposedText(), manifest.replace("  replicas: 2\n", "")));
-      await chooseInReview("limits.memory", leaveToThem);
+      await chooseInReview("limits.memory", remove);
       await eventually("a diff without the limit", () => assert.match(readProposedText() ?? "", /--log=info\]\n$/));
       await picture("remove-unowned-edits");
       await closeReview();
@@ -151,7 +155,7 @@ export function removeUnownedSteps(cluster: ClusterClient): Readonly<Record<stri
         await open("pay/base/deployment.yaml");
         await eventually("the conflicts", async () => assert.match(await statusBar(), /2 apply conflicts/));
         await openWholeReview();
-        await showsChosen("replicas", leaveToThem);
+        await showsChosen("replicas", remove);
         await picture("remove-unowned-overlay-open");
         await chooseInReview("tolerations", takeTheirs);
         await showsVerdict("the apply of pay/prod will succeed");

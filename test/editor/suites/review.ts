@@ -68,8 +68,8 @@ async function clickMainButton(label: string): Promise<void> {
 }
 
 /** Closes the review's tab by mouse. */
-export async function closeReview(): Promise<void> {
-  await click('.tab[aria-label^="Review"] .tab-actions a', "");
+export async function closeReview(title = "Review"): Promise<void> {
+  await click(`.tab[aria-label^="${title}"] .tab-actions a`, "");
   await waitForReviewToClose();
 }
 

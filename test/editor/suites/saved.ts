@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { performance } from "node:perf_hooks";
 import * as vscode from "vscode";
-import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
+import { remove, takeTheirs } from "../../support/intentLabels.ts";
 import {
   appliedAs,
   applyFix,
@@ -92,7 +92,7 @@ export const run: () => Promise<void> = suite({
     const before = document.getText();
     assert.match(before, /^ {2}replicas: 2 .*\n/m);
     await eventually("the conflicts", () => assert.deepEqual(squiggles(document), conflicts));
-    await openHover(document, "replicas:", "kube-controller-manager", leaveToThem);
+    await openHover(document, "replicas:", "kube-controller-manager", remove);
     await eventually("the edit", () => assert.equal(document.getText(), before.replace(/^ {2}replicas: 2 .*\n/m, "")));
     await vscode.commands.executeCommand("workbench.action.files.revert");
     await eventually("the text as it was", () => document.getText() === before);

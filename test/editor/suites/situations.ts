@@ -74,8 +74,8 @@ export const run: () => Promise<void> = suite({
     await shoot("09");
   },
   "10 the review of an export": async () => {
-    await showLine("deploy/search.yaml", "apiVersion:", "Turn this export");
-    await clickLens("Turn this export");
+    await showLine("deploy/search.yaml", "apiVersion:", "Turn into a manifest");
+    await clickLens("Turn into a manifest");
     await showsInWebView("main", "replicas");
     await hides(lens, takeTheirs);
     await shoot("10");

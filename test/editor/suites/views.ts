@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { env } from "node:process";
 import * as vscode from "vscode";
 import { type ClusterAddress, connect } from "../../cluster/connect.ts";
-import { keepMine, leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
+import { keepMine, remove, takeTheirs } from "../../support/intentLabels.ts";
 import {
   agreeToConnect,
   open,
@@ -57,10 +57,10 @@ export const run: () => Promise<void> = suite({
     const document = await open("shop/storefront.yaml");
     const original = document.getText();
     await openPreview("Apply will fail (4 apply conflicts)");
-    await shows(lens, leaveToThem);
+    await shows(lens, remove);
     await pictures("preview");
-    await clickLens(leaveToThem);
-    await showsChosen("replicas", leaveToThem);
+    await clickLens(remove);
+    await showsChosen("replicas", remove);
     for (const field of ["tolerations", "image", "LOG_LEVEL"]) await chooseInReview(field, takeTheirs);
     await showsVerdict("will succeed");
     await picture("preview-resolved");
@@ -104,7 +104,7 @@ export const run: () => Promise<void> = suite({
     await shows(`${row}.focused`, "Remove replicas");
     await picture("preview-keyboard");
     await press("Enter");
-    await showsChosen("replicas", leaveToThem);
+    await showsChosen("replicas", remove);
   },
 
   "contested lines show their live value, a note names the current line's manager, and the toggle all": async () => {
@@ -211,7 +211,7 @@ export const run: () => Promise<void> = suite({
     await openPreview("Apply of prod will fail");
     const { version } = base;
     const overlay = readFromDisk("prod/kustomization.yaml");
-    await clickLens(leaveToThem);
+    await clickLens(remove);
     await showsVerdict("the apply of prod will succeed");
     await picture("overlay-review");
     await acceptReview("Save kustomization.yaml");

@@ -8,7 +8,7 @@ import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
 import { readFixture } from "../../support/fixture.ts";
 import { folderWith } from "../../support/folder.ts";
-import { leaveToThem } from "../../support/intentLabels.ts";
+import { remove } from "../../support/intentLabels.ts";
 import { answering, live, manifest, printLive, setUp } from "../../support/resolve.ts";
 import * as shop from "../../support/shop.ts";
 
@@ -72,7 +72,7 @@ describe("on a terminal", () => {
   test("Enter takes only a recommendation, b goes back, and the result is confirmed before it is written", async () => {
     const { run, read, text } = setUp(manifest, live);
     const { code, stdout } = await run("resolve", answering("s", "b", "", "", "2", "y"));
-    expect(stdout).toContain(`1) ${leaveToThem}: remove replicas (recommended)`);
+    expect(stdout).toContain(`1) ${remove} replicas (recommended)`);
     expect(code).toBe(0);
     expect(read()).toBe(text.replace("  replicas: 2\n", "").replace("app:1", "app:2"));
   });

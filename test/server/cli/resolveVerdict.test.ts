@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
 import { cli } from "../../support/cli.ts";
-import { leaveToThem, takeTheirs } from "../../support/intentLabels.ts";
+import { remove, takeTheirs } from "../../support/intentLabels.ts";
 import { answering, live, manifest, setUp } from "../../support/resolve.ts";
 
 const successPattern = /Nothing to resolve|will then succeed/;
@@ -418,7 +418,7 @@ describe("what a choice costs", () => {
       ]);
       expect((await run("resolve")).stdout).toMatch(/\[leave\].*\n +drops your edit/);
       expect((await run("resolve --choose replicas=leave")).stdout).toMatch(
-        new RegExp(String.raw`${leaveToThem}\n +drops your edit`),
+        new RegExp(String.raw`${remove} \(a new cluster starts with 1\)\n +drops your edit`),
       );
     });
 

@@ -5,6 +5,7 @@ import { labelIntent } from "../../../../shared/intents.ts";
 import { selectRequiredCommands } from "../../../../shared/ownership/model/finding.ts";
 import type { ChangedBy } from "../../../../shared/ownership/prediction/history/authorship.ts";
 import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
+import { capitalize } from "../../../../shared/util/text.ts";
 import {
   describeOptionStep,
   droppedEditWords,
@@ -17,13 +18,21 @@ import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 
 /** Such as "Keep mine: apply once with --force-conflicts". */
-export function composeResolutionTitle({ intent, editTexts, commands, options }: Resolution): string {
+export function composeResolutionTitle(resolution: Resolution): string {
+  const { intent, isRemoval, editTexts, commands, options } = resolution;
   const steps = [
-    ...editTexts,
+    ...editTexts.map((text, index) => (index === 0 ? text + mentionNewCluster(resolution) : text)),
     ...selectRequiredCommands(commands).map(({ purpose }) => `run a command to ${purpose}`),
     ...options.map(describeOptionStep),
   ];
-  return `${labelIntent(intent)}: ${steps.join(", then ") || "apply as it is"}`;
+  const text = steps.join(", then ") || "apply as it is";
+  // The edit of a removal starts with its label.
+  return isRemoval ? capitalize(text) : `${labelIntent(intent)}: ${text}`;
+}
+
+/** Follows a removal's name. A recommended one leaves the field to a manager that fills it in on a new cluster too. */
+export function mentionNewCluster({ removalCost, isRecommended }: Resolution): string {
+  return removalCost?.lack === undefined || isRecommended ? "" : ` (${removalCost.lack})`;
 }
 
 const authorTexts: Readonly<Record<ChangedBy, string>> = {

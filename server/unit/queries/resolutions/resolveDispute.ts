@@ -19,11 +19,14 @@ import {
   explainRefusedProposal,
   explainUnkeptExclusion,
   findAdoption,
+  findRemovalCost,
+  isRemoval,
   listDisputeHunks,
   listProposals,
   looksLikeSingleWrite,
   mayDropUnknownEdit,
   orderIntents,
+  removesAccessRule,
   selectAdvisedIntents,
   simulateOnObject,
 } from "../../../checks/resolutions/public.ts";
@@ -120,10 +123,14 @@ export async function resolveDispute(
     needsNoQuestion,
     chosen: choice?.proposal.intent,
   };
-  const contested = describeContestedField(dispute, recommended, failures, isEditedInPlace(target.object.scope));
+  const contested = describeContestedField(dispute, recommended, {
+    failures,
+    written: new Map([...passed].map(([intent, result]) => [intent, result.choice.proposal])),
+    isEditedInPlace: isEditedInPlace(target.object.scope),
+  });
   const offers = contested?.offers.map((offer) => {
     const result = passed.get(offer.intent);
-    return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
+    return result === undefined ? offer : { ...offer, needsReview: needsReview(result, offer.isRecommended) };
   });
   // A take-over can replace a premature force. Otherwise the advice stays, and `withSafeAdvice` says to wait.
   const risky = [...listRisky(), ...(recommended === undefined ? [] : prematureIntents)];
@@ -177,7 +184,8 @@ function needsRuleElsewhere({ object: { scope }, dispute }: UnitDispute): boolea
 }
 
 /** Whether a resolution does more than to edit the files for its field. */
-function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
+function needsReview({ choice, trial: { preview } }: TriedResolution, isRecommended: boolean): boolean {
+  if (!isRecommended && removesAccessRule(choice.dispute, choice.proposal)) return true;
   if (preview.files.length === 0 || selectRequiredCommands(preview.commands).length + preview.options.length > 0)
     return true;
   const { resetsOnce, coupled } = choice.proposal;
@@ -229,6 +237,7 @@ function toResolution(
   return {
     ...trial.preview,
     intent,
+    ...(isRemoval(proposal) && { isRemoval: true, removalCost: findRemovalCost(dispute.snapshot, dispute.field) }),
     isRecommended,
     dropsEdit,
     mayDropEdit: mayDropUnknownEdit(dispute, intent),

@@ -14,11 +14,12 @@ import { formatList } from "../../../../shared/util/text.ts";
 import {
   findUnownedFields,
   isExportedFromCluster,
+  isPlainlyRemovable,
   listFieldsNotRecreated,
   listPossibleAppliers,
   type UnownedField,
 } from "../../../checks/fixes/public.ts";
-import { keepsWritingField, mayKeepWritingField } from "../../../checks/resolutions/public.ts";
+import { findRemovalCost, keepsWritingField, mayKeepWritingField } from "../../../checks/resolutions/public.ts";
 import { findFieldSource } from "../../../repository/render/public.ts";
 import { findOwnersSnapshot } from "../../analysis/exportSnapshot.ts";
 import { toOpenFileEdits } from "../../analysis/locations.ts";
@@ -31,7 +32,12 @@ import { listOtherUnitsUsing } from "../../edits/sourceFixes.ts";
 import { removeFieldsFromSourceFile } from "../../edits/strategies/lineRemoval.ts";
 import type { LocatedObject, OpenFile, YamlDocument } from "../../openFiles/openFile.ts";
 import { getPlanFileName } from "../../plan/fragment.ts";
-import type { LocatedUnownedField, RemoveUnownedFieldsOptions, UnownedFieldRemoval } from "../../types/review.ts";
+import type {
+  LocatedUnownedField,
+  OtherManagers,
+  RemoveUnownedFieldsOptions,
+  UnownedFieldRemoval,
+} from "../../types/review.ts";
 import { noObjectHereMessage } from "../context.ts";
 import { isRemovalChosen, type PendingField } from "./pendingFields.ts";
 
@@ -207,7 +213,7 @@ function planObjectFieldRemoval(
       ...place,
       object: name,
       name: formatShortFieldPath(path),
-      writer: formatOwnerNames(snapshot, field.owners),
+      otherManagers: cause === "otherManager" ? describeOtherManagers(snapshot, field) : undefined,
       isSafeToRemove: false,
       isRecreated: false,
     };
@@ -235,7 +241,8 @@ function planObjectFieldRemoval(
     const isKept = field.command && skipsCommands;
     if (refusalReasonByPath.has(path)) return [{ ...row, reason, state: "locked" }];
     const isSafeToRemove = field.state === "ticked" && sharedFileReason === undefined && !isKept;
-    const isTicked = !disputedIds?.has(id) && isRemovalChosen(review, id, isSafeToRemove);
+    const isTicked =
+      !disputedIds?.has(id) && isRemovalChosen(review, { ...row, isSafeToRemove }, sharedFileReason !== undefined);
     return [{ ...row, reason, isSafeToRemove, state: isTicked ? "ticked" : "unticked" }];
   });
   const removedPaths = rows.filter(({ state }) => state === "ticked").map(({ path }) => path);
@@ -244,6 +251,13 @@ function planObjectFieldRemoval(
   const lostPaths = new Set(skipsRendering ? removedPaths : listFieldsNotRecreated(snapshot, removedPaths));
   const fields = rows.map((row) => ({ ...row, isRecreated: row.state === "ticked" && !lostPaths.has(row.path) }));
   return { isExportedLiveObject: isExportedFromCluster(snapshot), fields, edits, problems, unknownAppliers, pending };
+}
+
+function describeOtherManagers(snapshot: Snapshot, field: UnownedField): OtherManagers {
+  const ownedField = { path: field.path, managers: field.owners };
+  const cost = findRemovalCost(snapshot, ownedField);
+  const keeper = keepsWritingField(snapshot, ownedField) ? formatOwnerNames(snapshot, field.owners) : undefined;
+  return { keeper, cost, isPlainlyRemovable: isPlainlyRemovable(snapshot, field, cost) };
 }
 
 /**

@@ -24,9 +24,17 @@ export interface PendingField {
   readonly build: UnitBuild | undefined;
 }
 
-export function isRemovalChosen(review: ReviewRequest | undefined, id: string, isSafeToRemove: boolean): boolean {
+/** `hasSideEffects` says that the edit changes more than the field, such as another overlay. */
+export function isRemovalChosen(
+  review: ReviewRequest | undefined,
+  { id, isSafeToRemove, otherManagers }: LocatedUnownedField,
+  hasSideEffects: boolean,
+): boolean {
   const choice = review?.choices.get(id);
-  return choice === undefined ? isSafeToRemove : choice === removeChoice;
+  if (choice !== undefined) return choice === removeChoice;
+  return (
+    isSafeToRemove || (review?.onlyRemoves === true && !hasSideEffects && otherManagers?.isPlainlyRemovable === true)
+  );
 }
 
 /**
@@ -63,8 +71,9 @@ export async function leavePendingFields(
       continue;
     }
     const { instruction, effects, command, keepsField } = result;
-    const isSafeToRemove = row.isSafeToRemove && !findRefusedEffect(effects, "silent") && !(command && skipsCommands);
-    const isTicked = isRemovalChosen(review, row.id, isSafeToRemove);
+    const hasSideEffects = findRefusedEffect(effects, "silent") !== undefined;
+    const isSafeToRemove = row.isSafeToRemove && !hasSideEffects && !(command && skipsCommands);
+    const isTicked = isRemovalChosen(review, { ...row, isSafeToRemove }, hasSideEffects);
     rowsById.set(row.id, {
       ...row,
       isSafeToRemove,

@@ -10,7 +10,7 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { explainNotLeaving, toWrittenPath } from "../../../checks/resolutions/public.ts";
+import { explainNotLeaving, startsTickedInReview, toWrittenPath } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
@@ -79,7 +79,7 @@ export async function planUnitRemoval(
     removal.fields.find(({ id }) => id === getDisputedFieldId(target));
   function preselect(target: UnitDispute): Intent | "recommended" | undefined {
     if (!review?.onlyRemoves || isExportedLiveObject) return "recommended";
-    return findRow(target)?.isSafeToRemove && explainNotLeaving(target.dispute) === undefined ? "leave" : undefined;
+    return startsTickedInReview(target.dispute) ? "leave" : undefined;
   }
   if (review !== undefined)
     resolved.push(...(await chooseInReview(objects, targets, removed, { ...options, review }, preselect)));

@@ -47,13 +47,12 @@ describe("removing another manager's field is not preferred, since the file must
       "NetworkPolicy",
       "podSelector: {}\n  ingress:\n    - from: [{ podSelector: {} }]",
       "podSelector: {}\n  ingress: [{}]   # @ops=Update",
-      false,
     ],
-    ["Service", "selector: { app: web, tier: one }", "selector: { app: web }   # @ops=Update", false],
-    ["Deployment", "paused: true", "paused: false   # @ops=Update", true],
-  ])("%s: it is offered only if the field holds no items of the user's", async (kind, ours, live, isOffered) => {
+    ["Service", "selector: { app: web, tier: one }", "selector: { app: web }   # @ops=Update"],
+    ["Deployment", "paused: true", "paused: false   # @ops=Update"],
+  ])("%s: it is offered, and fix all does not make it", async (kind, ours, live) => {
     const fixture = `\n//- manifest\nkind: ${kind}\nspec:\n  ${ours}\n//- live\nspec:\n  ${live}\n`;
-    expect((await readMenuIds(fixture)).includes("leave")).toBe(isOffered);
+    expect(await readMenuIds(fixture)).toContain("leave");
     checkFixAll(fixture, undefined);
   });
 });

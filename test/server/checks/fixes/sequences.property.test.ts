@@ -237,7 +237,7 @@ describe("an export", () => {
   }
 
   test.each([
-    [true, "Turn the file into a manifest (leaves out replicas)"],
+    [true, "Turn into a manifest (leaves out replicas)"],
     [false, "Remove what only the server sets from 2 objects"],
   ])("keeps what a person added, and its title says how far it goes (connected: %s)", async (isConnected, title) => {
     const editor = openExport("serverSide", isConnected);

@@ -120,7 +120,7 @@ describe("an atomic list", () => {
   ])("%s", (_, base, mine, theirs, owners, intent) => {
     const { recommended, offered } = judgeRules(base, mine, theirs, owners);
     expect(recommended).toBe(intent);
-    expect(offered).not.toContain("leave");
+    expect(offered).toContain("leave");
   });
 
   test("access that was revoked by hand is not called the user's change, and force is said to give it back", () => {

@@ -140,7 +140,7 @@ test.each([
     "helm-controller",
     helmRelease,
     "{app: web, hash: a1}",
-    "The file can't leave it to Flagger. See the guide docs/field-keeps-changing.md",
+    "It changes back if Flagger writes it again. See the guide docs/field-keeps-changing.md",
   ],
   ["argocd-controller", application, "{app: web, hash: a1}", "add it to ignoreDifferences"],
 ])("under %s, the deployer's own way is advised (%#)", (manager, deployer, selector, advice) => {

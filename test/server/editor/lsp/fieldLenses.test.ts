@@ -12,7 +12,7 @@ import { groupBy } from "../../../../shared/util/collections.ts";
 import { createAdoptedRelease } from "../../../support/adoptedRelease.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { pathWithHelm } from "../../../support/helm.ts";
-import { keepMine, leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
+import { keepMine, remove, takeTheirs } from "../../../support/intentLabels.ts";
 import { requestReview } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
@@ -136,17 +136,15 @@ test("a field of a release that Argo CD has adopted has the plan of the command 
   );
 });
 
-test("only the hover offers to leave a field to an edit by hand, and its tooltips explain the choices", async () => {
+test("the lens and the hover offer to remove a field that was edited by hand, and the tooltips explain the choices", async () => {
   const workspace = await startWorkspace({ "web.yaml": manifest, "live/web.json": printLive("web") });
   const uri = await workspace.open("web.yaml");
   const rows = await waitForRow(workspace, uri, "Conflict with");
-  expect(rows.at(-1)).toBe(`Conflict with kubectl edit | ${keepMine}… | ${takeTheirs} | Compare`);
+  expect(rows.at(-1)).toBe(`Conflict with kubectl edit | ${keepMine}… | ${takeTheirs} | ${remove} | Compare`);
   const hover = JSON.stringify(await workspace.editor.hover(uri, { line: 6, character: 4 }));
   expect(hover).toMatch(new RegExp(String.raw` · \[${takeTheirs}\]\(\S+ \\"Copies the live 5 into your files`));
   expect(hover).toMatch(
-    new RegExp(
-      String.raw` · \[${leaveToThem}\]\(\S+ \\"Your files stop setting it, and leave it as it is in the cluster`,
-    ),
+    new RegExp(String.raw` · \[${remove}\]\(\S+ \\"Your files stop setting it, and leave it as it is in the cluster`),
   );
 });
 

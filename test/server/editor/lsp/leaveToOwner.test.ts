@@ -13,7 +13,7 @@ import { acceptReviewRequest, type Review } from "../../../../shared/protocol/re
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
 import { helmText, pathWithHelm } from "../../../support/helm.ts";
-import { leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
+import { remove, takeTheirs } from "../../../support/intentLabels.ts";
 import { printReleaseSecret } from "../../../support/releaseSecret.ts";
 import { clickResolution, listRows, readEditedFiles, requestReview } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
@@ -141,7 +141,7 @@ test("an overlay's entry and the line of its own base are removed in one edit", 
   const editedTexts = { "prod/kustomization.yaml": "resources: [../base]\n", "base/web.yaml": withoutReplicas };
   // The base is another file, so the click opens the review.
   expect(await click(fixes[0])).toEqual({});
-  expect(await hover()).toContain(`[★ ${leaveToThem}`);
+  expect(await hover()).toContain(`[★ ${remove}`);
   expect(readEditedFiles(root, (await review()).files)).toEqual(editedTexts);
   const otherEditor = await open(files, "prod/kustomization.yaml", false);
   expect(readEditedTexts(otherEditor.root, otherEditor.fixes[0])).toEqual(editedTexts);

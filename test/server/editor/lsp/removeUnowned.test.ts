@@ -80,14 +80,14 @@ test("the file's own args, toleration and memory limit are not removed", async (
   expect(listRows(shown)).toMatchInlineSnapshot(`
     [
       "replicas: [leave] take-theirs keep-mine",
-      "tolerations: take-theirs keep-mine",
-      "containers[app].args: keep-mine take-theirs",
+      "tolerations: take-theirs leave keep-mine",
+      "containers[app].args: keep-mine take-theirs leave",
       "containers[app].resources.limits.memory: keep-mine take-theirs leave",
       "env[DEBUG]: ",
     ]
   `);
   expect(textAfter(shown)).toBe(withoutReplicas);
-  expect(shown.consequences.at(-1)?.lines).toContain("A new cluster would lack replicas (defaults to 1)");
+  expect(shown.rows[0]?.remarks).toContain("A new cluster starts with 1");
   expect(shown.verdict).toEqual({
     outcome: "fails",
     text: expect.stringMatching(/^The apply will fail until you choose for tolerations, /),
@@ -168,7 +168,7 @@ test("an export has a lens that opens its clean-up", async () => {
   await preview(editor);
   const lenses = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
   expect(lenses.filter(({ command }) => command?.title.includes("export")).map(({ command }) => command)).toEqual([
-    { title: "$(lightbulb) Fix: Turn this export into a manifest…", command: reviewCommand, arguments: [{ uri }] },
+    { title: "$(lightbulb) Fix: Turn into a manifest…", command: reviewCommand, arguments: [{ uri }] },
   ]);
 });
 
@@ -185,7 +185,7 @@ test("the first quick fix, the diff and the hover link of an export cover the wh
 
   const position = { line, character: 3 };
   const [, argument = ""] =
-    /Clean up the export\]\(command:[^?]*\?([^ )]*)/.exec(JSON.stringify(await editor.hover(uri, position))) ?? [];
+    /Turn into a manifest\]\(command:[^?]*\?([^ )]*)/.exec(JSON.stringify(await editor.hover(uri, position))) ?? [];
   editor.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => ({
     applied: editor.edited(uri, { title: "", edit }) === cleaned,
   }));
@@ -205,7 +205,7 @@ test("without a cluster, a List is cleaned from its own managedFields, but not o
 
   const { line, character } = errors[0]?.range.start ?? expect.unreachable();
   const [quickFix = expect.unreachable()] = await actionsAt(editor, line, "quickfix", undefined, character);
-  expect(quickFix.title).toBe("Turn the file into a manifest");
+  expect(quickFix.title).toBe("Turn into a manifest");
   const cleaned = editor.edited(uri, quickFix);
   expect(cleaned).not.toMatch(/managedFields|uid:|status:|clusterIP|dnsPolicy/);
   expect(cleaned).toContain("replicas: 2");
@@ -222,19 +222,24 @@ test("a position limits it to one object", async () => {
   expect(textAfter(await preview(editor))).toBe(`${withoutReplicas}${other}`);
 });
 
-test("the fix for all fields lists only removals, with the clicked field and the safe ones ticked", async () => {
+test("the fix for all fields lists only removals, with the clicked field first and the lists unticked", async () => {
   const editor = await open(manifest, { connected: [] });
   const line = manifest.split("\n").findIndex((text) => text.includes("256Mi"));
   const actions = await actionsAt(editor, line, "quickfix", undefined, manifest.split("\n")[line]?.indexOf("memory"));
-  const removeAll = actions.find(({ title }) => title === "Remove all fields I don't own (2)…");
+  const removeAll = actions.find(({ title }) => title === "Remove all fields I don't own (4)…");
   const shown = await preview(editor, removeAll?.command?.arguments?.[0]);
-  expect(shown.removal).toEqual({ tickedCount: 2, rest: "2 more conflicts cannot be solved by a removal" });
-  expect(shown.rows.map(({ name }) => name)).toEqual(["containers[app].resources.limits.memory", "replicas"]);
-  expect(shown.rows[1]?.remarks[0]).toMatch(/^Stays \d+; a new cluster would lack replicas \(defaults to 1\)$/);
+  expect(shown.removal).toEqual({ tickedCount: 2, rest: undefined });
+  expect(shown.rows.map(({ name }) => name)).toEqual([
+    "containers[app].resources.limits.memory",
+    "replicas",
+    "tolerations",
+    "containers[app].args",
+  ]);
+  expect(shown.rows[1]?.remarks[0]).toMatch(/^Stays \d+; a new cluster starts with 1$/);
   expect(textAfter(shown)).not.toMatch(/replicas|256Mi|spot/);
 
   const [sourceAction] = await actionsAt(editor, 0, "source.removeUnowned");
-  expect(textAfter(await preview(editor, sourceAction?.command?.arguments?.[0]))).toBe(withoutReplicas);
+  expect(textAfter(await preview(editor, sourceAction?.command?.arguments?.[0]))).toBe(textAfter(shown));
   expect(await actionsAt(editor, 4, "quickfix")).toEqual([]);
 });
 

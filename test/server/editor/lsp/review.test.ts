@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { CodeLensRequest, type Command } from "vscode-languageserver";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { acceptReviewRequest, compareFieldRequest, type Review } from "../../../../shared/protocol/review.ts";
-import { keepMine, leaveToThem, takeOver, takeTheirs } from "../../../support/intentLabels.ts";
+import { keepMine, remove, takeOver, takeTheirs } from "../../../support/intentLabels.ts";
 import { applyFileEdits, chooseInReview, clickResolution, listRows, requestReview } from "../../../support/review.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { plainFiles, startWorkspace, type TestWorkspace } from "../../../support/workspace.ts";
@@ -40,7 +40,7 @@ async function openContested(files: Readonly<Record<string, string>>) {
 test("the squiggle, the lens, the hover and the quick fixes have the same resolutions", async () => {
   const { workspace, editor, uri, diagnostics } = await openContested(plainFiles);
   expect(diagnostics.map(({ message }) => message)).toEqual(["Apply will fail: the HPA sets replicas to 5"]);
-  const labels = [`${keepMine}…`, takeTheirs, `★ ${leaveToThem}`];
+  const labels = [`${keepMine}…`, takeTheirs, `★ ${remove}`, "Compare"];
   const [outcome, ...lenses] = await listLensCommands(workspace, uri);
   expect(outcome?.title).toBe("Conflict with the HPA");
   expect(listRows(await requestReview(editor, outcome?.arguments?.[0]))).toEqual([
@@ -48,14 +48,14 @@ test("the squiggle, the lens, the hover and the quick fixes have the same resolu
   ]);
   expect(lenses.map(({ title }) => title)).toEqual(labels);
   const hover = JSON.stringify(await editor.hover(uri, replicas)).replaceAll("\\", "");
-  expect([...hover.matchAll(/\[([^\]]*)\]\(command:/g)].map(([, label]) => label).slice(0, 4)).toEqual([
-    ...labels,
-    "Compare",
-  ]);
+  expect([...hover.matchAll(/\[([^\]]*)\]\(command:/g)].map(([, label]) => label).slice(0, 4)).toEqual(labels);
   const fixes = await editor.fixes(uri, { start: replicas, end: replicas }, diagnostics);
   expect(fixes.map(({ title }) => title)).toMatchSnapshot();
   expect(fixes.slice(0, 3).map(({ command }) => command?.arguments)).toEqual(
-    lenses.toReversed().map((lens) => lens.arguments),
+    lenses
+      .slice(0, 3)
+      .toReversed()
+      .map((lens) => lens.arguments),
   );
   expect((await clickResolution(editor, fixes[0]))?.map(applyFileEdits)).toEqual([
     manifest.replace("  replicas: 3\n", ""),
@@ -68,7 +68,7 @@ test("a resolution that fails its simulation leaves the lens once typing pauses"
   const { workspace, editor, uri } = await openContested({ ...plainFiles, "web.yaml": anchored });
   const lenses = await editor.until(
     () => listLensCommands(workspace, uri),
-    (commands) => !commands.some(({ title }) => title.includes("Leave")),
+    (commands) => !commands.some(({ title }) => title.includes(remove)),
   );
   expect(lenses.map(({ title }) => title)).toEqual(["Conflict with the HPA", `${keepMine}…`, "Compare"]);
 });
@@ -184,7 +184,9 @@ test("a row that starts chosen, and the lens's tooltips, say what each choice do
   ];
   const { rows } = await requestReview(editor, { uri });
   expect(rows[0]?.choices.map(({ effect }) => effect)).toEqual(effects);
-  expect((await listLensCommands(workspace, uri)).slice(1).map(({ tooltip }) => tooltip)).toEqual(effects.toReversed());
+  expect((await listLensCommands(workspace, uri)).slice(1, -1).map(({ tooltip }) => tooltip)).toEqual(
+    effects.toReversed(),
+  );
 });
 
 test("a take-over differs from keeping mine by the manager's other fields", async () => {
@@ -204,8 +206,8 @@ test("an edit after the review was shown changes its fingerprint", async () => {
   const { editor, uri } = await openContested(plainFiles);
   const shown = await requestReview(editor, { uri });
   expect(listRows(shown)).toEqual(["replicas: [leave] take-theirs keep-mine"]);
-  expect(shown.rows[0]?.remarks).toEqual(["Removes it from the file"]);
-  expect(shown.consequences).toEqual([{ lines: ["A new cluster would lack replicas (defaults to 1)"] }]);
+  expect(shown.rows[0]?.remarks).toEqual(["A new cluster starts with 1"]);
+  expect(shown.consequences).toEqual([]);
   expect(shown.consequenceSummary).toBe("No live value changes · 1 field left to others");
   expect((await requestReview(editor, { uri })).fingerprint).toBe(shown.fingerprint);
   await editor.change(uri, manifest.replace("web:1", "web:2"));

@@ -16,7 +16,7 @@ import {
   treeNodeLiveObjectRequest,
   unitProblemsRequest,
 } from "../../../../shared/protocol/units.ts";
-import { keepMine, leaveToThem, takeTheirs } from "../../../support/intentLabels.ts";
+import { keepMine, remove, takeTheirs } from "../../../support/intentLabels.ts";
 import { liveObject, manifest } from "../../../support/shop.ts";
 import { overlayFiles, plainFiles, startWorkspace } from "../../../support/workspace.ts";
 
@@ -115,7 +115,8 @@ test("a base of several overlays shows the verdict of each", async () => {
     "Conflict with the HPA",
     `${keepMine}…`,
     takeTheirs,
-    `★ ${leaveToThem}`,
+    `★ ${remove}`,
+    "Compare",
   ]);
   expect(editor.statuses.get(uri)?.text).toBe("prod: 1 apply conflict · dev: no change");
   expect(await request(previewApplyRequest, lenses?.[0]?.command?.arguments?.[0])).toMatchObject({
