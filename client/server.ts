@@ -43,6 +43,7 @@ import { listApprovedIdentities } from "./connections.ts";
 import { supportedLanguageIds } from "./documents.ts";
 import type { FeatureHost } from "./feature.ts";
 import { revealAndSaveEdits } from "./fixes/editedFiles.ts";
+import { revealRefusal } from "./fixes/refusals.ts";
 import { findManifestOfLiveObject, type LiveObjectViewer } from "./liveObjects.ts";
 import { createRedactedTraceChannel } from "./plainText.ts";
 import { askToReadReleases } from "./releaseConsent.ts";
@@ -127,6 +128,8 @@ export function startServer(
         },
         provideCodeLenses: async (document, token, next) =>
           lensShortener.select(document, (await next(document, token)) ?? []),
+        provideCodeActions: async (document, range, context, token, next) =>
+          (await next(document, range, context, token))?.map(revealRefusal),
         ...serverWatch.middleware,
         async provideDiagnostics(document, previousResultId, token, next) {
           const report = await next(document, previousResultId, token);
