@@ -16,6 +16,7 @@ import { prepareFormerValues } from "./formerValuesWorkspace.ts";
 import { commitAll, pretendPushed } from "./git.ts";
 import { installYamlServer } from "./installYamlServer.ts";
 import { findEditPrograms, prepareKubectlEdit } from "./kubectlEditWorkspace.ts";
+import { prepareLightBulb } from "./lightBulbWorkspace.ts";
 import { prepareRemote } from "./remoteWorkspace.ts";
 import { prepareSetup } from "./setupWorkspace.ts";
 import { prepareSituations } from "./situations/workspace.ts";
@@ -345,6 +346,7 @@ export const launches: readonly Launch[] = [
   withTools("charts", prepareCharts),
   withTools("setup", prepareSetup),
   withTools("day", prepareDay),
+  withTools("lightBulb", prepareLightBulb),
   { ...withTools("formerValues", prepareFormerValues), installers: [buildKubernetes, buildDeployers, findKubernetes] },
   {
     ...withTools("kubectlEdit", prepareKubectlEdit),

@@ -17,15 +17,24 @@ export function readFilesBelow(root: string): Files {
 
 export const sharedFieldFiles: Files = readFilesBelow(path.resolve(import.meta.dirname, "../data/fixes/sharedFields"));
 
-/** The arguments of `kubectl patch deployment NAME` by which the three programs write. */
+/** These are the arguments of `kubectl patch deployment NAME` by which the three programs write. */
+export const autoscalerPatch: readonly string[] = [
+  ...["--field-manager=kube-controller-manager", "--subresource=scale", "--type=merge"],
+  '-p={"spec":{"replicas":5}}',
+];
+
+const rightsizerPatch: readonly string[] = [
+  "--field-manager=rightsizer",
+  '-p={"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"250m"}}}]}}}}',
+];
+
+export const spotSchedulerPatch: readonly string[] = [
+  ...["--field-manager=spot-scheduler", "--type=json"],
+  '-p=[{"op":"add","path":"/spec/template/spec/tolerations/-","value":{"key":"spot","operator":"Exists","effect":"NoSchedule"}}]',
+];
+
 export const otherManagersPatches: readonly (readonly string[])[] = [
-  ["--field-manager=kube-controller-manager", "--subresource=scale", "--type=merge", '-p={"spec":{"replicas":5}}'],
-  [
-    "--field-manager=rightsizer",
-    '-p={"spec":{"template":{"spec":{"containers":[{"name":"app","resources":{"requests":{"cpu":"250m"}}}]}}}}',
-  ],
-  [
-    ...["--field-manager=spot-scheduler", "--type=json"],
-    '-p=[{"op":"add","path":"/spec/template/spec/tolerations/-","value":{"key":"spot","operator":"Exists","effect":"NoSchedule"}}]',
-  ],
+  autoscalerPatch,
+  rightsizerPatch,
+  spotSchedulerPatch,
 ];
