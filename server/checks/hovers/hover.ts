@@ -22,6 +22,7 @@ import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import { findStoredSecretPath } from "../printers/fieldOwners.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../printers/markdown.ts";
+import { findChangeNote } from "./changeNote.ts";
 import { describeFlips } from "./hoverFlips.ts";
 import { describeField, describeObject, type HoverRequest, listOwnerLines, noApplier } from "./hoverLines.ts";
 import type { OriginDetails, OwnerDescriptionContext } from "./originLines.ts";
@@ -46,6 +47,8 @@ export interface Hover {
   readonly traced?: TracedField | undefined;
   /** Set if the records of the object's deployer would add its last run. */
   readonly mayNameRun?: boolean | undefined;
+  /** Set if the workload's rollouts may add what the field was before. */
+  readonly mayNameChange?: boolean | undefined;
 }
 
 /**
@@ -80,7 +83,12 @@ export function buildHover(
   );
   // The editor shows a diagnostic only on the key, so repeat it when the value is hovered.
   const messageLines = isOverDiagnostic ? [] : fieldFindings.slice(0, 1).map(repeatFinding);
-  const { lines: fieldLines, traced, mayNameRun } = buildHoverLines(snapshot, hoveredField, fieldFindings, request);
+  const {
+    lines: fieldLines,
+    traced,
+    mayNameRun,
+    mayNameChange,
+  } = buildHoverLines(snapshot, hoveredField, fieldFindings, request);
   const lines = [
     ...messageLines,
     ...describeFlips(snapshot, isIdentityFieldPath(path) ? [] : ownedPath),
@@ -101,6 +109,7 @@ export function buildHover(
     findings: fieldFindings,
     traced,
     mayNameRun,
+    mayNameChange,
   };
 }
 
@@ -147,9 +156,10 @@ export function buildLiveObjectHover(
     live,
     applier: noApplier,
   };
-  const { lines, traced, mayNameRun } = isIdentityFieldPath(hoveredField.path)
+  const change = findChangeNote(managedObject, recorded.path);
+  const { lines, traced, mayNameRun, mayNameChange } = isIdentityFieldPath(hoveredField.path)
     ? describeLiveObject(managedObject)
-    : listOwnerLines(describeFieldOwners(managedObject, recorded.path));
+    : listOwnerLines(describeFieldOwners({ ...managedObject, change }, recorded.path), change);
   return {
     range: findHoverRange(object, kind.type, hoveredField, document.text),
     markdown: lines.join(hoverLineBreak),
@@ -157,6 +167,7 @@ export function buildLiveObjectHover(
     findings: [],
     traced,
     mayNameRun,
+    mayNameChange,
   };
 }
 

@@ -23,7 +23,11 @@ import { listContestedChanges } from "../../../shared/ownership/owners/ownership
 import { toRecordedField } from "../../../shared/ownership/owners/recordedType.ts";
 import { findAdmissionChange } from "../../../shared/ownership/prediction/admission/changes.ts";
 import { predict } from "../../../shared/ownership/prediction/predict.ts";
-import { findValueMark, holdsPrivateValue } from "../../../shared/ownership/prediction/valueMarks.ts";
+import {
+  findValueMark,
+  holdsPrivateValue,
+  mayFieldHoldSecret,
+} from "../../../shared/ownership/prediction/valueMarks.ts";
 import { findOutdatedCrdCaveat } from "../../../shared/ownership/refusals/outcome.ts";
 import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
 import { describeValueChange } from "../../../shared/ownership/wording/changeText.ts";
@@ -39,6 +43,7 @@ import { capitalize, formatAge, formatList } from "../../../shared/util/text.ts"
 import { describeApplierOfObject } from "../printers/applierText.ts";
 import { findStoredSecretPath, toStoredEntries } from "../printers/fieldOwners.ts";
 import { escapeMarkdown, formatBold, formatCode } from "../printers/markdown.ts";
+import { type ChangeNote, findChangeNote } from "./changeNote.ts";
 import { findCounterpartValue } from "./counterpartValue.ts";
 import { joinParts, type OriginDetails, type OwnerDescriptionContext } from "./originLines.ts";
 import {
@@ -130,17 +135,23 @@ export function describeField(
   if (liveValue === undefined)
     return { lines: effect === undefined ? staleLines : [...staleLines, formatBold(effect)] };
   const { managedFields } = live.live;
-  const subject: OwnerDescriptionContext = {
+  const ownerContext: OwnerDescriptionContext = {
     ...toOwnerContext(snapshot, live, request),
     kind: { ...kind, type },
     live: { ...live.live, managedFields: dataPath ? toStoredEntries(object.kind, managedFields) : managedFields },
   };
+  const change = findChangeNote(ownerContext, livePath);
+  const subject = { ...ownerContext, change };
   const ignoredField = findIgnoredField(snapshot, path);
   const note = effect ?? (isReported && ignoredField?.isApplied ? escapeMarkdown(ignoredField.because) : undefined);
   const rivalLines = findings.some(({ contested }) => contested !== undefined)
     ? describeEntries(subject, livePath, true)
     : [];
-  if (rivalLines.length > 0) return { lines: [...staleLines, ...(note === undefined ? [] : [note]), ...rivalLines] };
+  if (rivalLines.length > 0)
+    return {
+      lines: [...staleLines, ...(note === undefined ? [] : [note]), ...rivalLines],
+      mayNameChange: change !== undefined,
+    };
   const isUnchanged = !isReported && effect === undefined;
   if (isUnchanged && isUnownedDefault(snapshot, path, findFieldOwners(subject.live, livePath, type)))
     return { lines: [...staleLines, joinParts(formatBold("Kubernetes default"), "nobody has set it")] };
@@ -153,12 +164,17 @@ export function describeField(
     describeFieldOwners(subject, livePath, describeChartValue(snapshot, path, request));
   const hoverLines = listOwnerLines(
     note === undefined ? ownerLines : { ...ownerLines, follows: note, traced: undefined, mayNameRun: false },
+    change,
   );
   return { ...hoverLines, lines: [...staleLines, ...hoverLines.lines] };
 }
 
-export function listOwnerLines({ fact, follows, details, traced, mayNameRun }: OwnerLines): HoverLines {
-  return { lines: [fact, ...(follows === undefined ? [] : [follows]), ...details], traced, mayNameRun };
+export function listOwnerLines(
+  { fact, follows, details, traced, mayNameRun }: OwnerLines,
+  change?: ChangeNote,
+): HoverLines {
+  const lines = [joinParts(fact, change?.text), ...(follows === undefined ? [] : [follows]), ...details];
+  return { lines, traced, mayNameRun, mayNameChange: change !== undefined };
 }
 
 /** The applier of a live object's text, which nobody applies. */
@@ -167,7 +183,7 @@ export const noApplier: Applier = { decided: false, ask: false, candidates: [], 
 function toOwnerContext(
   snapshot: Snapshot,
   live: Extract<LiveLookupResult, { readonly state: "live" }>,
-  { now, units, sourceLine }: HoverRequest,
+  { now, units, sourceLine, rollouts }: HoverRequest,
 ): OwnerDescriptionContext {
   // An export matches the entry of whoever created the object, but that manager has never seen this file.
   const isExport = stringAt(snapshot.object.value, "metadata", "uid") !== undefined;
@@ -178,10 +194,12 @@ function toOwnerContext(
     source: live.source,
     ownershipChanges: listContestedChanges(snapshot),
     isPrivateValue: (path, value) =>
-      holdsPrivateValue(snapshot, value) || findValueMark(snapshot, { path, value }) !== undefined,
+      holdsPrivateValue(snapshot, value) ||
+      (mayFieldHoldSecret(snapshot, { path, value }) && findValueMark(snapshot, { path, value }) !== undefined),
     now,
     units,
     sourceLine,
+    rollouts,
   };
 }
 

@@ -9,6 +9,7 @@ import type { LiveSource, Snapshot } from "../../../shared/ownership/model/snaps
 import { getManagerDisplayName } from "../../../shared/ownership/owners/managers.ts";
 import type { OriginContext } from "../../../shared/ownership/owners/origin/findOrigin.ts";
 import { isAtomicCollection } from "../../../shared/ownership/owners/owners.ts";
+import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import { findImmutability } from "../../../shared/ownership/refusals/validation/immutable.ts";
 import type { FateContext, FieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
 import { describeLastRun } from "../../../shared/ownership/wording/lastRunText.ts";
@@ -22,17 +23,21 @@ import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatAge, truncateStart } from "../../../shared/util/text.ts";
 import { describeOperation } from "../printers/liveObject.ts";
 import { escapeMarkdown, formatCode, formatLink } from "../printers/markdown.ts";
+import type { ChangeNote } from "./changeNote.ts";
 
 /** What only the editor can look up about an origin. */
 export interface OriginDetails extends Pick<OriginContext, "units"> {
   /** The line of the workspace that sets the hovered field. `label` is "apps/web.yaml:31". */
   readonly sourceLine?: { readonly label: string; readonly uri: string } | undefined;
+  readonly rollouts?: readonly Rollout[] | undefined;
 }
 
 /** A live object with the context needed to describe its managers. */
 export interface OwnerDescriptionContext extends FateContext, OriginDetails, Pick<Snapshot, "applier" | "now"> {
   /** Where the live object was read. Absent if it is the hovered text itself. */
   readonly source?: LiveSource | undefined;
+  /** The last change of the hovered field. */
+  readonly change?: ChangeNote | undefined;
 }
 
 /** Joins the parts of a line, which are Markdown already. */
@@ -134,11 +139,13 @@ function toWords(name: string): string {
 
 /** The time is that of the manager's last write to the object, and not to this field. */
 export function describeLastWrite(
-  { now }: OwnerDescriptionContext,
+  { now, change }: OwnerDescriptionContext,
   { time }: ManagedFieldsEntry,
   verb = "last write",
 ): string | undefined {
-  return time === undefined ? undefined : escapeMarkdown(`${verb} ${formatAge(time, now)}`);
+  return time === undefined || change?.replacesLastWrite
+    ? undefined
+    : escapeMarkdown(`${verb} ${formatAge(time, now)}`);
 }
 
 /** The name of a context can be a whole ARN, which ends with the cluster's name. */

@@ -56,6 +56,8 @@ export interface OwnerLines {
 /** A hover's lines in Markdown, and what a lookup could add to them. */
 export interface HoverLines extends Pick<OwnerLines, "traced" | "mayNameRun"> {
   readonly lines: readonly string[];
+  /** Set if the workload's rollouts may tell what the field was before. */
+  readonly mayNameChange?: boolean | undefined;
 }
 
 /** Describes a field's owners, the most recent writer first. `ownFact` replaces "Set by this file". */
@@ -139,7 +141,7 @@ export function describeEntries(
   const rivals = allOthers.size > 0 ? [...allOthers] : applierEntries;
   const lines = rivals
     .slice(0, maxRivalLines)
-    .map((entry) =>
+    .map((entry, index) =>
       joinParts(
         formatEntry(
           subject,
@@ -147,6 +149,7 @@ export function describeEntries(
           isNamed && allOthers.size === 1 ? getManagerDisplayName(entry, subject.names) : undefined,
         ),
         describeOriginSource(findValueOrigin(subject, entry, path)),
+        index === 0 ? subject.change?.text : undefined,
         describeLastWrite(subject, entry),
         formatPlace(subject),
       ),

@@ -47,7 +47,7 @@ import type { StandingFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/standing.ts";
 import { buildDetailedHover } from "./originDetails.ts";
 
-type TracedHover = LocatedHover & Pick<Hover, "traced" | "mayNameRun">;
+type TracedHover = LocatedHover & Pick<Hover, "traced" | "mayNameRun" | "mayNameChange">;
 
 /** The longest that a hover waits in all for live objects and for the source of a value. */
 const hoverWaitMs = 250;
@@ -284,6 +284,16 @@ function withoutPrediction(snapshot: Snapshot): Snapshot {
 function locateHover(yamlDocument: YamlDocument, hover: Hover | undefined): TracedHover | undefined {
   if (hover === undefined) return undefined;
   const range = shiftRange(mapRangeToCurrentText(yamlDocument.lastValidParse, hover.range), yamlDocument.start);
-  const { markdown, linesAboveDiff, actions, traced, mayNameRun } = hover;
-  return { markdown, linesAboveDiff, actions, traced, mayNameRun, range, fixes: [], fixLinksOffset: range.start };
+  const { markdown, linesAboveDiff, actions, traced, mayNameRun, mayNameChange } = hover;
+  return {
+    markdown,
+    linesAboveDiff,
+    actions,
+    traced,
+    mayNameRun,
+    mayNameChange,
+    range,
+    fixes: [],
+    fixLinksOffset: range.start,
+  };
 }

@@ -1,4 +1,7 @@
-/** Looks up what the live object does not say about a value's origin: its deployer's records, and its source line. */
+/**
+ * Looks up what the live object does not say about a value's origin: its deployer's records, its rollouts, and
+ * its source line.
+ */
 
 import { pathToFileURL } from "node:url";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
@@ -29,8 +32,8 @@ import { renderWorkspaceRelease } from "./releaseSources.ts";
 /** Limits the builds for one hover, where each cluster has a Kustomization or Application of the same name. */
 const maxNamesakes = 4;
 
-/** Builds a hover again with each detail that arrives in time. One that names no origin or run waits for nothing. */
-export async function buildDetailedHover<Result extends Pick<Hover, "traced" | "mayNameRun">>(
+/** Builds a hover again with each detail that arrives in time. One that no detail can change waits for nothing. */
+export async function buildDetailedHover<Result extends Pick<Hover, "traced" | "mayNameRun" | "mayNameChange">>(
   context: QueryContext,
   object: LocatedObject,
   read: ReadObject | undefined,
@@ -38,12 +41,21 @@ export async function buildDetailedHover<Result extends Pick<Hover, "traced" | "
   buildHover: (details: OriginDetails) => Result | undefined,
 ): Promise<Result | undefined> {
   const now = context.sources.clock();
-  const plainHover = buildHover({ units: read && listDeployingUnits(read.live.live, { names: read.names, now }) });
-  if (read === undefined || (plainHover?.traced === undefined && !plainHover?.mayNameRun)) return plainHover;
-  const units = await readDeployingUnits(context, object.file.target, read, getDeadline);
-  const hover = buildHover({ units });
-  const sourceLine = hover?.traced && (await findOriginLine(context, object, hover.traced, getDeadline));
-  return sourceLine === undefined ? hover : buildHover({ units, sourceLine });
+  const knownUnits = read && listDeployingUnits(read.live.live, { names: read.names, now });
+  const plainHover = buildHover({ units: knownUnits });
+  if (read === undefined || plainHover === undefined) return plainHover;
+  const { traced, mayNameRun, mayNameChange } = plainHover;
+  const needsRecords = traced !== undefined || mayNameRun;
+  if (!needsRecords && !mayNameChange) return plainHover;
+  const { target } = object.file;
+  // Slow revisions must not use up the time of the other lookups.
+  const pendingRollouts = mayNameChange
+    ? raceAbort(context.sources.rollouts.read(target, read.live), getDeadline())
+    : [];
+  const units = needsRecords ? await readDeployingUnits(context, target, read, getDeadline) : knownUnits;
+  const tracedField = needsRecords ? buildHover({ units })?.traced : undefined;
+  const sourceLine = tracedField && (await findOriginLine(context, object, tracedField, getDeadline));
+  return buildHover({ units, sourceLine, rollouts: await pendingRollouts });
 }
 
 /** Returns what is known when the deadline aborts. The work goes on, so a later hover finds it done. */

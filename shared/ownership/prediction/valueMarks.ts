@@ -38,7 +38,7 @@ export type ValueMark =
 
 export function findValueMark(snapshot: Snapshot, write: FieldValueWrite): ValueMark | undefined {
   const input = findUnknownInputAffecting(snapshot, write.path);
-  if (input !== undefined && mayHoldSecret(snapshot, write)) return { kind: "unknown", input };
+  if (input !== undefined && mayFieldHoldSecret(snapshot, write)) return { kind: "unknown", input };
   if (containsMaskToken(write.value)) return { kind: hasSecretValues(snapshot.object) ? "secret" : "filled" };
   if (replacesPlaceholder(snapshot, write)) return { kind: "placeholder" };
   return mayHoldFilledText(snapshot, write) ? { kind: "filled" } : undefined;
@@ -62,7 +62,7 @@ export function holdsPrivateValue({ renderFacts }: Snapshot, value: Value): bool
 }
 
 /** A number, a boolean, an amount of a resource and another tag of the rendered image cannot hold a secret. */
-function mayHoldSecret({ object, kind }: Snapshot, { path, value }: FieldValueWrite): boolean {
+export function mayFieldHoldSecret({ object, kind }: Snapshot, { path, value }: FieldValueWrite): boolean {
   const names = path.map(getFieldName);
   if (names.at(-3) === "resources" && ["limits", "requests"].includes(names.at(-2) ?? "")) return false;
   const written = valueAtPath(object.value, path, kind.type);

@@ -1,0 +1,34 @@
+/** The hover's words on when a field's own value changed, which the workload's rollouts tell. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { findLastChange, isInRevisions } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
+import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
+import type { FateContext } from "../../../shared/ownership/wording/fieldFate.ts";
+import { formatAge } from "../../../shared/util/text.ts";
+import { describeLastChange } from "../printers/lastChange.ts";
+import { escapeMarkdown } from "../printers/markdown.ts";
+
+export interface ChangeNote {
+  /** "was 1.27 until 3 hours ago", in Markdown. Undefined if no change is known. */
+  readonly text?: string;
+  /** A manager's last write may have been to another field, so it is shown only if nothing better is known. */
+  readonly replacesLastWrite?: boolean;
+}
+
+interface ChangeContext extends FateContext {
+  readonly now: number;
+  readonly rollouts?: readonly Rollout[] | undefined;
+}
+
+/** Undefined for a field that no revision records. */
+export function findChangeNote(context: ChangeContext, path: FieldPath): ChangeNote | undefined {
+  const { live, kind, now, rollouts = [], isPrivateValue } = context;
+  if (!isInRevisions(live.object, path, kind.type)) return undefined;
+  const change = findLastChange(live, rollouts, path, kind.type);
+  if (change === undefined) return {};
+  const isPrivate = change.formerValue !== undefined && isPrivateValue?.(change.path, change.formerValue);
+  return {
+    text: escapeMarkdown(describeLastChange(change, (time) => formatAge(time, now), isPrivate)),
+    replacesLastWrite: change.changedAt !== undefined || change.isRollback,
+  };
+}
