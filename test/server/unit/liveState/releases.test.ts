@@ -101,5 +101,6 @@ test("a hover reads the release again after a while, since an upgrade need not w
   revision = 3;
   expect(await readHover()).toContain("Last upgrade of web: revision 2");
   now += 60_000;
+  await session.getDiagnostics("one.yaml");
   await vi.waitFor(async () => expect(await readHover()).toContain("Last upgrade of web: revision 3"));
 });
