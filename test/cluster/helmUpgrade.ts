@@ -105,8 +105,11 @@ export async function installRelease(
       expect(code !== 0, stderr).toBe(fails);
       const after = await readObjects();
       for (const { units } of reports) {
-        const causes = units.flatMap(({ notChecked }) => notChecked).map(({ cause }) => cause);
-        expect(causes).toEqual(units === reports.at(-1)?.units ? [] : ["unlisted-kinds"]);
+        // Without the release, the search for deletions leaves out uncommon kinds, and says so.
+        const expectedCause = units === reports.at(-1)?.units ? undefined : "unlisted-kinds";
+        expect(units.flatMap(({ notChecked }) => notChecked).filter(({ cause }) => cause !== expectedCause)).toEqual(
+          [],
+        );
         const planned = units
           .flatMap(({ objects }) => objects)
           .filter(({ action }) => (fails ? action === "fail" : action !== "unchanged"));

@@ -47,7 +47,7 @@ export interface PackedRelease {
   /** Runs the commands of a `resolve` as they are printed, and returns the flags that it asks for. */
   followSteps(output: string): Promise<string>;
   /** Opens a file in an editor session that knows the release. */
-  openInEditor(name: string): Promise<OpenedFile>;
+  openInEditor(name: string, options?: { readonly readsReleases?: boolean }): Promise<OpenedFile>;
 }
 
 export async function installPackedRelease(
@@ -96,7 +96,7 @@ export async function installPackedRelease(
         ([, words]) => words,
       ).join(" ");
     },
-    async openInEditor(name: string) {
+    async openInEditor(name: string, { readsReleases = false } = {}) {
       write(
         "store/Chart.yaml",
         "apiVersion: v2\nname: store\nversion: 1.0.0\ndependencies:\n- {name: queue, version: 1.0.0}\n",
@@ -106,7 +106,7 @@ export async function installPackedRelease(
         ".field-ownership.yaml",
         `paths:\n- {path: store/**, values: [prod.yaml], release: queue, namespace: ${namespace}}\n`,
       );
-      return openInSession(root, name, kubeconfig, variables, { readsReleases: true });
+      return openInSession(root, name, kubeconfig, variables, { readsReleases });
     },
   };
 }

@@ -221,13 +221,10 @@ describe.concurrent("Helm 3 without its last release", () => {
     const project = await install("helm3", configMap("settings", "", "a: b, level: info"));
     await project.kubectl('patch configmap settings -p {"data":{"level":"debug"}}');
     project.write("chart/templates/all.yaml", configMap("settings"));
-    expect(await project.check(`${check} --read-release=false`)).toMatchObject({
-      code: 0,
-      gaps: [
-        expect.stringContaining("deletes data.level if its last release had it"),
-        expect.stringContaining("only the chart's kinds and common ones were searched"),
-      ],
-    });
+    const { code, gaps } = await project.check(`${check} --read-release=false`);
+    expect([code, gaps.length]).toEqual([0, 2]);
+    expect(gaps).toContainEqual(expect.stringContaining("deletes data.level if its last release had it"));
+    expect(gaps).toContainEqual(expect.stringContaining("only the chart's kinds and common ones were searched"));
     await project.helm("upgrade shop chart");
     expect(await project.kubectl("get configmap settings -o jsonpath={.data.level}")).toBe("");
   });

@@ -134,7 +134,7 @@ describe("a change that the patch hides", () => {
     expect((await release.runOnChart(`check ${flags} --set tls=true`)).stdout).toMatch(warning);
     await release.pack({ "all.yaml": printSettings("web", "level: warn") });
     expect((await release.check()).stdout).toMatch(warning);
-    expect(await release.openInEditor("prod.yaml")).toMatchObject({
+    expect(await release.openInEditor("prod.yaml", { readsReleases: true })).toMatchObject({
       findings: [{ code: "stale-patch", related: [{ uri: expect.stringContaining(patchesFile) }] }],
       status: {
         icon: "information",
