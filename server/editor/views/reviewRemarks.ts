@@ -113,7 +113,7 @@ function describeOpenField({ finding }: ReviewedDispute): readonly string[] {
 function describeEdits({ edit }: ReviewedDispute, { editTexts }: Resolution): readonly string[] {
   if (edit === undefined) return [];
   // Without "In your files", an edit such as "remove replicas" would read like a change to the cluster.
-  if (!edit.isPlain) return [`in your files: ${editTexts.join(", and ")}`];
+  if (!edit.isPlain) return [`in your files: ${edit.instruction ?? editTexts.join(", and ")}`];
   return edit.isInOpenFile ? [] : [`edits ${formatList(edit.paths.map((file) => path.basename(file)))}`];
 }
 

@@ -113,6 +113,8 @@ export interface ReviewedEdit {
   readonly isInOpenFile: boolean;
   /** Whether it does no more than write the field's value, or delete the field from a plain manifest. */
   readonly isPlain: boolean;
+  /** How the field is left, if that edit was found by rendering: "add the switch omitReplicas to the template". */
+  readonly instruction: string | undefined;
 }
 
 /** The removal as seen from an open file. */

@@ -61,11 +61,11 @@ async function chooseAndApply({ name, image, tolerations, replicas, deployComman
   await openQuickFixes(document, image[1], "");
   await shows(menuRow, "Can't remove containers[app].image: a container needs one");
   await press("Escape");
-  await choose(tolerations, `${remove} tolerations (a new cluster gets none)`, `bulb-${name}-list`);
-  await showsStatus(/2 apply conflicts/);
-  await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
-  await showsStatus(/1 apply conflict/);
   await choose(image, takeTheirs, `bulb-${name}-hotfix`);
+  await showsStatus(/2 apply conflicts|by 2 problems/);
+  await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
+  await showsStatus(/1 apply conflict|by a problem/);
+  await choose(tolerations, `${remove} tolerations (a new cluster gets none)`, `bulb-${name}-list`);
   await showsStatus(/no change/);
 
   await runInShell(deployCommand);

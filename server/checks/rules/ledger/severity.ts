@@ -3,7 +3,6 @@
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
 import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
-import { listLeaves } from "../../../../shared/hunks/pairItems.ts";
 import { isAutoscaled } from "../../../../shared/ownership/consequences/controllers.ts";
 import {
   compareLiveValueWithDefault,
@@ -153,15 +152,16 @@ function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): 
   return base.kind !== "proven" || base.value === null || !isEmptySecretValue(base.value);
 }
 
-/** Whether the user has removed a field that now holds only another manager's value, and nothing of the files'. */
+/**
+ * Whether the user has removed a field that another manager has changed, as the choice Remove does. An atomic list or map
+ * is that manager's as a whole, also if it still has items of the files'.
+ */
 function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, written, result = null } = row;
   if (written !== undefined || listOtherHolders(snapshot, row).length === 0) return false;
   const base = findFieldBase(snapshot, path);
   const ownValues = base.kind === "proven" ? [base.value] : listKnownValues(snapshot, path);
-  const stayingLeaves = new Set(listLeaves(result));
-  const stays = (value: Value): boolean =>
-    isSameValue(snapshot, path, value, result) || listLeaves(value).some((leaf) => stayingLeaves.has(leaf));
+  const stays = (value: Value): boolean => isSameValue(snapshot, path, value, result);
   return ownValues.some((value) => value !== null) && !ownValues.some(stays);
 }
 

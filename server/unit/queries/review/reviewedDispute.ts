@@ -1,6 +1,6 @@
 /** Collects what the review shows of a dispute besides its finding: who wrote the field, and which files are edited. */
 
-import { findHarmlessForce, getDisputeWords, identifyDispute } from "../../../checks/resolutions/public.ts";
+import { findHarmlessForce, getDisputeWords, identifyDispute, isRemoval } from "../../../checks/resolutions/public.ts";
 import { hasHazard } from "../../edits/judge/policy.ts";
 import type { TriedChoice } from "../../edits/judge/trial.ts";
 import { type FixScope, isEditedInPlace } from "../../edits/scope.ts";
@@ -35,6 +35,7 @@ function toReviewedEdit(choice: TriedChoice, reviewed: FixScope): ReviewedEdit |
   if (paths.length === 0) return undefined;
   return {
     paths,
+    instruction: isRemoval(proposal) ? instruction : undefined,
     isInOpenFile: isEditedInPlace(object.scope) && paths.every((path) => path === getPlanFileName(reviewed.file)),
     isPlain:
       instruction === undefined &&

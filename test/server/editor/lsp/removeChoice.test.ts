@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { type CodeAction, CodeActionRequest, CodeActionTriggerKind } from "vscode-languageserver";
+import { type CodeAction, CodeActionRequest, CodeActionTriggerKind, DiagnosticSeverity } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { cli } from "../../../support/cli.ts";
 import { folderWith } from "../../../support/folder.ts";
@@ -122,6 +122,13 @@ describe("an atomic list with an item of the user's", () => {
     expect((await clickResolution(editor, removal))?.map(applyFileEdits)).toEqual([
       manifest.replace(tolerationLines, ""),
     ]);
+  });
+
+  test("raises no warning once it is removed", async () => {
+    const { editor, uri } = await openFile(files);
+    await editor.change(uri, manifest.replace(tolerationLines, ""));
+    const diagnostics = (await editor.diagnostics(uri)).filter(({ code }) => code !== "apply-conflict");
+    expect(diagnostics).toMatchObject([{ code: "keeps-field", severity: DiagnosticSeverity.Hint }]);
   });
 
   test.each([
