@@ -23,6 +23,7 @@ async function setUp(files: Readonly<Record<string, string>>, deploy: string) {
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
   for (const [name, text] of Object.entries(files)) write(name, text.replace("NAMESPACE", namespace));
+  await shell("rm -r .git");
   const repository = repositoryIn({ root, write });
   await shell(deploy);
   const edited = await editRepository(repository, { settings: { cluster: { connect: "auto", kubeconfig } } });
@@ -137,4 +138,17 @@ test("a value that the review takes out of a values file is no warning", async (
     (diagnostics) => diagnostics.some(({ message }) => message.includes("you removed it")),
   );
   expect(await edited.getSquiggles("mail/Chart.yaml")).toEqual([]);
+});
+
+test.each([
+  ["Secret", "stringData: {mode: mine}", '{"stringData":{"mode":"theirs"}}'],
+  ["Service", "spec: {type: NodePort, selector: {app: web}, ports: [{port: 80}]}", '{"spec":{"selector":{"v":"2"}}}'],
+  ["ConfigMap", 'data: {team: books, app.ini: "a = 1\\nb = 2\\n"}', '{"data":{"app.ini":"a = 1\\nb = 3\\n"}}'],
+])("a forced apply of a %s has the chosen value", async (kind, content, change) => {
+  const text = `apiVersion: v1\nkind: ${kind}\nmetadata:\n  name: web\n${content}\n`;
+  const deploy = `kubectl apply --server-side -f web.yaml && kubectl patch ${kind}/web -p '${change}'`;
+  const { shell, acceptChoice } = await setUp({ "web.yaml": text }, deploy);
+  const { waitFor } = await acceptChoice("web.yaml", "keep-mine");
+  await shell("kubectl apply --server-side --force-conflicts -f web.yaml");
+  expect(await waitFor(({ progress }) => progress !== "pending")).toEqual({ progress: "applied", differences: [] });
 });

@@ -171,7 +171,10 @@ function formatReleaseTitle(plan: Plan, name: string): string {
   if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;
   if (outcome !== "fail") return `${subject}: ${formatActionCounts({ ...counts, unchanged: 0 })}`;
   const errorCount = extent.errors + extent.conflicts;
-  return `${subject} will fail${errorCount === 0 ? "" : `: ${formatCount(errorCount, extent.errors === 0 ? "conflict" : "error")}`}`;
+  if (errorCount === 0) return `${subject} will fail`;
+  const isStillReading = plan.objects.some(({ live }) => live?.state === "pending");
+  const count = formatCount(errorCount, extent.errors === 0 ? "conflict" : "error");
+  return `${subject} will fail: ${count}${isStillReading ? " so far" : ""}`;
 }
 
 /**

@@ -72,6 +72,7 @@ export function createPollScheduler(
   const lastReadByFile = new WeakMap<OpenFile, Promise<void>>();
   let visibleUris: ReadonlySet<string> | undefined;
   let isLargeBatch: boolean | undefined;
+  let isDisposed = false;
 
   const isVisibleInEditor = ({ uri }: OpenFile): boolean => visibleUris?.has(uri) ?? true;
   const isVisible = (file: OpenFile): boolean =>
@@ -79,7 +80,10 @@ export function createPollScheduler(
     (isVisibleInEditor(file) || builds.listSourceFiles(file).some(isVisibleInEditor));
   const listVisibleFiles = (): readonly OpenFile[] => openFiles.listAll().filter(isVisible);
 
-  const readRemaining = createRemainingReads(sources, { isVisible, batchIntervalMs: pollIntervalMs });
+  const readRemaining = createRemainingReads(sources, {
+    isWanted: (file) => !isDisposed && isVisible(file),
+    batchIntervalMs: pollIntervalMs,
+  });
 
   function cancel(file: OpenFile): void {
     clearTimeout(scheduledReadsByFile.get(file)?.timer);
@@ -192,7 +196,7 @@ export function createPollScheduler(
     );
     await readRemaining(file, listRemainingKeys(documentsWithFindings).slice(0, objectsPerFile), ageMs);
     // The objects that were read for the first time may have related ones, such as a StorageClass.
-    if (await readRemaining(file, keys, ageMs)) scheduleLiveReads(file, Number.POSITIVE_INFINITY);
+    if ((await readRemaining(file, keys, ageMs)) && !isDisposed) scheduleLiveReads(file, Number.POSITIVE_INFINITY);
   }
 
   async function consultNeighbours(file: OpenFile): Promise<void> {
@@ -277,6 +281,7 @@ export function createPollScheduler(
       );
     },
     dispose() {
+      isDisposed = true;
       timers.forEach(clearInterval);
       for (const file of scheduledReadsByFile.keys()) cancel(file);
     },

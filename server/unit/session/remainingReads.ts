@@ -10,7 +10,8 @@ import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 
 interface RemainingReadOptions {
-  isVisible(file: OpenFile): boolean;
+  /** Is asked before each batch. */
+  isWanted(file: OpenFile): boolean;
   /** Each batch after the first lets all objects get older by this much before they are read again. */
   readonly batchIntervalMs: number;
 }
@@ -20,7 +21,7 @@ type RemainingReader = (file: OpenFile, keys: readonly ObjectKey[], maxAgeMs: nu
 
 export function createRemainingReads(
   { live, namespaces, objectsPerFile: batchSize }: SnapshotDependencies,
-  { isVisible, batchIntervalMs }: RemainingReadOptions,
+  { isWanted, batchIntervalMs }: RemainingReadOptions,
 ): RemainingReader {
   const filesBeingRead = new WeakSet<OpenFile>();
 
@@ -29,7 +30,7 @@ export function createRemainingReads(
     const ageMs = maxAgeMs + (Math.ceil(keys.length / batchSize) - 1) * batchIntervalMs;
     const dueKeys = keys.filter((key) => live.needsRead(target, key, ageMs));
     let hasNewObjects = false;
-    for (let start = 0; start < dueKeys.length && isVisible(file) && file.target === target; start += batchSize) {
+    for (let start = 0; start < dueKeys.length && isWanted(file) && file.target === target; start += batchSize) {
       const batch = dueKeys.slice(start, start + batchSize);
       hasNewObjects ||= batch.some((key) => live.answer(target, key).state === "pending");
       await Promise.all(batch.map((key) => live.fetch(target, key)));

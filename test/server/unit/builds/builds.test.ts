@@ -131,8 +131,9 @@ test("in a large build, objects from open files are read first", async () => {
   );
   it.open("base/web-59.yaml", files["base/web-59.yaml"] ?? "");
   await it.session.waitForLiveReads("base/web-59.yaml");
-  expect(asked.filter((one) => one.includes("web"))).toHaveLength(50);
-  expect(asked).toContain("test: web-59");
+  const listAskedObjects = () => asked.filter((one) => one.includes("web"));
+  expect(listAskedObjects().slice(0, 50)).toContain("test: web-59");
+  await eventually(() => expect(listAskedObjects()).toHaveLength(60));
   expect((await it.session.getLenses("base/web-59.yaml")).map(({ opens }) => opens)).toContain("preview");
 });
 
