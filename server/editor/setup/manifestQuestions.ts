@@ -43,7 +43,8 @@ export async function askAboutManifests(
   });
   const commands = preferScripts(allCommands).map(({ title, entry }) => ({ title, entry }));
   if (missing === undefined) return askForApplier(snapshots, commands);
-  const found = await searchOtherNamespaces(context, missing);
+  // After a failed search, only a script can suggest a namespace. The plan has a gap for that.
+  const found = (await searchOtherNamespaces(context, missing)) ?? [];
   const elsewhere = commands.filter(({ entry }) => (entry.chosen.namespace ?? missing.namespace) !== missing.namespace);
   const confirmed = elsewhere.filter(({ entry }) => found.includes(entry.chosen.namespace ?? ""));
   const chooseNamespace = (namespace: string, title: string): readonly SetupProposal[] => {

@@ -363,10 +363,10 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<ObjectList>;
   /**
-   * Lists the readable namespaces that have an object of this kind and name. A `Cluster` lacks this method if it serves
-   * saved or simulated objects.
+   * Lists the readable namespaces that have an object of this kind and name, or returns undefined if a request
+   * fails. A `Cluster` lacks this method if it serves saved or simulated objects.
    */
-  findNamespaces?(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<readonly string[]>;
+  findNamespaces?(target: ClusterTarget, key: ObjectKey, signal: AbortSignal): Promise<readonly string[] | undefined>;
   /**
    * Creates a reader for the metadata of whole kinds, without sending a request yet. A `Cluster` lacks this method if
    * it serves saved or simulated objects, or if it is wrapped by the editor's consent check.

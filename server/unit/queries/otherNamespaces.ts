@@ -55,21 +55,25 @@ function findGuessedNamespace({ live }: Snapshot): string | undefined {
   return namespaceAssumed && namespaceFrom !== "path" && namespaceFrom !== "setting" ? namespace : undefined;
 }
 
-/** Lists the readable namespaces that have the most of these objects. Empty in a session that does not search. */
+/**
+ * Lists the readable namespaces that have the most of these objects. Empty in a session that does not search, and
+ * undefined if a search failed and none found anything.
+ */
 export async function searchOtherNamespaces(
   { sources }: QueryContext,
   { file: { target }, keys }: MissingObjects,
-): Promise<readonly string[]> {
+): Promise<readonly string[] | undefined> {
   const searches = sources.options.sharedNamespaceSearches;
   const cluster = searches && (await sources.clusters.loadAllowed());
   if (searches === undefined || cluster?.findNamespaces === undefined) return [];
-  const search = (key: ObjectKey): Promise<readonly string[]> =>
-    getOrCompute(
-      searches,
-      getClusterObjectId(target, key),
-      async () => (await cluster.findNamespaces?.(target, key, createDeadline(searchTimeoutMs))) ?? [],
+  // A failure is cached too, or every lens of the next minute would wait for a slow cluster again.
+  const search = (key: ObjectKey): Promise<readonly string[] | undefined> =>
+    getOrCompute(searches, getClusterObjectId(target, key), async () =>
+      cluster.findNamespaces?.(target, key, createDeadline(searchTimeoutMs)),
     );
-  const namespaces = (await Promise.all(keys.slice(0, maxSearchedObjects).map(search))).flat();
+  const results = await Promise.all(keys.slice(0, maxSearchedObjects).map(search));
+  const namespaces = results.flatMap((found) => found ?? []);
+  if (namespaces.length === 0 && results.includes(undefined)) return undefined;
   const groups = [...groupBy(namespaces, (namespace) => namespace)];
   const mostObjects = Math.max(...groups.map(([, hits]) => hits.length));
   const best = groups.filter(([, hits]) => hits.length === mostObjects).map(([namespace]) => namespace);
@@ -99,10 +103,13 @@ export async function listNamespaceGaps(context: QueryContext, files: readonly P
     const missing = created && findMissingObjects(context, file);
     if (created === undefined || missing === undefined) continue;
     const found = await searchOtherNamespaces(context, missing);
-    if (found.length > 0)
+    if (found?.length !== 0)
       gaps.push({
         cause: "unknown-input",
-        reason: `found in ${formatNamespaces(found)}, and not in ${missing.namespace}`,
+        reason:
+          found === undefined
+            ? `not in namespace ${missing.namespace}, and the search of the others failed`
+            : `found in ${formatNamespaces(found)}, and not in ${missing.namespace}`,
         nextStep: "Open the file and choose its namespace",
         file: created.file,
         range: created.range,

@@ -61,7 +61,7 @@ export interface SessionOptions {
    * The namespaces that have an object, by its ID. Only a session that has this cache looks for objects outside a guessed
    * namespace. On the command line, the context's namespace is no guess, since kubectl would use it too.
    */
-  readonly sharedNamespaceSearches?: LRUCache<string, Promise<readonly string[]>>;
+  readonly sharedNamespaceSearches?: LRUCache<string, Promise<readonly string[] | undefined>>;
   readonly settings: Settings;
   /** Settings of workspace folders that override the global ones. */
   readonly folders?: readonly FolderSettings[];

@@ -49,3 +49,8 @@ test("the refused requests are bounded", async () => {
   expect((await search({ "/api/v1/namespaces": namespaces })).paths).toHaveLength(32);
   expect((await search({})).paths).toHaveLength(2);
 });
+
+test("a failed request is no empty result", async () => {
+  const send = async (): Promise<ApiAnswer> => ({ state: "unreachable", message: "connection reset" });
+  expect(await findNamespaces({ send }, location, new AbortController().signal)).toBeUndefined();
+});
