@@ -111,7 +111,8 @@ test("no former value or date is false, and nine of ten changes that the revisio
   const played = await Promise.all(
     cases.map(async (one) => ({ ...one, truth: await playHistory(cluster, watch, one.workload, one.history) })),
   );
-  const claims: { history: History; path: string; shown?: JsonLastChange; truth?: TrueChange }[] = [];
+  const claims: { history: History; path: string; shown: JsonLastChange | undefined; truth: TrueChange | undefined }[] =
+    [];
   for (const { history, workload, truth } of played) {
     const shown = await readLastChanges(workload);
     const changes = listTrueChanges(truth, await listRevisions(cluster, workload));

@@ -20,7 +20,11 @@ const toEntry = (manager: string, hour: number, fieldsV1: object): object => ({
 });
 
 /** Created at hour 1. `kubectl set` owns the image, and last wrote at `writeHour`. */
-export function createWorkload(kind: string, container: object, { writeHour = 23, name = "web" } = {}) {
+export function createWorkload(
+  kind: string,
+  container: object,
+  { writeHour = 23, name = "web" }: { readonly writeHour?: number; readonly name?: string } = {},
+): { readonly apiVersion: string; readonly kind: string; readonly metadata: object; readonly spec: object } {
   const image = { "f:containers": { 'k:{"name":"app"}': { "f:image": {} } } };
   const managedFields = [toEntry("kubectl-set", writeHour, { "f:spec": { "f:template": { "f:spec": image } } })];
   return {

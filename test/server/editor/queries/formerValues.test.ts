@@ -119,7 +119,10 @@ test.each<[string, ObjectList, number]>([
 });
 
 test("a hover does not wait for a slow list, and the next one has its answer", async () => {
-  const { promise, resolve } = Promise.withResolvers<ObjectList>();
+  let resolve = (_: ObjectList): void => undefined;
+  const promise = new Promise<ObjectList>((resolveList) => {
+    resolve = resolveList;
+  });
   const { hover } = await openManifest(createWorld(() => promise));
   expect(await hover("image:")).toContain("last write");
   resolve({ objects: replicaSets });
