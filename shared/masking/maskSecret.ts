@@ -8,8 +8,12 @@
  * - `requests.ts` does the same for a patch that the user gives, and for the answer to a dry run.
  * - `storedValues.ts` hides the values of Helm's last release that a chart now renders outside a Secret.
  * - `filledValues.ts` takes what was filled in for a placeholder out of a live value that differs in another part.
- * - `likelySecrets.ts` hides, in the rows of a plan, the other values whose name suggests a secret.
  * - A token is printed as "(hidden, 7 bytes)". `objectDiffs.ts` adds "changed" in a diff, and shortens ciphertext.
+ *
+ * A password outside a Secret is needed whole, to validate and to edit. `hiddenValues.ts` decides once for a plan which
+ * of those are hidden, and `server/unit/hiding` applies that before any printer:
+ * - `likelySecrets.ts` finds them by their names, and `secretSearch.ts` wherever else they, or a Secret's value, occur.
+ * - `quotedValues.ts` takes them out of a sentence, and `sourceValues.ts` out of a file's lines.
  *
  * Text cannot be masked as it enters, since edits and tools need it whole. It is redacted where it leaves:
  * - `writtenText.ts`: what a rule may quote of a manifest.

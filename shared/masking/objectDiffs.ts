@@ -5,7 +5,8 @@
 
 import { type FieldPath, fieldPath, isAtOrBelow } from "../fieldpath/pathElement.ts";
 import type { Value } from "../fieldpath/value.ts";
-import { describeHiddenValue, replaceMaskTokens } from "./tokens.ts";
+import type { Range } from "../manifest/model.ts";
+import { describeHiddenValue, listMaskTokens, replaceMaskTokens } from "./tokens.ts";
 
 /** The fields that hold only ciphertext, in SealedSecrets and similar kinds. */
 const ciphertextPaths: readonly FieldPath[] = [fieldPath("spec", "encryptedData"), fieldPath("spec", "encryptedItems")];
@@ -17,15 +18,28 @@ const ciphertextPaths: readonly FieldPath[] = [fieldPath("spec", "encryptedData"
 const ciphertextPattern =
   /\b(?:ENC|EJ)\[[\w+/=,:]{16,}\]|\bvault:v\d{1,9}:[\w+/=]{16,}|\{cipher\}[\w+/=]{16,}|-----BEGIN (?:AGE ENCRYPTED FILE|PGP MESSAGE)-----[\w\s+/=:.]+-----END [A-Z ]{1,20}-----|(?<![\w+/])Ag[A-D][A-Za-z\d+/]{700,}={0,2}/g;
 
+export function findCiphertexts(text: string): readonly Range[] {
+  return [...text.matchAll(ciphertextPattern)].map(({ 0: match, index }) => ({
+    start: index,
+    end: index + match.length,
+  }));
+}
+
 /**
  * Replaces the mask tokens and the ciphertext in a field's text with placeholders. A Secret value that differs from
  * `previousValue` is labelled as changed, since its length alone may not show that.
  */
 export function describeSecretsInDiff(text: string, previousValue: Value | undefined, path: FieldPath): string {
   // Ignore a trailing line break in a mask token: it only records how the base64 text was wrapped.
-  const isChanged = typeof previousValue === "string" && previousValue.trimEnd() !== text.trimEnd();
-  return replaceMaskTokens(describeCiphertext(text, previousValue, path), (bytes) =>
-    describeHiddenValue(bytes, isChanged),
+  const hadText = typeof previousValue === "string";
+  const formerTokens = hadText ? listMaskTokens(previousValue).map((token) => token.trimEnd()) : [];
+  const formerSet = new Set(formerTokens);
+  // Comparing by position also shows that two values were swapped.
+  const isSameCount = listMaskTokens(text).length === formerTokens.length;
+  let index = 0;
+  const isSame = (token: string): boolean => (isSameCount ? token === formerTokens[index++] : formerSet.has(token));
+  return replaceMaskTokens(describeCiphertext(text, previousValue, path), (bytes, token) =>
+    describeHiddenValue(bytes, hadText && !isSame(token.trimEnd())),
   );
 }
 

@@ -2,14 +2,23 @@
 import { isPublicPostRendererLine } from "../manifest/postRendererTexts.ts";
 import { type FindingRange, redactForCodeFrames } from "./codeFrames.ts";
 import { redactSecrets } from "./redactSource.ts";
+import { minSecretLength } from "./storedValues.ts";
 import { listStructureLines } from "./yamlStructure.ts";
 
+interface DiffContent {
+  readonly file: string;
+  readonly content: string;
+  /** The other side of the diff. */
+  readonly otherContent: string;
+  /** Whether `content` is the text after the edits. */
+  readonly isEdited: boolean;
+}
+
 /**
- * Creates a function that gives each line of `content` as a diff may show it. `otherContent` is the other side of the
- * diff. A changed line is also shown if its value is part of one of the `publicTexts`.
+ * Creates a function that gives each line of `content` as a diff may show it. A changed line is also shown if its value is part of one of the `publicTexts`.
  */
 export function createDiffLineRedactor(
-  { file, content, otherContent }: Readonly<Record<"file" | "content" | "otherContent", string>>,
+  { file, content, otherContent, isEdited }: DiffContent,
   findings: readonly FindingRange[],
   publicTexts: readonly string[],
 ): (line: number, originalLine: string) => string {
@@ -20,8 +29,9 @@ export function createDiffLineRedactor(
   );
   const otherLines = new Set(otherContent.split(/\r?\n/));
   const structureLines = listStructureLines(content);
+  const isOwnLine = createOwnLineTest(file, content, otherLines);
   return (line, originalLine) => {
-    if (isPublicPostRendererLine(content, originalLine)) return originalLine;
+    if (isPublicPostRendererLine(content, originalLine) || (isEdited && isOwnLine(line))) return originalLine;
     const isOutsideSecret = linesWithoutSecrets[line]?.trim() === originalLine.trim();
     const isShowable = isOutsideSecret && !otherLines.has(originalLine);
     const publicLine = isShowable ? showPublicValues(originalLine, otherContent, publicTexts) : undefined;
@@ -29,6 +39,31 @@ export function createDiffLineRedactor(
       return publicLine;
     if (redactedLines[line]?.trim()) return redactedLines[line];
     return (isOutsideSecret ? structureLines[line] : undefined) ?? originalLine.replace(/\S.*/s, "•••");
+  };
+}
+
+/**
+ * Creates a test for the lines that an edit adds to a template or a patch, which the user is asked to approve. A line
+ * that repeats a word of a removed one may be the user's own, moved or changed.
+ */
+function createOwnLineTest(file: string, content: string, formerLines: ReadonlySet<string>): (line: number) => boolean {
+  const lines = content.split(/\r?\n/);
+  const currentLines = new Set(lines);
+  const listValueWords = (line: string): readonly string[] =>
+    line.split(/[\s"',[\]{}]+/).filter((word) => word.length >= minSecretLength && !word.endsWith(":"));
+  const removedWords = new Set([...formerLines].filter((line) => !currentLines.has(line)).flatMap(listValueWords));
+  const isTemplate = /(?:^|[\\/])templates[\\/]/.test(file);
+  let patchesIndentation: number | undefined;
+  const isInPatches = lines.map((line) => {
+    const indentation = line.search(/[^ -]/);
+    if (indentation >= 0 && indentation <= (patchesIndentation ?? -1)) patchesIndentation = undefined;
+    if (/^[ -]*(?:patches|postRenderers):/.test(line)) patchesIndentation ??= indentation;
+    return patchesIndentation !== undefined;
+  });
+  return (index) => {
+    const line = lines[index] ?? "";
+    const isNew = !formerLines.has(line) && listValueWords(line).every((word) => !removedWords.has(word));
+    return isNew && (isTemplate || isInPatches[index] === true);
   };
 }
 

@@ -4,6 +4,7 @@
  * its token ends with a line break.
  */
 import { mapChildren, someString, type Value } from "../fieldpath/value.ts";
+import { memoize } from "../util/collections.ts";
 import { encodeUtf8 } from "../util/encoding.ts";
 import { formatCount } from "../util/text.ts";
 import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
@@ -36,8 +37,35 @@ export function maskBase64(text: string, digest: KeyedHashFunction): string {
   return `${createMaskToken(Uint8Array.from(bytes), digest)}${/[\r\n]/.test(text) ? "\n" : ""}`;
 }
 
-function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
-  return `${maskTokenPrefix}${bytes.length}:${digest(bytes)}`;
+/** The hash is followed by a short one of the first bytes, by which `secretSearch.ts` finds the value in a text. */
+export function createMaskToken(bytes: Uint8Array, digest: KeyedHashFunction): string {
+  const hash = digest(bytes);
+  const prefixHash = hash === "" || bytes.length < prefixLength ? "" : `-${hashPrefixAt(digest)(bytes, 0)}`;
+  return `${maskTokenPrefix}${bytes.length}:${hash}${prefixHash}`;
+}
+
+export const prefixLength = 6;
+
+/** Creates a keyed hash of `prefixLength` bytes that is cheap enough for each offset of a text. */
+export const hashPrefixAt: (digest: KeyedHashFunction) => (bytes: Uint8Array, start: number) => number = memoize(
+  (digest) => {
+    const addByte = (hash: number, byte: number): number => Math.imul(hash ^ byte, fnvPrime);
+    const seed = encodeUtf8(digest(new Uint8Array())).reduce(addByte, 0);
+    return (bytes, start) => {
+      let hash = seed;
+      for (let index = start; index < start + prefixLength; index++) hash = addByte(hash, bytes[index] ?? 0);
+      return hash >>> 12;
+    };
+  },
+);
+
+const fnvPrime = 0x01000193;
+
+/** The length of a token's value and the hash of its first bytes; undefined if the token has no such hash. */
+export function readTokenPrefix(token: string): { readonly length: number; readonly hash: number } | undefined {
+  const length = readMaskedByteLength(token);
+  const hash = /-(\d{1,7})$/.exec(token)?.[1];
+  return length === undefined || hash === undefined ? undefined : { length, hash: Number(hash) };
 }
 
 /** The byte length of the Secret value that a mask token replaces; undefined if the text is not a mask token. */
@@ -52,10 +80,14 @@ export function isInvalidBase64(text: string): boolean {
 }
 
 /** Replaces every mask token in a text. Tokens can be anywhere, as inside the JSON of a last-applied annotation. */
-export function replaceMaskTokens(text: string, describeByteCount: (bytes: number) => string): string {
+export function replaceMaskTokens(text: string, describeToken: (bytes: number, token: string) => string): string {
   return text.includes("hidden:")
-    ? text.replace(maskTokenPattern, (_, byteCount: string) => describeByteCount(Number(byteCount)))
+    ? text.replace(maskTokenPattern, (token, byteCount: string) => describeToken(Number(byteCount), token))
     : text;
+}
+
+export function listMaskTokens(text: string): readonly string[] {
+  return text.match(maskTokenPattern) ?? [];
 }
 
 export function containsMaskToken(value: Value): boolean {
@@ -69,7 +101,7 @@ export function describeHiddenValue(byteCount: number, isChanged = false): strin
 
 /** Replaces each token in a string with a readable placeholder. */
 export function describeMaskedSecrets(text: string): string {
-  return replaceMaskTokens(text, describeHiddenValue);
+  return replaceMaskTokens(text, (byteCount) => describeHiddenValue(byteCount));
 }
 
 /** Replaces each token in a value with a readable placeholder, recursively. */

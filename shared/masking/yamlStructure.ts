@@ -14,7 +14,10 @@ const deployerGroupPattern = /^(?:argoproj\.io|(?:helm|kustomize)\.toolkit\.flux
 const deployerSettingPattern =
   /^\/(?:apiVersion|kind|metadata\/name(?:space)?)$|^(?:\/spec\/template)?\/spec\/(?:destination|project|syncPolicy\/(?:automated|syncOptions|retry)|ignoreDifferences|sources?\/(?:path|chart|targetRevision|helm\/(?:releaseName|valueFiles))|chart|chartRef|sourceRef|path|releaseName|targetNamespace|dependsOn|interval|timeout|install|upgrade|driftDetection|ignore)(?:\/|$)/;
 
-/** Gives each line with its keys, booleans, nulls and a deployer's settings, and with dots for everything else. */
+/** A count or a quantity, which is too short or plain to be a secret. */
+const amountPattern = /^(?:\d{1,3}|\d{1,4}(?:m|[KMGT]i))$/;
+
+/** Gives each line with its keys, amounts, booleans, nulls and a deployer's settings, and with dots for everything else. */
 export function listStructureLines(text: string): readonly string[] {
   return splitDocuments(text)
     .map((document) => reduceDocument(document.text))
@@ -44,14 +47,12 @@ function markNodes(root: YamlNode, mark: (range: Range, marking: Marking) => voi
     if (node.kind === "alias") mark(node, "hidden");
     else if (node.kind === "scalar") {
       const isSwitch = node.style === "plain" && /^(?:true|false|null)$/.test(node.text);
+      const isBlock = node.style === "literal" || node.style === "folded";
+      const isAmount = node.anchor === undefined && amountPattern.test(node.text) && !isBlock;
       // An address may hold a login, and a block's header a comment.
       const isSetting =
-        showsOwnSettings &&
-        deployerSettingPattern.test(path) &&
-        !/[@\n]|:\/\//.test(node.text) &&
-        node.style !== "literal" &&
-        node.style !== "folded";
-      mark(node, (isSwitch || isSetting) && node.tag === undefined ? "shown" : "hidden");
+        showsOwnSettings && deployerSettingPattern.test(path) && !/[@\n]|:\/\//.test(node.text) && !isBlock;
+      mark(node, (isSwitch || isAmount || isSetting) && node.tag === undefined ? "shown" : "hidden");
     } else
       for (const { key, value } of node.entries) {
         const name = getText(key) ?? "";

@@ -30,6 +30,7 @@ import {
   userPath,
 } from "./installations.ts";
 import { testManyKinds } from "./manyKindsTests.ts";
+import { testPlantedPasswords } from "./plantedPasswords.ts";
 import { createProject, deployProject } from "./project.ts";
 import { testSignals } from "./signalTests.ts";
 import { testSignIn } from "./signInTests.ts";
@@ -91,6 +92,7 @@ describe("the tarball", () => {
   const { folder, openShell } = useInstallation(installTarball, () => process.execPath);
   testInstalledFiles(openShell);
   testAllUses(openShell);
+  testPlantedPasswords(openShell);
 
   describe.skipIf(isShortRun)("with 400 CRDs", () => testManyKinds(openShell));
 

@@ -12,7 +12,7 @@ import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 
 const maxNameLength = 40;
 
-export function maskLastChange(change: LastChange): LastChange {
+function maskLastChange(change: LastChange): LastChange {
   const mask = (value: Value): Value => maskLikelySecrets(value, change.path, hashWithProcessKey);
   const { value, formerValue } = change;
   return { ...change, value: mask(value), formerValue: formerValue === undefined ? undefined : mask(formerValue) };

@@ -8,7 +8,6 @@ export { extractManifestOfManager, listExtractableManagers } from "./extractMani
 export { listFieldOwners, type OwnedField, toStoredEntries } from "./fieldOwners.ts";
 export { limitInformationFindings } from "./foldFindings.ts";
 export { escapeInvisibleCharacters } from "./invisible.ts";
-export { maskLastChange } from "./lastChange.ts";
 export { isTooLargeToPrint, type LiveObjectWithSchema, printLiveObjectWithOwners } from "./liveObject.ts";
 export { escapeMarkdown, formatBold, formatCode, formatLink } from "./markdown.ts";
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
@@ -26,7 +25,7 @@ export {
 } from "./rows/foldRows.ts";
 export { listPlainRows } from "./rows/plainRows.ts";
 export { isLong } from "./rows/rowKinds.ts";
-export { describeEffect, describeValues, getRowSign, hasLikelySecret, maskRow } from "./rows/rowText.ts";
+export { describeEffect, describeValues, getRowSign } from "./rows/rowText.ts";
 export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
 export { describeDryRunVerification } from "./verificationText.ts";
 export { describeWriteSequel } from "./writeEffectText.ts";

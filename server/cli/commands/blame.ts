@@ -9,6 +9,7 @@ import { listEvidentControllers } from "../../../shared/ownership/owners/roleEvi
 import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import { type LiveObjectWithSchema, listFieldOwners, printLiveObjectWithOwners } from "../../checks/printers/public.ts";
+import { hideLiveObjects } from "../../unit/hiding/public.ts";
 import { createOutputFlags } from "../flags/flagGroups.ts";
 import { type CliCommand, combineFlags, type FlagGroup, UsageError } from "../flags/flags.ts";
 import { withClusterRecords } from "../objects/clusterRecords.ts";
@@ -67,7 +68,7 @@ export const blameCommand: CliCommand<BlameOptions> = {
     }
     const evidentControllers = [...new Set(objects.flatMap(({ live }) => listEvidentControllers(live.live)))];
     const deployed = await withClusterRecords(objects, options, environment);
-    const judged = deployed.map((object) => ({ ...object, evidentControllers }));
+    const judged = hideLiveObjects(deployed).map((object) => ({ ...object, evidentControllers }));
     environment.stdout(
       options.output === "json"
         ? `${printSafeJson({ objects: judged.map(toBlameJson) })}\n`

@@ -1,6 +1,7 @@
 /** The `explain-write` command: predicts how a write request would change a live object and its field ownership. */
 
 import { deriveManagerFromUserAgent, type WriteRequest } from "../../../shared/ownership/consequences/predictWrite.ts";
+import { hideWrite } from "../../unit/hiding/public.ts";
 import { parseRequestBody } from "../../unit/queries/public.ts";
 import { failWith } from "../exitCode.ts";
 import type { CheckOptions, ClusterFlags } from "../flags/arguments.ts";
@@ -107,8 +108,9 @@ async function runExplainWrite(options: ExplainWriteOptions, environment: CliEnv
     const { how, subresource, force, manager = defaultManagerByWriteType[how] } = options;
     const explainedWrite = await session.explainWriteAt(stubManifestUri, 0, { how, subresource, force, manager, text });
     if ("problem" in explainedWrite) return failWith(environment, explainedWrite.problem, exitCodes.unreachable);
-    environment.stdout(formatWriteReport(explainedWrite, options));
-    return explainedWrite.explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
+    const { snapshot, explanation } = explainedWrite;
+    environment.stdout(formatWriteReport({ snapshot, explanation: hideWrite(snapshot, explanation) }, options));
+    return explanation.refusal === undefined ? exitCodes.clean : exitCodes.findings;
   } finally {
     session.dispose();
   }

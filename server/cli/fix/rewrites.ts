@@ -17,28 +17,45 @@ import { type DiffSide, printUnifiedDiff } from "../terminal/unifiedDiff.ts";
  * file. A changed line is also shown if its value is part of one of the `publicTexts`.
  */
 export function printFileRewrite(
-  { path: file, text, edits }: FileEdits,
+  fileEdits: FileEdits,
   name: string,
   findings: readonly ObjectFinding<PlanFinding>[],
   useColor: boolean,
   publicTexts: readonly string[] = [],
 ): string {
-  const editedText = applyEdits(text, edits);
+  const { path: file, text, edits } = fileEdits;
+  const shown = redactEditedFile(fileEdits);
   const toDiffSide = (
-    content: string,
-    otherContent: string,
+    sideText: string,
+    [content, otherContent]: readonly [string, string],
     sideFindings: readonly ObjectFinding<PlanFinding>[],
-  ): DiffSide => ({
-    name,
-    text: content,
-    show: createDiffLineRedactor({ file, content, otherContent }, sideFindings, publicTexts),
-  });
+  ): DiffSide => {
+    const lines = content.split(/\r?\n/);
+    const redactLine = createDiffLineRedactor(
+      { file, content, otherContent, isEdited: sideText !== text },
+      sideFindings,
+      publicTexts,
+    );
+    return { name, text: sideText, show: (line) => redactLine(line, lines[line] ?? "") };
+  };
   const shiftedFindings = findings.flatMap((finding) => shiftFindingByEdits(finding, edits));
   return printUnifiedDiff(
-    toDiffSide(text, editedText, findings),
-    toDiffSide(editedText, text, shiftedFindings),
+    toDiffSide(text, [shown.before, shown.after], findings),
+    toDiffSide(applyEdits(text, edits), [shown.after, shown.before], shiftedFindings),
     useColor,
   );
+}
+
+/** A file before and after its edits, with a dot for each character that a plan hides. */
+export function redactEditedFile({
+  text,
+  edits,
+  redactors = [],
+}: FileEdits): Readonly<Record<"before" | "after", string>> {
+  return redactors.reduce(({ before, after }, redact) => ({ before: redact(before), after: redact(after, before) }), {
+    before: text,
+    after: applyEdits(text, edits),
+  });
 }
 
 /** Moves a finding to its position after the edits. Returns an empty list if an edit replaces that position. */

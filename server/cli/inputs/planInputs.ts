@@ -11,6 +11,7 @@ import { allowsBlocking, getDisplayName, listCrdsLazily, rememberDiskReads } fro
 import { getSourceCacheFolder } from "../../io/remoteSources/public.ts";
 import type { RenderCaches } from "../../repository/catalog/public.ts";
 import { describeOnlyRelease, getRepositoryRelativeName } from "../../repository/deployers/public.ts";
+import { hidePlan } from "../../unit/hiding/public.ts";
 import {
   countActions,
   formatUnitCounts,
@@ -231,10 +232,11 @@ async function planWithSavedLiveFiles(
       onProgress: progress.show,
       ...(request.resolutions && { resolutions: { ...request.resolutions, onChartSearch: progress.showChartSearch } }),
     };
-    for await (const plan of service.analyze(units, {
+    for await (const analyzedPlan of service.analyze(units, {
       ...planOptions,
       ...(subject.isReleaseGuessed && { states: true }),
     })) {
+      const plan = hidePlan(analyzedPlan);
       if (plan.isUnaffected) {
         unaffectedPlans.push(applyScope(plan));
         continue;
@@ -258,7 +260,7 @@ async function planWithSavedLiveFiles(
       }
       const guessedChart =
         isRequestedUnit && subject.isReleaseGuessed && options.base === undefined ? options.chart : undefined;
-      const onlyRelease = guessedChart && unit && (await findOtherOnlyRelease(service, unit, plan));
+      const onlyRelease = guessedChart && unit && (await findOtherOnlyRelease(service, unit, analyzedPlan));
       if (guessedChart !== undefined && onlyRelease !== undefined) {
         printNote(`${describeOnlyRelease(onlyRelease)}; for another, pass --release NAME`);
         const releaseOptions = {
@@ -268,7 +270,7 @@ async function planWithSavedLiveFiles(
         };
         return await planWithSavedLiveFiles(savedLiveFiles, releaseOptions, environment, request);
       }
-      const correctedChartFlags = guessedChart && correctGuessedRelease(guessedChart, plan);
+      const correctedChartFlags = guessedChart && correctGuessedRelease(guessedChart, analyzedPlan);
       if (correctedChartFlags !== undefined && correctedChartFlags.release === undefined)
         printNote(
           "no Helm release owns these objects, so they are checked as applied from helm template; to check helm upgrade, pass --release NAME",

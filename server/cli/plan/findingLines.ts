@@ -1,6 +1,6 @@
 import { composeFindingHeadline, type FindingVerdict } from "../../../shared/ownership/model/finding.ts";
 import { capitalize } from "../../../shared/util/text.ts";
-import { hasLikelySecret, ranks } from "../../checks/printers/public.ts";
+import { ranks } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
 import { type FindingOccurrence, losesData } from "../../unit/plan/public.ts";
 import { describeAuthor } from "../../unit/queries/public.ts";
@@ -49,10 +49,8 @@ export function isSaidByRows(finding: PlanFinding, rows: readonly PlanRow[]): bo
   );
 }
 
-/** The finding's sentence, unless it may quote a value that its rows hide. */
-export function describeBesideRows(finding: PlanFinding, rows: readonly PlanRow[]): string {
-  if (finding.briefDetail === undefined && hidesValue(rows))
-    return `${finding.code}: -o text has the details, which may quote a secret`;
+/** The finding's sentence, without the values that its rows show. */
+export function describeBesideRows(finding: PlanFinding): string {
   return composeSentence({ ...finding, detail: finding.briefDetail ?? finding.detail });
 }
 
@@ -63,10 +61,6 @@ function composeSentence(finding: PlanFinding): string {
   return composeFindingHeadline(statement);
 }
 
-function hidesValue(rows: readonly PlanRow[]): boolean {
-  return rows.some(({ path, before, after }) => hasLikelySecret(before, path) || hasLikelySecret(after, path));
-}
-
 export function formatRowNotes(
   occurrence: FindingOccurrence,
   rows: readonly PlanRow[],
@@ -75,12 +69,8 @@ export function formatRowNotes(
   const { finding } = occurrence;
   const isSaid = isSaidByRows(finding, rows) && !layout.isVerbose;
   return [
-    ...(isSaid
-      ? []
-      : formatProse(noteIndentation, describeBesideRows(finding, rows) + formatCode(finding, layout), layout)),
-    ...(hidesValue(rows)
-      ? (finding.warnings ?? []).flatMap((text) => formatProse(noteIndentation, text, layout))
-      : formatAdvice(occurrence, noteIndentation, layout)),
+    ...(isSaid ? [] : formatProse(noteIndentation, describeBesideRows(finding) + formatCode(finding, layout), layout)),
+    ...formatAdvice(occurrence, noteIndentation, layout),
   ];
 }
 
@@ -110,9 +100,6 @@ function formatCode({ code }: PlanFinding, { isVerbose }: Layout): string {
 
 function formatExcerpt({ plan, finding }: FindingOccurrence, layout: Layout): readonly string[] {
   const lines = plan.texts.redactedLines(finding.file);
-  const { line } = lines.positionAt(finding.range.start);
-  const neighbours = [line - 2, line - 1, line, line + 1].filter((index) => index >= 0 && index < lines.lineCount);
-  if (hasLikelySecret(neighbours.map((index) => lines.lineText(index)).join("\n"), finding.path)) return [];
   const styles = createTextStyles(layout.useColor);
   const style = { gutter: styles.faint, squiggle: (text: string) => styles.severity(finding.severity, text) };
   return formatCodeFrame(lines, finding.range, style).map((text) => toCharacterSet(text, layout));

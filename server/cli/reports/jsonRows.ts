@@ -4,7 +4,7 @@ import { printJson } from "../../../shared/fieldpath/json.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { replaceMaskedSecretValues } from "../../../shared/masking/tokens.ts";
-import { isLong, maskRow } from "../../checks/printers/public.ts";
+import { isLong } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
 
 export interface JsonRow extends Pick<PlanRow, "effect" | "managers" | "summary"> {
@@ -18,7 +18,7 @@ export function toJsonRow(row: PlanRow): JsonRow {
   const { path, effect, managers = [], summary = isLong(row) ? "too long to show" : undefined } = row;
   const common = { path: printPath(path), effect, managers };
   if (summary !== undefined) return { ...common, summary };
-  const { before, after } = maskRow(row);
+  const { before, after } = row;
   return {
     ...common,
     ...(before !== undefined && { before: toPlainJson(before) }),

@@ -8,6 +8,7 @@ import { flagsByAction } from "../../../shared/deployCommand/toolFlags.ts";
 import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
 import { describeHiddenText, hideLogin, mustHideSetValue } from "../../../shared/masking/commandValues.ts";
 import { hasSecretKind } from "../../../shared/masking/maskSecret.ts";
+import { containsMaskToken, describeMaskedSecrets, listMaskTokens } from "../../../shared/masking/tokens.ts";
 import { composeCommandLine } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import { type FlagAssignment, findFlagAssignment, listFlagAssignments } from "../../repository/render/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
@@ -95,10 +96,14 @@ function maskValue(given: GivenFlag, publicTexts: readonly string[], addedValues
   const assignments = listAssignments(given);
   // The step before the command names the values that the choices add.
   const isHidden = (one: FlagAssignment): boolean =>
-    !addedValues.includes(one.source) && mustHideSetValue(getName(one), one.text, publicTexts);
+    addedValues.includes(one.source)
+      ? containsMaskToken(one.source)
+      : mustHideSetValue(getName(one), one.text, publicTexts);
   if (!assignments.some(isHidden)) return undefined;
+  const describeValue = (text: string): string =>
+    containsMaskToken(text) ? listMaskTokens(text).map(describeMaskedSecrets).join("") : describeHiddenText(text);
   const parts = assignments.map((one) =>
-    isHidden(one) ? quote(getName(one)) + describeHiddenText(one.text) : quote(one.source),
+    isHidden(one) ? quote(getName(one)) + describeValue(one.text) : quote(one.source),
   );
   return { text: parts.join(","), isUnknown: true };
 }

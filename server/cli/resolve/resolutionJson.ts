@@ -1,8 +1,7 @@
-/** Resolutions as JSON, complete enough for a program to carry them out. Invariant: no value of a Secret is in it. */
+/** Resolutions as JSON, complete enough for a program to carry them out. Invariant: no hidden value is in it. */
 
 import { type Change, diffLines, diffWordsWithSpace } from "diff";
 import { lastAppliedPath } from "../../../shared/apply/lastApplied.ts";
-import { printJson } from "../../../shared/fieldpath/json.ts";
 import { equalPaths } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -11,13 +10,15 @@ import type { Position } from "../../../shared/manifest/lineIndex.ts";
 import { createLineIndex } from "../../../shared/manifest/lineIndex.ts";
 import type { ObjectKey, TextEdit } from "../../../shared/manifest/model.ts";
 import { shiftEdits } from "../../../shared/manifest/model.ts";
-import { containsMaskToken } from "../../../shared/masking/tokens.ts";
+import { containsMaskToken, describeMaskedSecrets } from "../../../shared/masking/tokens.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import { describeOptionStep } from "../../checks/resolutions/public.ts";
 import type { Consequence } from "../../checks/rules/public.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
 import type { FileEdits, Preview, Resolution } from "../../unit/types/public.ts";
+import { redactEditedFile } from "../fix/rewrites.ts";
 import { toOneBased } from "../reports/annotations.ts";
+import { toPlainJson } from "../reports/jsonRows.ts";
 
 export interface JsonPreview {
   readonly steps: readonly JsonStep[];
@@ -33,7 +34,8 @@ export interface JsonResolution
   readonly overridesChart?: true;
 }
 
-export type JsonStep = { readonly description: string } & (
+/** A step with `hasHiddenValues` cannot be carried out as it is printed. */
+export type JsonStep = { readonly description: string; readonly hasHiddenValues?: true } & (
   | { readonly kind: "edit"; readonly file: string; readonly edits: readonly JsonEdit[]; readonly addsLookup?: true }
   | {
       readonly kind: "command";
@@ -90,24 +92,26 @@ export function toJsonPreview(
           kind: "edit",
           description,
           file: getFileName(file.path),
-          edits: listSmallestEdits(file),
+          ...listSmallestEdits(file),
           ...(lookupFiles.includes(file.path) && { addsLookup: true }),
         }),
       ),
       ...commands.map(
-        ({ purpose, line, prerequisites = [], isOptional }): JsonStep => ({
+        ({ purpose, line, prerequisites = [], isOptional, hasHiddenValues }): JsonStep => ({
           kind: "command",
           description: capitalize(purpose),
           command: line,
           ...(prerequisites.length > 0 && { prerequisites }),
           ...(isOptional && { isOptional }),
+          ...(hasHiddenValues && { hasHiddenValues }),
         }),
       ),
       ...options.map(
         (option): JsonStep => ({
           kind: "option",
           description: capitalize(describeOptionStep(option)),
-          arguments: option.arguments,
+          arguments: option.arguments.map(describeMaskedSecrets),
+          ...(containsMaskToken(option.arguments) && { hasHiddenValues: true }),
           ...(option.isPermanent && { isPermanent: true }),
         }),
       ),
@@ -119,14 +123,23 @@ export function toJsonPreview(
 }
 
 /** One edit that spans all changes would repeat the text between them, which may be secret. */
-function listSmallestEdits({ text, edits }: FileEdits): readonly JsonEdit[] {
+function listSmallestEdits(file: FileEdits): { readonly edits: readonly JsonEdit[]; readonly hasHiddenValues?: true } {
+  const { text, edits } = file;
   const lines = createLineIndex(text);
   const toPosition = (offset: number): Position => toOneBased(lines.positionAt(offset));
-  return diffAsEdits(text, applyEdits(text, edits), diffLines)
-    .flatMap(({ range, newText }) =>
-      shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start),
-    )
-    .map(({ range, newText }) => ({ range: { start: toPosition(range.start), end: toPosition(range.end) }, newText }));
+  const smallestEdits = diffAsEdits(text, applyEdits(text, edits), diffLines).flatMap(({ range, newText }) =>
+    shiftEdits(diffAsEdits(text.slice(range.start, range.end), newText, diffWordsWithSpace), range.start),
+  );
+  const shownText = redactEditedFile(file).after;
+  let shift = 0;
+  const shownEdits = smallestEdits.map(({ range: { start, end }, newText }) => {
+    const shownStart = start + shift;
+    shift += newText.length - (end - start);
+    const range = { start: toPosition(start), end: toPosition(end) };
+    return { range, newText: shownText.slice(shownStart, shownStart + newText.length) };
+  });
+  const hasHiddenValues = shownEdits.some(({ newText }, index) => newText !== smallestEdits[index]?.newText);
+  return { edits: shownEdits, ...(hasHiddenValues && { hasHiddenValues }) };
 }
 
 function diffAsEdits(
@@ -162,8 +175,10 @@ function toJsonConsequence(
     ...(isUncertain && { isUncertain }),
   };
   if (change === undefined) return summary;
-  const isHidden = (value: Value): boolean => equalPaths(path, lastAppliedPath) || containsMaskToken(value);
+  // A Secret's value is absent, and any other hidden value has a placeholder.
+  const isLeftOut = (value: Value): boolean =>
+    equalPaths(path, lastAppliedPath) || (kind === "Secret" && containsMaskToken(value));
   const toJson = (value: Value | undefined): unknown =>
-    value === undefined || isHidden(value) ? undefined : JSON.parse(printJson(value));
+    value === undefined || isLeftOut(value) ? undefined : toPlainJson(value);
   return { ...summary, path: printPath(path), before: toJson(change.before), after: toJson(change.after) };
 }

@@ -104,7 +104,8 @@ export function printNextSteps(
 
 /** Whether the commands are all that is left to do, and are short enough to need no run with `--write`. */
 function printsPatchesInline({ openFields, preview: { files, commands } }: CombinedResult): boolean {
-  return openFields.length + files.length === 0 && commands.every((command) => hasRoomFor(command, commands.length));
+  const fits = (command: AdvisedCommand): boolean => !command.hasHiddenValues && hasRoomFor(command, commands.length);
+  return openFields.length + files.length === 0 && commands.every(fits);
 }
 
 function describeNextSteps(

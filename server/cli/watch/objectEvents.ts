@@ -1,12 +1,14 @@
 /**
  * Turns the answers of one object's watch into events.
- * Invariant: it keeps only the last version, whose Secret values are masked.
+ * Invariant: it keeps only the last version, whose Secret values are masked, and the texts to hide.
  */
 
-import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
+import { collectSecrets, decideHiding, type Secrets } from "../../../shared/masking/hiddenValues.ts";
+import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import type { ObjectReadResult } from "../../io/cluster/ports.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { decodeClusterAnswer, hasOlderResourceVersion, isSameAnswer } from "../../unit/liveState/public.ts";
 import { attributeChanges, type Manager, type OwnerChange, type WatchedValueChange } from "./attribution.ts";
 import { createFightTracker, type Fight } from "./fights.ts";
@@ -27,16 +29,29 @@ export interface ObjectEventReader {
   markRestart(): void;
 }
 
+const maxSecrets = 10_000;
+
 export function createObjectEventReader(type: SchemaType): ObjectEventReader {
   let last: LiveLookupResult | undefined;
   let mayHaveSkipped = false;
   let trackFights = createFightTracker();
+  let secrets: Secrets = [];
+
+  /** Both versions hide the same texts, or hiding would look like a change. A former secret stays hidden. */
+  function hideValues(versions: readonly [LiveObject, LiveObject]): readonly [LiveObject, LiveObject] {
+    const newSecrets = versions.flatMap(({ object }) => collectSecrets(object));
+    secrets = [...new Set([...newSecrets, ...secrets])].slice(0, maxSecrets);
+    const { live } = decideHiding({ written: [], live: secrets }, hashWithProcessKey);
+    const hide = (version: LiveObject): LiveObject => ({ ...version, object: live.mask(version.object, []) });
+    return [hide(versions[0]), hide(versions[1])];
+  }
 
   function compare(before: LiveLookupResult, after: LiveLookupResult): readonly WatchEvent[] {
     if (before.state === "live" && after.state === "live" && getUid(before.live) === getUid(after.live)) {
-      const changes = attributeChanges(before.live, after.live, type);
+      const versions = hideValues([before.live, after.live]);
+      const changes = attributeChanges(...versions, type);
       const valueChanges = changes.filter((change) => change.type === "change");
-      return [...changes, ...trackFights(before.live, after.live, valueChanges)];
+      return [...changes, ...trackFights(...versions, valueChanges)];
     }
     trackFights = createFightTracker();
     const events: WatchEvent[] = [];

@@ -19,6 +19,7 @@ import { formatCount, pluralize, toSanitizedLine } from "../../../shared/util/te
 import { describeMigrationEffects } from "../../checks/printers/public.ts";
 import { buildFails, certificateHarm, findMigrationHarm, isSecretData } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { createPredictionHider } from "../../unit/hiding/public.ts";
 import { listSentObjects, type SentObject } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import {
@@ -89,7 +90,7 @@ export interface MigrationOptions {
  * plain files migrate one by one.
  */
 export function planMigration(plan: Plan, { folder, isForced, getFileName }: MigrationOptions): MigrationPlan {
-  const { unit, release } = plan;
+  const { unit, release, hiding } = plan;
   const objects = listSentObjects([plan]);
   const listSnapshots = (sentObjects: readonly SentObject[]): readonly Snapshot[] =>
     sentObjects.flatMap(({ snapshot }) => snapshot ?? []);
@@ -106,14 +107,14 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
     // A chart renders as a whole or not at all, so a gap in it cannot mean that objects are missing.
     const hasUnknownObjects = release === undefined && gaps.length > 0;
     applyMigrations.push(
-      planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects }),
+      planSingleApplyMigration(name, source, listSnapshots(objects), { isForced, hasUnknownObjects, hiding }),
     );
   } else {
     for (const [name, fileObjects] of groupBy(objects, ({ file }) => getFileName(file))) {
       const source: MigrationSource = ["-f", name === "<stdin>" ? "-" : name];
       const hasUnknownObjects = gaps.some(({ file }) => getFileName(file) === name);
       applyMigrations.push(
-        planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects }),
+        planSingleApplyMigration(name, source, listSnapshots(fileObjects), { isForced, hasUnknownObjects, hiding }),
       );
     }
   }
@@ -123,11 +124,16 @@ export function planMigration(plan: Plan, { folder, isForced, getFileName }: Mig
   };
 }
 
+interface ApplyFacts extends Pick<MigrationOptions, "isForced"> {
+  readonly hasUnknownObjects: boolean;
+  readonly hiding: Plan["hiding"];
+}
+
 function planSingleApplyMigration(
   name: string,
   source: MigrationSource,
   snapshots: readonly Snapshot[],
-  { isForced, hasUnknownObjects }: { readonly isForced: boolean; readonly hasUnknownObjects: boolean },
+  { isForced, hasUnknownObjects, hiding }: ApplyFacts,
 ): MigrationPlan {
   const predictions = snapshots.flatMap((snapshot) => {
     const migration = predictMigration(snapshot);
@@ -141,7 +147,10 @@ function planSingleApplyMigration(
       (snapshot) => predictions.some((candidate) => candidate.snapshot === snapshot) || isWithoutConflict(snapshot),
     );
   const undoPatches = predictions.flatMap(({ snapshot }) => buildUndoPatch(snapshot) ?? []);
-  const migratedObjects = predictions.map(({ snapshot, migration }) => toMigratedObject(name, snapshot, migration));
+  const migratedObjects = predictions.map(({ snapshot, migration }) => {
+    const conflictPaths = "problem" in migration ? [] : migration.conflicts.map(({ path }) => path);
+    return createPredictionHider(snapshot, hiding).redact(toMigratedObject(name, snapshot, migration), conflictPaths);
+  });
   // Offer no commands if any object lacks an undo patch or would be harmed. A single command applies all the objects,
   // so that object cannot be left out.
   const commands =

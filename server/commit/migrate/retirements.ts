@@ -5,6 +5,7 @@
 
 import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
 import type { PatchCommand } from "../../../shared/ownership/model/finding.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isDeployerDeclared } from "../../../shared/ownership/model/standing.ts";
@@ -25,6 +26,7 @@ import {
   type RetirementPreview,
 } from "../../checks/rules/public.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
+import { createPredictionHider } from "../../unit/hiding/public.ts";
 
 /** What a retirement does to one object. Holds no live object, since there may be thousands. */
 export interface RetiredObject {
@@ -50,7 +52,7 @@ export interface RetiredObject {
   readonly preview?: RetirementPreview;
   /** Why there is no command, although something is left to retire. */
   readonly problem?: string;
-  /** The command with its patch inline. Absent if that is too long for a command line. */
+  /** The command with its patch inline. Absent if that is too long for a command line, or has a hidden value. */
   readonly command?: string;
   readonly patch?: PatchCommand;
 }
@@ -65,6 +67,7 @@ export function planObjectRetirement(
   file: string,
   givenSnapshot: Snapshot,
   managerName: string,
+  hiding?: Hiding,
 ): RetiredObject | undefined {
   const snapshot = withDeployerRole(givenSnapshot, managerName);
   const { applier, live } = snapshot;
@@ -107,14 +110,21 @@ export function planObjectRetirement(
   const retirement = planRetirement(snapshot, entries);
   const { step, withheld, obstacle } = retirement;
   if (step === undefined && withheld.length === 0 && obstacle === undefined) return undefined;
-  const preview = previewRetirement(snapshot, retirement);
+  const { redact, hideConsequence } = createPredictionHider(snapshot, hiding);
+  const { immediate, ofNextApply, ...sentences } = previewRetirement(snapshot, retirement);
+  const removedPaths = (step?.removed ?? []).map(({ path }) => path);
+  const preview = {
+    ...redact(sentences, removedPaths),
+    immediate: immediate.map(hideConsequence),
+    ofNextApply: ofNextApply.map(hideConsequence),
+  };
   const planned: RetiredObject = {
     file,
     object: { apiVersion, kind, namespace, name },
     managers: listManagerNames(entries),
-    summary: describeRetirement(snapshot, retirement).map(toSanitizedLine),
+    summary: redact(describeRetirement(snapshot, retirement), removedPaths).map(toSanitizedLine),
     passed: (step?.passedPaths ?? []).map((path) => printPath(path)),
-    removed: (step?.removed ?? []).map(({ path }) => printPath(path)),
+    removed: removedPaths.map((path) => printPath(path)),
     withheld: withheld.map(({ path }) => printPath(path)),
     consequences: [
       ...preview.immediate.map(toConsequenceOf("command")),
@@ -129,7 +139,7 @@ export function planObjectRetirement(
   const patch = toPatchCommand(step.target, step.operations, step.undoOperations);
   if (patch === undefined) return withoutCommand(entries, "its name is not safe on a command line");
   const line = buildPatchCommand(step.target, "remove the old manager", step.operations)?.line;
-  return { ...planned, ...(line !== undefined && { command: line }), patch };
+  return { ...planned, ...(line !== undefined && redact(line, removedPaths) === line && { command: line }), patch };
 }
 
 function toConsequenceOf(cause: RetirementConsequence["cause"]): (consequence: Consequence) => RetirementConsequence {

@@ -4,6 +4,7 @@ import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../.
 import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { exportFixName } from "../../checks/fixes/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
+import { hideChanges } from "../../unit/hiding/public.ts";
 import { describeOpenChoices, describeWhatNewClusterLacks } from "../../unit/queries/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { buildApplierQuestion } from "./applierQuestion.ts";
@@ -105,7 +106,9 @@ export function groupChanges(
   { preview, problems }: UnownedFieldRemoval,
   fields: UnownedFieldRemoval["fields"],
 ): readonly ConsequenceGroup[] {
-  const objects = preview?.effects.map(({ object, consequences }) => toChangedObject(object, consequences)) ?? [];
+  const objects = hideChanges(preview?.effects ?? []).map(({ object, consequences }) =>
+    toChangedObject(object, consequences),
+  );
   const changes = listPlainRows(objects).map(({ heading, lines }) => ({
     ...(heading !== undefined && { objects: toSanitizedLine(heading) }),
     lines: lines.map(toSanitizedLine),

@@ -39,6 +39,7 @@ import {
 import { listChangeIds } from "./commonChanges.ts";
 import { combineRequests, requestHistory, requestNeededHistory } from "./historyRequests.ts";
 import { summarizeOutcome } from "./objectOutcome.ts";
+import { collectObjectSecrets } from "./objectSecrets.ts";
 import {
   buildSnapshot,
   collectSnapshotFacts,
@@ -234,11 +235,16 @@ export function createFileAnalyzer(sources: SnapshotDependencies, { isPartial, f
     const indexesWithErrors = new Set(
       findings.filter(({ finding }) => finding.severity === "error").map(({ objectIndex }) => objectIndex),
     );
+    const findingsByIndex = groupBy(findings, ({ objectIndex }) => objectIndex);
     const outcomes = objectSnapshots.map(
       (snapshot, objectIndex) =>
-        snapshot && summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+        snapshot && {
+          ...summarizeOutcome(snapshot, gaps === undefined, indexesWithErrors.has(objectIndex)),
+          ...(sources.isBatch && {
+            secrets: collectObjectSecrets(snapshot, findingsByIndex.has(objectIndex)),
+          }),
+        },
     );
-    const findingsByIndex = groupBy(findings, ({ objectIndex }) => objectIndex);
     const historyRequest = combineRequests(
       objectSnapshots.map((snapshot, objectIndex) => {
         const ownFindings = (findingsByIndex.get(objectIndex) ?? []).map(({ finding }) => finding);

@@ -1,4 +1,5 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
 import type { NotCheckedReason, SourceLocation } from "../../repository/deployers/public.ts";
@@ -85,6 +86,7 @@ export function planRemovedObjects(
       file,
       range: findings[0]?.range ?? removal.range ?? { start: 0, end: 0 },
       findings,
+      secrets: { written: [], live: collectSecrets(live) },
       ...(stateBefore && {
         states: { ...commonStateFields, before: stateBefore, after: isKept ? stateBefore : undefined },
       }),

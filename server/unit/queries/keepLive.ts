@@ -112,6 +112,7 @@ function describeKept(
     subject: nameField(snapshot, path),
     detail: `${valueText}${managers.length === 0 ? "" : `, from ${formatOwnerNames(snapshot, managers)}`}`,
     warnings,
+    edit: { path, before: sent, after: value },
     publicTexts: [sent, ...writes.map((write) => write.value)]
       .flatMap(listScalarTexts)
       .filter((text) => !holdsPrivateValue(snapshot, text)),

@@ -1,6 +1,7 @@
 /** The one shape in which edits travel to the command line and the editor. */
 
 import type { TextEdit } from "../../../shared/manifest/model.ts";
+import type { SourceRedactor } from "../../../shared/masking/sourceValues.ts";
 import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
 import type { ApplyOption } from "../../checks/resolutions/public.ts";
 
@@ -12,6 +13,8 @@ export interface FileEdits {
   /** The text that `edits` apply to. It is not redacted, so print it only through `printFileRewrite`. */
   readonly text: string;
   readonly edits: readonly TextEdit[];
+  /** Each hides what one plan hides. `hidePlan` sets them. */
+  readonly redactors?: readonly SourceRedactor[];
   /** Set if the editor must first create the file: empty, or by renaming another. */
   readonly creation?: { readonly renamedFrom: string | undefined };
 }

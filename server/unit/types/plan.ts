@@ -6,6 +6,7 @@
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import type { LineIndex, Position } from "../../../shared/manifest/lineIndex.ts";
 import type { DataKindSettings } from "../../../shared/manifest/pathRules.ts";
+import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { RenderedUnit } from "../../repository/catalog/public.ts";
@@ -90,6 +91,8 @@ export interface Plan {
    * anything.
    */
   readonly isUnaffected?: true;
+  /** Set by `hidePlan`: its decision, for what a command predicts from the plan's snapshots. */
+  readonly hiding?: Hiding;
   /** Set if the unit is a Helm release. */
   readonly chart?: PlannedChart | undefined;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */

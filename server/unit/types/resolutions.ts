@@ -104,6 +104,8 @@ export interface Preview {
   readonly lookupFiles: readonly string[];
   /** The scalars that the edits write or replace, which a diff may show. None is a Secret's. */
   readonly publicTexts: readonly string[];
+  /** Set by `hidePlan` if an edit or a patch file has a value that reports hide. */
+  readonly writesHiddenValue?: true;
   readonly commands: readonly AdvisedCommand[];
   readonly options: readonly OptionText[];
   readonly effects: readonly ObjectEffects[];

@@ -1,6 +1,7 @@
 /** The edits of source files that a plan proposes. */
 
 import type { Finding } from "../../../shared/ownership/model/finding.ts";
+import type { DifferingField } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import type { Approved } from "./change.ts";
 import type { UnitRemoval } from "./review.ts";
 
@@ -24,6 +25,8 @@ export interface KeepLiveOutcome {
   readonly warnings: readonly string[];
   /** The scalars of the old and the new value, which a diff may show. None is a Secret's. */
   readonly publicTexts: readonly string[];
+  /** The field's value in the file, and the live one that replaces it. Not for output. */
+  readonly edit?: DifferingField;
 }
 
 /** What `fix` does to one plain file or rendered unit. */

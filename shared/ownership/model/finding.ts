@@ -221,6 +221,8 @@ export interface AdvisedCommand {
   readonly runsFirst?: true;
   /** Set if the next apply succeeds without it too. Only a later one needs it. */
   readonly isOptional?: true;
+  /** Set if `line` has placeholders for hidden values, and does not run until the user fills those in. */
+  readonly hasHiddenValues?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */
   readonly patch?: PatchCommand;
 }

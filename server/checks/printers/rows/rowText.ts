@@ -1,19 +1,16 @@
-/** Words one row of a plan. Invariant: no text has the value of a Secret, or one whose name suggests a secret. */
+/** Words one row of a plan. Its hidden values must be tokens already. */
 
 import type { FieldDiff } from "../../../../shared/fieldDiff.ts";
-import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
-import { maskLikelySecrets } from "../../../../shared/masking/likelySecrets.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { buildFieldDiff } from "../../../../shared/ownership/wording/buildFieldDiff.ts";
 import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
 import { printFlowValue, splitTextLines } from "../../../../shared/ownership/wording/diffText.ts";
 import { formatHunkPlace } from "../../../../shared/ownership/wording/hunkText.ts";
 import { formatCount, truncate, truncateStart } from "../../../../shared/util/text.ts";
-import { hashWithProcessKey } from "../../../io/files/processDigest.ts";
 import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
 import { isImage, isLong } from "./rowKinds.ts";
 
@@ -49,16 +46,6 @@ export function describeEffect({ effect, author }: PlanRow): string {
   }
 }
 
-export function maskRow(row: PlanRow): PlanRow {
-  const mask = (value: Value | undefined): Value | undefined =>
-    value === undefined ? undefined : maskLikelySecrets(value, row.path, hashWithProcessKey);
-  return { ...row, before: mask(row.before), after: mask(row.after), base: mask(row.base) };
-}
-
-export function hasLikelySecret(value: Value | undefined, path: FieldPath): boolean {
-  return value !== undefined && !equalValues(value, maskLikelySecrets(value, path, hashWithProcessKey));
-}
-
 export function getRowSign(row: PlanRow): ValueText["sign"] {
   return staysAsLive(row) ? "=" : getSign(row.before, row.after);
 }
@@ -73,7 +60,7 @@ export function describeValues(row: PlanRow, isVerbose: boolean): readonly Value
   const sign = getRowSign(row);
   const isContested = isContestedRow(row);
   if (row.summary !== undefined) return [{ sign, text: row.summary }];
-  const { path, before, after, base } = maskRow(row);
+  const { path, before, after, base } = row;
   const print = (value: Value | undefined): string =>
     value === undefined ? "(none)" : printValue(withoutItemKeys(value, path), isVerbose);
   if (sign === "=") return [{ sign, text: print(before) }];

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { rangesTouch } from "../../../../shared/manifest/model.ts";
+import type { SourceRedactor } from "../../../../shared/masking/sourceValues.ts";
 import type { SimulationFailure } from "../../../checks/resolutions/public.ts";
 import { flagValuesName } from "../../../repository/render/public.ts";
 import type { Approved, EditPolicy, FileEdits } from "../../types/change.ts";
@@ -59,9 +60,15 @@ export function joinChanges<Part extends { readonly files: Approved }>(
 
 function joinFileEdits(first: FileEdits | undefined, second: FileEdits): FileEdits | undefined {
   if (first === undefined) return second;
-  if (second.edits.every((edit) => first.edits.some((other) => isDeepStrictEqual(edit, other)))) return first;
+  const joined = second.redactors ? { ...first, redactors: [...(first.redactors ?? []), ...second.redactors] } : first;
+  if (second.edits.every((edit) => first.edits.some((other) => isDeepStrictEqual(edit, other)))) return joined;
   const overlaps = second.edits.some(({ range }) => first.edits.some((edit) => rangesTouch(edit.range, range)));
-  return overlaps || first.text !== second.text ? undefined : { ...first, edits: [...first.edits, ...second.edits] };
+  return overlaps || first.text !== second.text ? undefined : { ...joined, edits: [...first.edits, ...second.edits] };
+}
+
+/** Says how the files are shown, which changes no edit. */
+export function withRedactor(files: Approved, redact: SourceRedactor): Approved {
+  return markApproved(files.map((file) => ({ ...file, redactors: [redact] })));
 }
 
 function markApproved(files: readonly FileEdits[]): Approved {

@@ -14,6 +14,7 @@ import {
   type NextApply,
 } from "../../../checks/resolutions/public.ts";
 import type { Consequence } from "../../../checks/rules/public.ts";
+import { hiddenValueWarning } from "../../hiding/choices.ts";
 import type { ObjectFinding, PlanFinding } from "../../types/findings.ts";
 import type { DisputeReport, Resolution } from "../../types/resolutions.ts";
 
@@ -106,8 +107,10 @@ export function describeCaveats({
   isAgainstSingleWrite,
   laterEdit,
   chartCaveat,
+  writesHiddenValue,
 }: Resolution): readonly string[] {
   const remarks = [
+    writesHiddenValue && hiddenValueWarning,
     dropsEdit ? droppedEditWords.remark : undefined,
     isAgainstSingleWrite ? undefined : remarksByNextApply[nextApply],
     remarksByLaterEdit[laterEdit],

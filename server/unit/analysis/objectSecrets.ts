@@ -1,0 +1,22 @@
+/** Collects what `unit/hiding` needs to know of an object once its snapshot is gone. */
+
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
+import { isSimulated, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { ObjectSecrets } from "../types/plannedObject.ts";
+
+export function collectObjectSecrets(snapshot: Snapshot, keepsVersions: boolean): ObjectSecrets {
+  const { document, object, live, released, formerHook, kind } = snapshot;
+  // The snapshot's own object may have got a Secret's live values by `lookup`, and those are the cluster's.
+  const written = (document.objects.find(({ range }) => range === object.range) ?? object).value;
+  const stored: readonly Value[] = ["live" in live ? live.live.object : undefined, released, formerHook].filter(
+    (value) => value !== undefined,
+  );
+  const storedSecrets = stored.flatMap((value) => collectSecrets(value));
+  return {
+    // A simulated cluster holds only what Git has.
+    written: [...collectSecrets(written), ...(isSimulated(live) ? storedSecrets : [])],
+    live: storedSecrets,
+    ...(keepsVersions && { versions: { written, stored, type: kind.type } }),
+  };
+}

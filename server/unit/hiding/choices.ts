@@ -1,0 +1,133 @@
+/** Hides the values in what a choice shows: its edits, its commands and options, and what the apply then changes. */
+
+import { listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
+import { shiftRange } from "../../../shared/manifest/model.ts";
+import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import { replaceRanges, replaceWithDots } from "../../../shared/masking/ranges.ts";
+import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
+import { createPartSearch, createSourceRedactor } from "../../../shared/masking/sourceValues.ts";
+import { maskLine } from "../../../shared/masking/tokens.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import type { Consequence } from "../../checks/rules/public.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { withRedactor } from "../edits/judge/approve.ts";
+import type { Approved, FileEdits } from "../types/change.ts";
+import type { ObjectEffects, Preview } from "../types/resolutions.ts";
+import type { Rewrite } from "../types/rewrites.ts";
+import { createSentenceRedactor, type FieldTexts, redactSentences } from "./quotes.ts";
+
+/** `texts` are those of the fields that the choice decides, and `searchOthers` finds those of the other fields. */
+export function hidePreview<Shown extends Preview>(
+  hiding: Hiding,
+  preview: Shown,
+  texts: FieldTexts,
+  searchOthers: SecretSearch,
+): Shown {
+  const searchOwn = createPartSearch([...texts.written, ...texts.live]);
+  // An argument is `key=value`, whose value may be a part of a hidden text.
+  const maskArgument = (argument: string): string =>
+    argument.replace(/(?<==).+/s, (text) =>
+      replaceRanges(text, searchOwn(text), (part) => maskLine(part, hashWithProcessKey)),
+    );
+  const redacted = redactSentences(preview, createSentenceRedactor(texts, searchOthers));
+  const hasHiddenPatch = redacted.commands.some(({ hasHiddenValues, patch }) => hasHiddenValues && patch);
+  return {
+    ...redacted,
+    files: hideFiles(hiding, preview.files, texts),
+    publicTexts: preview.publicTexts.map((text) => replaceWithDots(text, searchOwn(text))),
+    options: redacted.options.map((option) => ({ ...option, arguments: option.arguments.map(maskArgument) })),
+    effects: hideEffects(hiding, preview.effects, searchOthers),
+    ...((hasHiddenPatch || writesHiddenValue(preview.files, texts)) && { writesHiddenValue: true }),
+  };
+}
+
+export function hideEffects(
+  hiding: Hiding,
+  effects: readonly ObjectEffects[],
+  searchOthers: SecretSearch = hiding.written.search,
+): readonly ObjectEffects[] {
+  return effects.map(({ consequences, incidental, ...rest }) => {
+    const hiddenByOriginal = new Map<Consequence, Consequence>();
+    const hide = (one: Consequence): Consequence =>
+      getOrCompute(hiddenByOriginal, one, () => hideConsequence(hiding, one, searchOthers));
+    return {
+      ...rest,
+      consequences: consequences.map(hide),
+      ...(incidental && { incidental: new Set([...incidental].map(hide)) }),
+    };
+  });
+}
+
+export function hideConsequence(hiding: Hiding, consequence: Consequence, searchOthers: SecretSearch): Consequence {
+  const { path, change, text } = consequence;
+  const { before, after } = change ?? {};
+  const texts = { written: hiding.written.list(after, path), live: hiding.live.list(before, path) };
+  const redacted = { ...consequence, text: createSentenceRedactor(texts, searchOthers)(text) };
+  if (texts.written.length + texts.live.length === 0) return redacted;
+  return {
+    ...redacted,
+    change: {
+      before: before === undefined ? undefined : hiding.live.mask(before, path),
+      after: after === undefined ? undefined : hiding.written.mask(after, path, searchKeptLines(hiding, before)),
+    },
+  };
+}
+
+/** A merge brings lines of the live value into the result, and they stay the cluster's. */
+function searchKeptLines(hiding: Hiding, before: Value | undefined): SecretSearch {
+  const liveLines = new Set(listScalarTexts(before).flatMap((text) => text.split("\n")));
+  return (text) =>
+    [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: line, index }) =>
+      liveLines.has(line) ? hiding.live.search(line).map((range) => shiftRange(range, index)) : [],
+    );
+}
+
+export const hiddenValueWarning = "writes a hidden value into a file, in plain text";
+
+/** `texts` are those of the fields with findings. */
+export function hideRewrite(hiding: Hiding, rewrite: Rewrite, texts: FieldTexts): Rewrite {
+  const { files, keptLive } = rewrite;
+  const keptTexts: FieldTexts[] = [];
+  const outcomes = keptLive?.outcomes.map((outcome) => {
+    const { path = [], before, after } = outcome.edit ?? {};
+    const own = { written: hiding.written.list(before, path), live: hiding.live.list(after, path) };
+    keptTexts.push(own);
+    const redacted = redactSentences(outcome, createSentenceRedactor(own, hiding.written.search));
+    const searchOwn = createPartSearch([...own.written, ...own.live]);
+    return {
+      ...redacted,
+      publicTexts: outcome.publicTexts.map((text) => replaceWithDots(text, searchOwn(text))),
+      warnings: writesHiddenValue(files, own) ? [...redacted.warnings, hiddenValueWarning] : redacted.warnings,
+    };
+  });
+  const allTexts = joinFieldTexts([texts, ...keptTexts]);
+  const { keptLive: _, ...rest } = rewrite;
+  return {
+    ...redactSentences(rest, createSentenceRedactor(allTexts, hiding.written.search)),
+    files: hideFiles(hiding, files, allTexts),
+    ...(keptLive && outcomes && { keptLive: { ...keptLive, outcomes } }),
+  };
+}
+
+export function joinFieldTexts(all: readonly FieldTexts[]): FieldTexts {
+  return { written: all.flatMap(({ written }) => written), live: all.flatMap(({ live }) => live) };
+}
+
+function hideFiles(hiding: Hiding, files: Approved, { written, live }: FieldTexts): Approved {
+  const searchOwn = createPartSearch([...written, ...live]);
+  const redact = createSourceRedactor({
+    inAnyLine: hiding.written.search,
+    inNewLine: (line) => [...hiding.live.search(line), ...searchOwn(line)],
+    outsideManifest: createPartSearch(written),
+  });
+  return withRedactor(files, redact);
+}
+
+/** Whether the edits add one of the cluster's hidden texts to a file. */
+function writesHiddenValue(files: readonly FileEdits[], { live }: FieldTexts): boolean {
+  if (live.length === 0) return false;
+  const search = createPartSearch(live);
+  const count = (text: string): number => text.split("\n").flatMap((line) => search(line)).length;
+  return files.some(({ text, edits }) => count(applyEdits(text, edits)) > count(text));
+}

@@ -1,0 +1,205 @@
+/**
+ * Applies the decision of `shared/masking/hiddenValues.ts` to a whole plan, before any printer sees it. Values become
+ * tokens, as a Secret's are, sentences get placeholders, and source lines get dots.
+ *
+ * Invariant: what is written is not touched. Edits and patch bodies keep their values, and are not for output.
+ */
+
+import type { DiffLine, FieldDiff } from "../../../shared/fieldDiff.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import type { Hunk } from "../../../shared/hunks/hunks.ts";
+import type { LineIndex } from "../../../shared/manifest/lineIndex.ts";
+import { collectSecrets, decideHiding, type Hiding } from "../../../shared/masking/hiddenValues.ts";
+import { createTextSearch, type SecretSearch } from "../../../shared/masking/secretSearch.ts";
+import { createPartSearch, createSourceRedactor, type SourceRedactor } from "../../../shared/masking/sourceValues.ts";
+import { getOrCompute } from "../../../shared/util/collections.ts";
+import type { PlanRow } from "../../checks/rules/public.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import type { ObjectFinding, PlanFinding } from "../types/findings.ts";
+import type { InputChange, Plan, SourceTexts } from "../types/plan.ts";
+import type { BeforeAfterStates, PlannedObject } from "../types/plannedObject.ts";
+import { hidePreview, hideRewrite, joinFieldTexts } from "./choices.ts";
+import {
+  createObjectQuotes,
+  createSentenceRedactor,
+  type FieldTexts,
+  noFieldTexts,
+  redactSentences,
+} from "./quotes.ts";
+
+export function hidePlan(plan: Plan): Plan {
+  const hiding = decideForUnit(plan.objects);
+  const fieldTexts: FieldTexts[] = [];
+  const chosenTexts: FieldTexts[] = [];
+  const chosenSearches = new Set<SecretSearch>([hiding.written.search]);
+
+  function hideObject(planned: PlannedObject): PlannedObject {
+    const quotes = createObjectQuotes(hiding, planned);
+    const ownTexts: FieldTexts[] = [];
+    const findings = planned.findings.map((finding) => {
+      const texts = quotes.listFieldTexts(finding.fields ?? [finding.path]);
+      const coupledPaths = finding.dispute?.resolutions.flatMap((one) => one.coupledPaths) ?? [];
+      const decidedTexts = joinFieldTexts([texts, quotes.listFieldTexts(coupledPaths)]);
+      ownTexts.push(texts);
+      fieldTexts.push(texts);
+      if (finding.dispute?.chosen !== undefined) {
+        chosenTexts.push(decidedTexts);
+        if (!quotes.isEmpty) chosenSearches.add(quotes.search);
+      }
+      return hideFinding(hiding, finding, decidedTexts, quotes.search);
+    });
+    const { secrets: _, rows, states, ...rest } = planned;
+    // The server's message may quote any field that has a finding.
+    const redact = createSentenceRedactor({ written: joinFieldTexts(ownTexts).written, live: [] }, quotes.search);
+    return {
+      ...redactSentences(rest, redact),
+      findings,
+      rows: rows?.map((row) => hideRow(hiding, row)),
+      ...(states && { states: hideStates(hiding, states) }),
+    };
+  }
+
+  const objects = plan.objects.map(hideObject);
+  const allTexts = joinFieldTexts(fieldTexts);
+  const redact = createSentenceRedactor(noFieldTexts, hiding.written.search);
+  const redactSource = createSourceRedactor({
+    inAnyLine: hiding.written.search,
+    inNewLine: () => [],
+    outsideManifest: createPartSearch(allTexts.written),
+  });
+  const searchChosen: SecretSearch = (text) => [...chosenSearches].flatMap((search) => search(text));
+  const { recipe, rewrites, inputChanges } = plan;
+  return {
+    ...redactSentences(plan, redact),
+    hiding,
+    objects,
+    findings: redactSentences(plan.findings, redact),
+    texts: hideTexts(plan.texts, redactSource),
+    ...(inputChanges && { inputChanges: inputChanges.map((change) => hideInputChange(change, redactSource)) }),
+    ...(rewrites && { rewrites: rewrites.map((rewrite) => hideRewrite(hiding, rewrite, allTexts)) }),
+    ...(recipe && {
+      recipe:
+        recipe.kind === "tried"
+          ? hidePreview(hiding, recipe, joinFieldTexts(chosenTexts), searchChosen)
+          : redactSentences(recipe, createSentenceRedactor(joinFieldTexts(chosenTexts), searchChosen)),
+    }),
+  };
+}
+
+function decideForUnit(objects: readonly PlannedObject[]): Hiding {
+  const secrets = objects.map(({ secrets, states, rows = [], differsFromBase }) => {
+    if (secrets !== undefined && !differsFromBase) return secrets;
+    // These objects were not analyzed, or their rows compare two renderings.
+    const renderings = [
+      ...[states?.before, states?.after].flatMap((state) => collectSecrets(state?.object)),
+      ...rows.flatMap(({ path, before, after }) => [before, after].flatMap((value) => collectSecrets(value, path))),
+    ];
+    const isOfGit = differsFromBase === true || states?.areRenderings === true;
+    return {
+      written: [...(secrets?.written ?? []), ...(isOfGit ? renderings : [])],
+      live: [...(secrets?.live ?? []), ...renderings],
+    };
+  });
+  // Only the names of live objects count, or a stranger could make a guess public by naming an object so.
+  const liveKeys = objects.flatMap(({ object, live }) => (live?.state === "live" ? object : []));
+  return decideHiding(
+    { written: secrets.flatMap(({ written }) => written), live: secrets.flatMap(({ live }) => live) },
+    hashWithProcessKey,
+    new Set(liveKeys.flatMap(({ name, namespace = name }) => [name, namespace])),
+  );
+}
+
+function hideRow(hiding: Hiding, row: PlanRow): PlanRow {
+  const { path, before, after, base } = row;
+  return {
+    ...row,
+    before: maskLive(hiding, before, path),
+    after: after === undefined ? undefined : hiding.maskResult(after, before, path),
+    base: maskLive(hiding, base, path),
+  };
+}
+
+function maskLive(hiding: Hiding, value: Value | undefined, path: FieldPath): Value | undefined {
+  return value === undefined ? undefined : hiding.live.mask(value, path);
+}
+
+function hideStates(hiding: Hiding, states: BeforeAfterStates): BeforeAfterStates {
+  const { before, after } = states;
+  return {
+    ...states,
+    before: before && { ...before, object: hiding.live.mask(before.object, []) },
+    after: after && { ...after, object: hiding.maskResult(after.object, before?.object, []) },
+  };
+}
+
+function hideFinding(
+  hiding: Hiding,
+  finding: ObjectFinding<PlanFinding>,
+  texts: FieldTexts,
+  searchOthers: SecretSearch,
+): ObjectFinding<PlanFinding> {
+  const redacted = redactSentences(finding, createSentenceRedactor(texts, searchOthers));
+  const { diff, dispute } = redacted;
+  const searches = { written: createTextSearch(texts.written), live: createTextSearch(texts.live) };
+  const hideHunk = ({ file, live, ...hunk }: Hunk): Hunk => ({
+    ...hunk,
+    // A hunk is a part of its field, and may lack the name that made it secret.
+    file: file === undefined ? undefined : hiding.written.mask(file, hunk.path, searches.written),
+    live: live === undefined ? undefined : hiding.live.mask(live, hunk.path, searches.live),
+  });
+  return {
+    ...redacted,
+    ...(diff && { diff: hideDiff(diff, texts, hiding.written.search) }),
+    ...(dispute && {
+      dispute: {
+        ...dispute,
+        hunks: dispute.hunks.map(hideHunk),
+        resolutions: dispute.resolutions.map((resolution) => hidePreview(hiding, resolution, texts, searchOthers)),
+      },
+    }),
+  };
+}
+
+function hideDiff(diff: FieldDiff, texts: FieldTexts, searchWritten: SecretSearch): FieldDiff {
+  const redactLive = createSentenceRedactor(texts, searchWritten);
+  const redactWritten = createSentenceRedactor({ ...texts, live: [] }, searchWritten);
+  function hideLine(line: DiffLine): DiffLine {
+    const showsLive = (line.side === "theirs") !== (line.change === "removed");
+    const redact = showsLive ? redactLive : redactWritten;
+    const text = redact(line.text);
+    return {
+      ...line,
+      text,
+      // The place of a difference tells how much of a hidden value the other side shares.
+      ...(texts.written.length + texts.live.length > 0 && { highlight: undefined }),
+      ...(line.label !== undefined && { label: redact(line.label) }),
+      ...(line.itemName !== undefined && { itemName: redact(line.itemName) }),
+      ...(line.blockLines && { blockLines: line.blockLines.map(redact) }),
+    };
+  }
+  return { ...diff, lines: diff.lines.map(hideLine) };
+}
+
+function hideTexts(texts: SourceTexts, redact: SourceRedactor): SourceTexts {
+  const linesByFile = new Map<string, LineIndex>();
+  function hideLines(lines: LineIndex): LineIndex {
+    const text = Array.from({ length: lines.lineCount }, (_, line) => lines.lineText(line)).join("\n");
+    const redactedLines = redact(text).split("\n");
+    return { ...lines, lineText: (line) => redactedLines[line] ?? "" };
+  }
+  return {
+    ...texts,
+    redactedLines: (file) => getOrCompute(linesByFile, file, () => hideLines(texts.redactedLines(file))),
+  };
+}
+
+/** Two hidden values may get the same dots, so a line whose hidden value has changed says so. */
+function hideInputChange({ name, before, after }: InputChange, redact: SourceRedactor): InputChange {
+  const [formerLines, lines] = [new Set(before.split("\n")), after.split("\n")];
+  const redactedBefore = redact(before);
+  const shownFormerLines = new Set(redactedBefore.split("\n"));
+  const markChange = (line: string, index: number): string =>
+    shownFormerLines.has(line) && !formerLines.has(lines[index] ?? "") ? `${line} (changed)` : line;
+  return { name, before: redactedBefore, after: redact(after).split("\n").map(markChange).join("\n") };
+}

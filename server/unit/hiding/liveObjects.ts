@@ -1,0 +1,43 @@
+/** Hides the values of live objects that are shown without a plan, and those that other objects record of them. */
+
+import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { listScalarTexts } from "../../../shared/fieldpath/value.ts";
+import { decideLiveHiding, type ValueHider } from "../../../shared/masking/hiddenValues.ts";
+import { createTextSearch } from "../../../shared/masking/secretSearch.ts";
+import type { AdmissionChange } from "../../../shared/ownership/model/admissionChange.ts";
+import type { LiveObjectWithSchema } from "../../checks/printers/public.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+
+const templatePath = fieldPath("spec", "template");
+
+/** Equal values get equal tokens, so the objects can still be compared with their records. */
+export function hideLiveObjects(objects: readonly LiveObjectWithSchema[]): readonly LiveObjectWithSchema[] {
+  const versions = objects.flatMap(({ live, rollouts = [], units = [] }) => [
+    live.live.object,
+    ...rollouts.map(({ template }) => template),
+    ...units.map(({ released }) => released),
+  ]);
+  const hider = decideLiveHiding(versions, hashWithProcessKey);
+  return objects.map((object) => {
+    const { live, rollouts, units, findAdmissionChange } = object;
+    return {
+      ...object,
+      live: { ...live, live: { ...live.live, object: hider.mask(live.live.object, []) } },
+      rollouts: rollouts?.map((rollout) => ({ ...rollout, template: hider.mask(rollout.template, templatePath) })),
+      ...(units && {
+        units: units.map((unit) => ({ ...unit, released: unit.released && hider.mask(unit.released, []) })),
+      }),
+      findAdmissionChange(path) {
+        const change = findAdmissionChange?.(path);
+        return change && hideAdmissionChange(hider, change);
+      },
+    };
+  });
+}
+
+/** What was sent may be a version in Git, whose secrets are not known. It is hidden whole if the stored value has one. */
+function hideAdmissionChange(hider: ValueHider, change: AdmissionChange): AdmissionChange {
+  const { path, sent, stored } = change;
+  const searchSent = createTextSearch(hider.list(stored, path).length === 0 ? [] : listScalarTexts(sent));
+  return { ...change, sent: hider.mask(sent, path, searchSent), stored: stored && hider.mask(stored, path) };
+}

@@ -1,0 +1,62 @@
+/** Hides the values in what a command predicts from one snapshot, outside any plan's findings. */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { collectSecrets, decideHiding, type Hiding } from "../../../shared/masking/hiddenValues.ts";
+import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import type { WriteExplanation } from "../../checks/printers/public.ts";
+import type { Consequence } from "../../checks/rules/public.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
+import { collectObjectSecrets } from "../analysis/objectSecrets.ts";
+import type { ObjectEffects } from "../types/resolutions.ts";
+import { hideConsequence, hideEffects, joinFieldTexts } from "./choices.ts";
+import { createObjectQuotes, createSentenceRedactor, redactSentences } from "./quotes.ts";
+
+export interface PredictionHider {
+  /** Redacts every sentence in `node`, which is about the fields at `paths`. */
+  redact<Node>(node: Node, paths?: readonly FieldPath[]): Node;
+  hideConsequence(consequence: Consequence): Consequence;
+}
+
+/** `unitHiding` is the decision of the snapshot's plan. Without it, only the object's own secrets count. */
+export function createPredictionHider(snapshot: Snapshot, unitHiding?: Hiding): PredictionHider {
+  const secrets = collectObjectSecrets(snapshot, true);
+  const hiding = unitHiding ?? decideHiding(secrets, hashWithProcessKey);
+  const quotes = createObjectQuotes(hiding, { secrets });
+  return {
+    redact: (node, paths = []) =>
+      redactSentences(node, createSentenceRedactor(quotes.listFieldTexts(paths), quotes.search)),
+    hideConsequence: (consequence) => hideConsequence(hiding, consequence, quotes.search),
+  };
+}
+
+/** Hides the values in simulated changes of which no snapshot is left. */
+export function hideChanges(effects: readonly ObjectEffects[]): readonly ObjectEffects[] {
+  const changes = effects.flatMap(({ consequences }) => consequences);
+  const collect = (side: "before" | "after") =>
+    changes.flatMap(({ path, change }) => collectSecrets(change?.[side], path));
+  return hideEffects(decideHiding({ written: collect("after"), live: collect("before") }, hashWithProcessKey), effects);
+}
+
+/** The write is the user's own, and no stranger's guess, so its values count as the cluster's. */
+export function hideWrite(snapshot: Snapshot, { fields, after, ...explanation }: WriteExplanation): WriteExplanation {
+  const secrets = collectObjectSecrets(snapshot, true);
+  const live = [...secrets.live, ...collectSecrets(after?.object)];
+  const hiding = decideHiding({ written: secrets.written, live }, hashWithProcessKey);
+  const texts = joinFieldTexts(
+    fields.map(({ path, before, after }) => ({
+      written: hiding.live.list(after, path),
+      live: hiding.live.list(before, path),
+    })),
+  );
+  const mask = (value: Value | undefined, path: FieldPath): Value | undefined =>
+    value === undefined ? undefined : hiding.live.mask(value, path);
+  return {
+    ...redactSentences(explanation, createSentenceRedactor(texts, hiding.live.search)),
+    fields: fields.map((field) => ({
+      ...field,
+      before: mask(field.before, field.path),
+      after: mask(field.after, field.path),
+    })),
+  };
+}

@@ -1,0 +1,129 @@
+/**
+ * Takes the hidden values out of sentences. It visits every sentence of what it is given, so a rule cannot leak a value
+ * however it words a finding, and a new field needs no entry here.
+ */
+
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { printPath } from "../../../shared/fieldpath/printPath.ts";
+import { isList, isMap, listScalarTexts, type Value } from "../../../shared/fieldpath/value.ts";
+import type { Hiding } from "../../../shared/masking/hiddenValues.ts";
+import { isPlainText } from "../../../shared/masking/likelySecrets.ts";
+import { createQuoteSearch, findCutWords, replaceQuotedValues } from "../../../shared/masking/quotedValues.ts";
+import type { SecretSearch } from "../../../shared/masking/secretSearch.ts";
+import type { AdvisedCommand } from "../../../shared/ownership/model/finding.ts";
+import { valueAtPath } from "../../../shared/typed/atPath.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+
+/** The hidden texts of the fields that some sentences are about, by the side that has them. */
+export type FieldTexts = Readonly<Record<"written" | "live", readonly string[]>>;
+
+export const noFieldTexts: FieldTexts = { written: [], live: [] };
+
+/** What the sentences about one object may quote. */
+export interface ObjectQuotes {
+  listFieldTexts(paths: readonly FieldPath[]): FieldTexts;
+  /** Finds the hidden texts of any field, except what the manifest shows: that may be a stranger's guess. */
+  readonly search: SecretSearch;
+  /** Whether the object has no hidden text. */
+  readonly isEmpty: boolean;
+}
+
+export function createObjectQuotes(
+  hiding: Hiding,
+  { secrets, rows = [] }: Pick<PlannedObject, "secrets" | "rows">,
+): ObjectQuotes {
+  if (secrets?.versions === undefined)
+    return { listFieldTexts: () => noFieldTexts, search: hiding.written.search, isEmpty: true };
+  const { written, stored, type } = secrets.versions;
+  const baseTextsByPath = new Map(
+    rows.flatMap(({ path, base }) => (base === undefined ? [] : [[printPath(path), hiding.live.list(base, path)]])),
+  );
+  const allTexts = [
+    ...hiding.written.list(written, []),
+    ...stored.flatMap((value) => hiding.live.list(value, [])),
+    ...[...baseTextsByPath.values()].flat(),
+  ];
+  const searchAll = createQuoteSearch(allTexts.filter((text) => !isPlainText(text)));
+  let shownText: string | undefined;
+  const isShown = (text: string): boolean => {
+    shownText ??= listTextsAndKeys(hiding.written.mask(written, [])).join("\n");
+    return shownText.includes(text);
+  };
+  return {
+    isEmpty: allTexts.length === 0,
+    search: (text) => [
+      ...hiding.written.search(text),
+      ...searchAll(text).filter(({ start, end }) => !isShown(text.slice(start, end))),
+    ],
+    listFieldTexts(paths) {
+      const fields = allTexts.length === 0 ? [] : paths.filter((path) => path.length > 0);
+      return {
+        written: fields.flatMap((path) => hiding.written.list(valueAtPath(written, path, type), path)),
+        live: fields.flatMap((path) => [
+          ...stored.flatMap((value) => hiding.live.list(valueAtPath(value, path, type), path)),
+          ...(baseTextsByPath.get(printPath(path)) ?? []),
+        ]),
+      };
+    },
+  };
+}
+
+function listTextsAndKeys(value: Value): readonly string[] {
+  if (isMap(value)) return [...value].flatMap(([key, child]) => [key, ...listTextsAndKeys(child)]);
+  return isList(value) ? value.flatMap(listTextsAndKeys) : listScalarTexts(value);
+}
+
+export type SentenceRedactor = (sentence: string) => string;
+
+/** `searchOthers` finds the hidden texts of the other fields. */
+export function createSentenceRedactor({ written, live }: FieldTexts, searchOthers: SecretSearch): SentenceRedactor {
+  const ownTexts = [...written, ...live];
+  const searches = ownTexts.length === 0 ? [searchOthers] : [searchOthers, createQuoteSearch(ownTexts), findCutWords];
+  return (sentence) => {
+    const ranges = searches.flatMap((search) => search(sentence));
+    return ranges.length === 0 ? sentence : replaceQuotedValues(sentence, ranges);
+  };
+}
+
+/** The keys whose values are names, are never printed, or are hidden as values and not as sentences. */
+const keysWithoutSentences: ReadonlySet<string> = new Set([
+  ...["object", "unit", "file", "path", "fields", "range", "managers", "manager", "chart", "release"],
+  ...["snapshot", "secrets", "effect", "patch", "fingerprint", "identity", "causeTexts", "specs", "comparison"],
+  ...["objects", "findings", "rows", "states", "texts", "inputChanges", "diff", "hunks", "files", "effects"],
+  ...["resolutions", "recipe", "rewrites", "publicTexts", "arguments", "edit"],
+]);
+
+/** Redacts each text of several words, at any depth. Returns the same instance if nothing changes. */
+export function redactSentences<Node>(node: Node, redact: SentenceRedactor): Node {
+  return visit(node, redact) as Node;
+}
+
+function visit(node: unknown, redact: SentenceRedactor): unknown {
+  // Codes, verdicts and ids are single words.
+  if (typeof node === "string") return node.includes(" ") ? redact(node) : node;
+  if (typeof node !== "object" || node === null) return node;
+  if (Array.isArray(node)) {
+    const items = node.map((item) => visit(item, redact));
+    return items.every((item, index) => item === node[index]) ? node : items;
+  }
+  const entries: readonly (readonly [string, unknown])[] = node instanceof Map ? [...node] : Object.entries(node);
+  const changes = entries.flatMap(([key, child]) => {
+    const redacted = keysWithoutSentences.has(key) ? child : visit(child, redact);
+    return redacted === child ? [] : [[key, redacted] as const];
+  });
+  if (changes.length === 0) return node;
+  if (node instanceof Map) return new Map([...entries, ...changes]);
+  const redactedNode = { ...node, ...Object.fromEntries(changes) };
+  return isCommand(redactedNode) && changes.some(([key]) => key === "line")
+    ? markIncomplete(redactedNode)
+    : redactedNode;
+}
+
+function isCommand(node: object): node is AdvisedCommand {
+  return "line" in node && "effect" in node;
+}
+
+/** A shell refuses the line, in place of sending a placeholder to the cluster. */
+function markIncomplete(command: AdvisedCommand): AdvisedCommand {
+  return { ...command, line: `(fill in the hidden values) ${command.line}`, hasHiddenValues: true };
+}

@@ -1,0 +1,102 @@
+/**
+ * Puts dots in place of the hidden values in the text of a file.
+ * Invariant: every character keeps its offset.
+ */
+
+import { parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
+import { type Range, shiftRange } from "../manifest/model.ts";
+import { resolveAlias, type ScalarNode, type YamlNode } from "../yaml/node.ts";
+import { findLikelySecrets, isPlainText, judgeItem, judgeName, type Secrecy } from "./likelySecrets.ts";
+import { createQuoteSearch } from "./quotedValues.ts";
+import { replaceWithDots } from "./ranges.ts";
+import type { SecretSearch } from "./secretSearch.ts";
+
+/** Gives a file's text with dots for what is hidden. `formerText` is the text before the edits that led to it. */
+export type SourceRedactor = (text: string, formerText?: string) => string;
+
+export interface SourceSecrets {
+  readonly inAnyLine: SecretSearch;
+  /** Finds the values of the cluster, which only an edit can have brought into the file. */
+  readonly inNewLine: SecretSearch;
+  /**
+   * Finds short and plain secrets too. It is for values files and templates, in which a value's name says nothing of
+   * the field that gets it.
+   */
+  readonly outsideManifest: SecretSearch;
+}
+
+export function createSourceRedactor({ inAnyLine, inNewLine, outsideManifest }: SourceSecrets): SourceRedactor {
+  function findInDocument(text: string): readonly Range[] {
+    const { roots, error, hasTemplateSyntax } = parseDocumentTrees(text);
+    const trees = error === undefined && !hasTemplateSyntax ? roots : [];
+    const isManifest = trees.length > 0 && trees.every((root) => findText(root, "apiVersion") !== undefined);
+    const ranges = isManifest ? [] : [...outsideManifest(text)];
+    for (const root of trees) findInNode(text, root, "plain", (range) => ranges.push(range));
+    return ranges;
+  }
+  return (text, formerText = text) => {
+    let end = 0;
+    const byName = splitDocuments(text).flatMap(({ text: document }) => {
+      const start = end;
+      end += document.length;
+      return findInDocument(document).map((range) => shiftRange(range, start));
+    });
+    const formerLines = new Set(formerText.split("\n"));
+    const inNewLines = [...text.matchAll(/[^\n]+/g)].flatMap(({ 0: line, index }) =>
+      formerLines.has(line) ? [] : inNewLine(line).map((range) => shiftRange(range, index)),
+    );
+    return replaceWithDots(text, [...byName, ...inAnyLine(text), ...inNewLines]);
+  };
+}
+
+function findInNode(text: string, node: YamlNode, secrecy: Secrecy, report: (range: Range) => void): void {
+  const target = resolveAlias(node);
+  if (target.kind === "scalar") {
+    const { start, end } = findContent(text, target);
+    const isNumber = target.style === "plain" && /^[\d.]+$/.test(target.text);
+    if (node === target || secrecy !== "plain")
+      for (const range of findLikelySecrets(text.slice(start, end), secrecy, isNumber))
+        report(shiftRange(range, start));
+  } else if (node.kind === "list")
+    for (const [index, { value }] of node.entries.entries())
+      findInNode(text, value, judgeItem(secrecy, getText(node.entries[index - 1]?.value)), report);
+  else if (node.kind === "map") {
+    const itemName = findText(node, "name");
+    for (const { key, value } of node.entries) {
+      const name = getText(key) ?? "";
+      findInNode(text, value, judgeName(secrecy, name === "value" ? (itemName ?? name) : name), report);
+    }
+  }
+}
+
+/** A scalar without its quotes or the header of its block. */
+function findContent(text: string, { start, end, style }: ScalarNode): Range {
+  if (style === "literal" || style === "folded") return { start: text.indexOf("\n", start) + 1 || end, end };
+  return style === "single" || style === "double" ? { start: start + 1, end: end - 1 } : { start, end };
+}
+
+function findText(node: YamlNode, name: string): string | undefined {
+  return node.kind === "map" ? getText(node.entries.find(({ key }) => getText(key) === name)?.value) : undefined;
+}
+
+function getText(node: YamlNode | undefined): string | undefined {
+  return node?.kind === "scalar" ? node.text : undefined;
+}
+
+/** Limits the text in which each word is looked up. Beyond it, every word counts as a part. */
+const maxJoinedLength = 100_000;
+
+/** Searches a file for these texts and for their parts, since a template may add to a value: `Bearer {{ .Values.a }}`. */
+export function createPartSearch(hiddenTexts: readonly string[]): SecretSearch {
+  if (hiddenTexts.length === 0) return () => [];
+  const searchWhole = createQuoteSearch(hiddenTexts);
+  const joined = [...new Set(hiddenTexts)].join("\n");
+  const isPart = (word: string): boolean =>
+    !word.endsWith(":") && !isPlainText(word) && (joined.length > maxJoinedLength || joined.includes(word));
+  return (text) => [
+    ...searchWhole(text),
+    ...[...text.matchAll(/[^\s"',[\]{}]+/g)].flatMap(({ 0: word, index }) =>
+      isPart(word) ? { start: index, end: index + word.length } : [],
+    ),
+  ];
+}
