@@ -16,14 +16,14 @@ import { type Repository, repositoryIn } from "../../support/repository.ts";
 type Tree = Readonly<Record<string, string>>;
 
 const token = "PLANTED-TOKEN";
-const planted = configMap("planted", `{key: ${token}}`);
+const planted = configMap("planted", `{word: ${token}}`);
 
 /** Stands for Helm and kustomize, and prints the token if any file that it is given has it. */
 const tellingProgram = `#!/bin/sh
 PATH=/usr/bin:/bin
 for archive in $(find . -name chart.tgz); do tar xzf "$archive"; done
 for archive in $(find . -path '*/charts/*.tgz'); do tar xzf "$archive"; done
-printf -- '---\\n# Source: c/templates/a.yaml\\napiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: told}\\ndata: {key: "%s"}\\n' "$(grep -rhao '${token}[a-z-]*' . | head -1)"
+printf -- '---\\n# Source: c/templates/a.yaml\\napiVersion: v1\\nkind: ConfigMap\\nmetadata: {name: told}\\ndata: {word: "%s"}\\n' "$(grep -rhao '${token}[a-z-]*' . | head -1)"
 `;
 const programs = folderWith();
 for (const name of ["helm", "kubectl"]) programs.write(name, tellingProgram, 0o755);
@@ -56,7 +56,7 @@ const argo = (folder: string, more = ""): string =>
   );
 const chart = (folder: string): Tree => ({
   [`${folder}/Chart.yaml`]: "apiVersion: v2\nname: c\nversion: 1.0.0\n",
-  [`${folder}/templates/a.yaml`]: configMap("told", '{key: {{ .Files.Get "notes.txt" | quote }}}'),
+  [`${folder}/templates/a.yaml`]: configMap("told", '{word: {{ .Files.Get "notes.txt" | quote }}}'),
 });
 const release = (folder: string, more = ""): Tree => ({
   ...chart(folder),
@@ -160,7 +160,7 @@ describe("every route", () => {
   test("shows a file that is content", async () => {
     const names = Object.keys(routes);
     const files = Object.fromEntries(
-      names.map((name) => [`shared/${name}.txt`, configMap(name, `{key: ${token}-${name}}`)]),
+      names.map((name) => [`shared/${name}.txt`, configMap(name, `{word: ${token}-${name}}`)]),
     );
     const output = await diff(
       prepare(files, Object.assign({}, ...names.map((name) => routes[name]?.(name, `../shared/${name}.txt`)))),
@@ -364,7 +364,7 @@ describe("what counts as ignored", () => {
     [
       "a file of the base, whose object the change declares",
       {},
-      { "private/a.yaml": configMap("planted", "{key: mine}") },
+      { "private/a.yaml": configMap("planted", "{word: mine}") },
     ],
     [
       "a file beside downloaded charts",
