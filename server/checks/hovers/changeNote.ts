@@ -1,10 +1,12 @@
 /** The hover's words on when a field's own value changed, which the workload's rollouts tell. */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { decideLiveHiding } from "../../../shared/masking/hiddenValues.ts";
 import { findLastChange, isInRevisions } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
 import type { FateContext } from "../../../shared/ownership/wording/fieldFate.ts";
 import { formatAge } from "../../../shared/util/text.ts";
+import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import { describeLastChange } from "../printers/lastChange.ts";
 import { escapeMarkdown } from "../printers/markdown.ts";
 
@@ -27,8 +29,15 @@ export function findChangeNote(context: ChangeContext, path: FieldPath): ChangeN
   const change = findLastChange(live, rollouts, path, kind.type);
   if (change === undefined) return {};
   const isPrivate = change.formerValue !== undefined && isPrivateValue?.(change.path, change.formerValue);
+  const { mask } = decideLiveHiding([live.object, ...rollouts.map(({ template }) => template)], hashWithProcessKey);
+  const { value, formerValue } = change;
+  const shown = {
+    ...change,
+    value: mask(value, change.path),
+    formerValue: formerValue && mask(formerValue, change.path),
+  };
   return {
-    text: escapeMarkdown(describeLastChange(change, (time) => formatAge(time, now), isPrivate)),
+    text: escapeMarkdown(describeLastChange(shown, (time) => formatAge(time, now), isPrivate)),
     replacesLastWrite: change.changedAt !== undefined || change.isRollback,
   };
 }

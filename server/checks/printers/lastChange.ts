@@ -1,22 +1,14 @@
-/** Words a field's last change: "was 1.27 until 3 hours ago". Invariant: a former value is hidden as a live one is. */
+/** Words a field's last change: "was 1.27 until 3 hours ago". Its hidden values must be tokens already. */
 
-import { isCollection, isMap, type Value } from "../../../shared/fieldpath/value.ts";
+import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
 import { type Hunk, listHunks } from "../../../shared/hunks/hunks.ts";
-import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
 import type { LastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import { formatHunkPlace, getItemDisplayName, quoteName } from "../../../shared/ownership/wording/hunkText.ts";
 import { formatOtherValue } from "../../../shared/ownership/wording/otherValueText.ts";
 import { truncateStart } from "../../../shared/util/text.ts";
-import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 
 const maxNameLength = 40;
-
-function maskLastChange(change: LastChange): LastChange {
-  const mask = (value: Value): Value => maskLikelySecrets(value, change.path, hashWithProcessKey);
-  const { value, formerValue } = change;
-  return { ...change, value: mask(value), formerValue: formerValue === undefined ? undefined : mask(formerValue) };
-}
 
 /** `formatTime` words a timestamp, as an age or a date. With `isPrivate`, the former value is left out. */
 export function describeLastChange(
@@ -26,7 +18,7 @@ export function describeLastChange(
 ): string {
   const { formerValue, changedAt, isRollback } = change;
   if (changedAt !== undefined && formerValue === undefined) return `added ${formatTime(changedAt)}`;
-  const formerState = (isPrivate ? undefined : describeFormerState(maskLastChange(change))) ?? "had another value";
+  const formerState = (isPrivate ? undefined : describeFormerState(change)) ?? "had another value";
   if (changedAt !== undefined) return `${formerState} until ${formatTime(changedAt)}`;
   return isRollback ? `${formerState} before a rollback` : `${formerState} before`;
 }

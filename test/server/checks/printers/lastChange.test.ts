@@ -1,7 +1,9 @@
 /** What is said of a field's last change. test/cluster/rollouts.test.ts has the common histories, with real controllers. */
 import { describe, expect, test } from "vitest";
 import { describeLastChange } from "../../../../server/checks/printers/lastChange.ts";
+import { hashWithProcessKey } from "../../../../server/io/files/processDigest.ts";
 import { fromPlainJson } from "../../../../shared/fieldpath/value.ts";
+import { decideLiveHiding } from "../../../../shared/masking/hiddenValues.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { findLastChange } from "../../../../shared/ownership/owners/rollouts/lastChange.ts";
 import { listRollouts } from "../../../../shared/ownership/owners/rollouts/rollouts.ts";
@@ -14,11 +16,13 @@ function tell(
   revisions: readonly object[],
   { pointer = "image", isPartial = false } = {},
 ): string | undefined {
-  const object = fromPlainJson(workload);
+  const versions = [workload, ...revisions].map(fromPlainJson);
+  const { mask } = decideLiveHiding(versions, hashWithProcessKey);
+  const [object = null, ...shownRevisions] = versions.map((version) => mask(version, []));
   const type = findBundledKind("apps/v1", workload.kind)?.type;
   if (type === undefined) throw new Error(`no schema for ${workload.kind}`);
   const path = jsonPointerToFieldPath(object, `/spec/template/spec/containers/0/${pointer}`, type);
-  const rollouts = listRollouts(object, revisions.map(fromPlainJson), isPartial);
+  const rollouts = listRollouts(object, shownRevisions, isPartial);
   const change = findLastChange(decodeLiveObject(object), rollouts, path, type);
   return change && describeLastChange(change, (time) => time.slice(11, 16));
 }
