@@ -144,7 +144,7 @@ function findInLines(text: string): readonly LikelySecret[] {
   for (const { 0: line, index: offset } of text.matchAll(/[^\n]+/g)) {
     const indentation = line.search(/\S/);
     if (indentation < 0) continue;
-    if (line.includes("-----")) isInPemBlock = !line.includes("-----END") && line.includes("-----BEGIN");
+    if (line.includes("-----")) isInPemBlock = !line.includes("-----END") && pemStartPattern.test(line);
     const isContinued = isInPemBlock || indentation > secretIndentation;
     const valueStarts = findNamedValues(line, indentation);
     if (!isContinued) secretIndentation = valueStarts.length === 0 ? Number.POSITIVE_INFINITY : indentation;
@@ -160,6 +160,9 @@ function findInLines(text: string): readonly LikelySecret[] {
   }
   return secrets;
 }
+
+/** The armor of age and PGP holds only ciphertext. */
+const pemStartPattern = /-----BEGIN(?! AGE ENCRYPTED FILE| PGP MESSAGE)/;
 
 /** A password may hold an unescaped "@", so it ends at the last one before the host. */
 const loginPattern = /(?<=:)[^:@/\s][^:/\s]{0,200}(?=@(?!sha256:))/g;
