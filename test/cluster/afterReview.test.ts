@@ -1,4 +1,5 @@
 /** What the editor says once a review's edits are saved, and after the apply with the real kubectl and Helm. */
+import path from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import {
   acceptReviewRequest,
@@ -24,7 +25,13 @@ async function setUp(files: Readonly<Record<string, string>>, deploy: string) {
   onTestFinished(() => void vi.unstubAllEnvs());
   for (const [name, text] of Object.entries(files)) write(name, text.replace("NAMESPACE", namespace));
   await shell("rm -r .git");
-  const repository = repositoryIn({ root, write });
+  const repository = repositoryIn({
+    root,
+    write(name, text) {
+      write(name, text);
+      return path.join(root, name);
+    },
+  });
   await shell(deploy);
   const edited = await editRepository(repository, { settings: { cluster: { connect: "auto", kubeconfig } } });
 
@@ -135,7 +142,7 @@ test("a value that the review takes out of a values file is no warning", async (
   await edited.open("mail/Chart.yaml");
   await edited.editor.until(
     () => edited.editor.diagnostics(edited.uriOf("mail/Chart.yaml")),
-    (diagnostics) => diagnostics.some(({ message }) => message.includes("you removed it")),
+    (diagnostics) => diagnostics.some(({ message }) => String(message).includes("you removed it")),
   );
   expect(await edited.getSquiggles("mail/Chart.yaml")).toEqual([]);
 });

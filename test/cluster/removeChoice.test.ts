@@ -176,7 +176,7 @@ test.each(shapes)("Remove is offered exactly where it works: %s", async (shape) 
 });
 
 test("the draws have both answers, and their squiggles are short", () => {
-  const findMedian = (counts: readonly number[]): number => counts.toSorted((a, b) => a - b)[counts.length >> 1];
+  const findMedian = (counts: readonly number[]) => counts.toSorted((a, b) => a - b)[counts.length >> 1];
   const medians = { message: findMedian(messageWordCounts), withHover: findMedian(hoverWordCounts) };
   console.log(`Median words of ${messageWordCounts.length} conflicts:`, medians);
   expect(confirmations.size).toBe(2);

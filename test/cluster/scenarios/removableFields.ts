@@ -151,13 +151,13 @@ function toField(
     return { ...object, metadata: { name, namespace: "default", ...object.metadata } };
   };
   const written = theirs ?? parseDocument(text).getIn(keys);
-  function narrow(value, [key, ...rest]: Keys, isItem: boolean): unknown {
+  function narrow(value: object, [key, ...rest]: Keys, isItem: boolean): unknown {
     if (key === undefined) return written;
-    if (typeof key === "number") return [narrow(value[key], rest, true)];
+    if (typeof key === "number") return [narrow(Reflect.get(value, key), rest, true)];
     const itemKeys = isItem ? Object.entries(value).filter(([name]) => mergeKeys.includes(name)) : [];
     // A volume mount is identified by its path alone.
     const identity = "mountPath" in value ? { mountPath: value.mountPath } : Object.fromEntries(itemKeys);
-    return { ...identity, [key]: narrow(value[key], rest, false) };
+    return { ...identity, [key]: narrow(Reflect.get(value, key), rest, false) };
   }
   return {
     shape,

@@ -72,7 +72,8 @@ test.each([
 });
 
 test("an export is cleaned while its cluster is unreachable", async () => {
-  const cluster = { state: "unreachable", message: "connection refused" } as const;
+  const source = { from: "cluster", context: "prod", namespace: "shop", namespaceAssumed: false } as const;
+  const cluster = { state: "unreachable", source, message: "connection refused" } as const;
   const { code, read } = await run("fix --unowned --write -f x.yaml", { "x.yaml": service }, { cluster });
   expect(parse(read("x.yaml"))).toEqual(cleanService);
   expect(code).toBe(0);
