@@ -6,8 +6,9 @@
  * pull request could list guesses in a ConfigMap, and read from the comment which of them is hidden.
  */
 
+import { lastAppliedAnnotation } from "../apply/lastApplied.ts";
 import { equalValues } from "../fieldpath/compare.ts";
-import { printJson } from "../fieldpath/json.ts";
+import { parseJson, printJson } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import {
   isList,
@@ -50,7 +51,12 @@ export interface Hiding {
 
 export function collectSecrets(value: Value | undefined, path: FieldPath = []): Secrets {
   if (value === undefined) return [];
-  if (hasSecretKind(value)) return ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(value, key)));
+  if (hasSecretKind(value)) {
+    // The annotation has the values of the last apply, which other objects' records may still repeat.
+    const lastApplied = stringAt(value, "metadata", "annotations", lastAppliedAnnotation) ?? "";
+    const versions = [value, parseJson(lastApplied).value];
+    return versions.flatMap((one) => ["data", "stringData"].flatMap((key) => listScalarTexts(valueAt(one, key))));
+  }
   const words = new Set<string>();
   mapTexts(value, judgePath(path), (text, likely) => {
     for (const secret of likely) for (const word of secret.words) if (!isPlainText(word)) words.add(word);
