@@ -128,6 +128,8 @@ function describeUndo(
   const { undo } = origin;
   if (isSent !== undefined || undo === undefined || undo.isCertain) return describeFateOfChange(origin, names, change);
   const undoIfSent = { ...undo, isCertain: unit.origin.undo?.isCertain === true };
-  const input = unit.fullRun === "upgrade" ? "chart" : "manifest";
-  return `if the ${input} sets it, ${describeFateOfChange({ ...origin, undo: undoIfSent }, names, change)}`;
+  // A manifest with the same value, as after a rollback, conflicts with nothing.
+  const manifestCondition = change === undefined ? "the manifest sets it" : "the manifest has another value";
+  const condition = unit.fullRun === "upgrade" ? "the chart sets it" : manifestCondition;
+  return `if ${condition}, ${describeFateOfChange({ ...origin, undo: undoIfSent }, names, change)}`;
 }
