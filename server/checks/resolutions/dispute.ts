@@ -178,7 +178,7 @@ export function dropsOwnEdit(
     return findRowsOf(snapshot, leftovers).some((row) => judgeRow(snapshot, row) === "arrives");
   }
   if (kind === "changed-key" && isNewInFile(snapshot, field.path)) return true;
-  if (intent === "take-theirs" && keepsOwnItems(snapshot, field)) return false;
+  if (keepsOwnItems(snapshot, field)) return false;
   // An outdated export holds a value that this manager wrote earlier, which only looks like an edit.
   if (habit === "rewrites" && isOutdatedExport(snapshot)) return false;
   return authorship.hasOwnEdit || (isCollection(field.sent) && hasOwnChange(snapshot, field));

@@ -91,7 +91,6 @@ export {
   fitFieldIntoTitle,
   fitTextIntoTitle,
   maxTitleLength,
-  nameRemoval,
 } from "./titles.ts";
 export { chooseForUnowned, explainNotLeaving, startsTickedInReview } from "./unasked.ts";
 export {

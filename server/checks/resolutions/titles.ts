@@ -51,19 +51,11 @@ export interface RemovalTitleFacts {
 export function composeRemovalTitle(path: FieldPath, { keeper, cost, dropsEdit }: RemovalTitleFacts): string {
   const lead = ": leave it to ";
   // The field's name matters more than its owner's, which the squiggle has.
-  const room = Math.min(maxOwnerLength, maxTitleLength - nameRemoval(path).length - lead.length);
+  const room = Math.min(maxOwnerLength, maxTitleLength - `${removalLabel} ${formatFieldName(path)}${lead}`.length);
   let ending = lead + (keeper !== undefined && keeper.length <= room ? keeper : "its owner");
   if (dropsEdit) ending = cost.ownItems === undefined ? ": drop your edit" : ` and your edit (${cost.lack})`;
   else if (keeper === undefined && cost.lack !== undefined) ending = ` (${cost.lack})`;
   return fitFieldIntoTitle(path, (name) => `${removalLabel} ${name}${ending}`);
-}
-
-/** The title of a refused removal goes on with its obstacle. */
-const maxRemovedNameLength = 28;
-
-/** Such as "Remove limits.memory". */
-export function nameRemoval(path: FieldPath): string {
-  return `${removalLabel} ${fitFieldName(path, maxRemovedNameLength)}`;
 }
 
 /** The longest suffix of a field's name that fits. */

@@ -3,7 +3,9 @@
 import { type CodeAction, CodeActionKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { removalLabel } from "../../../shared/intents.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
+import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
 import {
   keepChoice,
   type RefusedFixData,
@@ -12,7 +14,7 @@ import {
   reviewCommand,
 } from "../../../shared/protocol/review.ts";
 import { capitalize, lowerFirst, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
-import { composeRemovalTitle, nameRemoval } from "../../checks/resolutions/public.ts";
+import { composeRemovalTitle } from "../../checks/resolutions/public.ts";
 import type { LocatedUnownedField, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle } from "../views/review.ts";
@@ -38,7 +40,10 @@ const maxRefusalLength = 90;
 
 /** Stands in the place of a removal that does not work. */
 export function toRefusedRemoval(path: FieldPath, obstacle: string, place = ""): CodeAction {
-  const title = truncate(toSanitizedLine(`${nameRemoval(path)}${place}: ${obstacle}`), maxRefusalLength);
+  const title = truncate(
+    toSanitizedLine(`${removalLabel} ${nameFieldBriefly(path)}${place}: ${obstacle}`),
+    maxRefusalLength,
+  );
   return {
     title,
     data: { refusal: `Can't ${lowerFirst(title)}` } satisfies RefusedFixData,

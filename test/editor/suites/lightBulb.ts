@@ -39,7 +39,9 @@ async function choose([file, text]: Place, title: string, pictureName: string): 
   const document = await open(file);
   await openQuickFixes(document, text, "");
   await shows(menuRow, title);
-  const opensReview = (await textsOf(menuRow)).some((row) => row.includes(title) && row.includes("…"));
+  const opensReview = (await textsOf(menuRow)).some(
+    (row) => row.includes(title) && /…(?: \(recommended\))?$/.test(row.trim()),
+  );
   await press("Escape");
   const listTexts = (): string => vscode.workspace.textDocuments.map((each) => each.getText()).join();
   const textsBefore = listTexts();
@@ -59,7 +61,7 @@ async function chooseAndApply({ name, image, tolerations, replicas, deployComman
   const document = await open(image[0]);
   await showsStatus(/3 apply conflicts/);
   await openQuickFixes(document, image[1], "");
-  await shows(menuRow, "Can't remove containers[app].image: a container needs one");
+  await shows(menuRow, "Can't remove image: a container needs one");
   await press("Escape");
   await choose(image, takeTheirs, `bulb-${name}-hotfix`);
   await showsStatus(/2 apply conflicts|by 2 problems/);

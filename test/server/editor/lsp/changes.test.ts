@@ -169,18 +169,25 @@ describe("in a Flux repository", () => {
     [
       "- name: infra",
       "- name: infar",
-      /^13: apps: Flux will wait for ever: .*infar is not in the repository. Did you mean infra\?/,
+      /^13: apps: Flux will wait for ever: .*infar is not in the repository$/,
+      /^Did you mean infra\?/,
     ],
     [
       "  name: infra\n  namespace",
       "  name: platform\n  namespace",
-      /^22: .*Flux will wait for ever: .*Change the reference to platform$/,
+      /^22: .*Flux will wait for ever: this change removes/,
+      /Change the reference to platform$/,
     ],
-  ])("Flux will wait for ever if %j becomes %j", async (from, to, expected) => {
-    const { type, viewWith, getSquiggles } = await startFlux();
+  ])("Flux will wait for ever if %j becomes %j", async (from, to, expected, advice) => {
+    const { type, viewWith, getSquiggles, editor, uriOf } = await startFlux();
     await type("cluster/units.yaml", from, to);
     await viewWith("warning");
     expect(await getSquiggles("cluster/units.yaml")).toContainEqual(expect.stringMatching(expected));
+    const diagnostics = await editor.diagnostics(uriOf("cluster/units.yaml"));
+    const remarks = diagnostics.flatMap(({ relatedInformation = [] }) =>
+      relatedInformation.map(({ message }) => message),
+    );
+    expect(remarks).toContainEqual(expect.stringMatching(advice));
   });
 });
 

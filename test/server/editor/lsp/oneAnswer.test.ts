@@ -88,7 +88,7 @@ test("an old conflict that blocks an edit says so, and a new one counts", async 
   );
   expect((await getLenses("plain/web.yaml"))[1]).toContain("Fix: Resolve the conflict…");
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
-  expect(await viewWith("file 4")).not.toContain("Blocked");
+  expect(await viewWith("\nFails: the HPA sets replicas to 5 (web.yaml:7)")).not.toContain("Blocked");
   expect((await getTree())?.harmCount).toBe(1);
 });
 
@@ -96,7 +96,7 @@ test("an edit that an old conflict blocks is not hidden by a new conflict of ano
   const { type, viewWith, getTree } = await start();
   await type("plain/web.yaml", "web:1", "web:2");
   await type("plain/api.yaml", "replicas: 3", "replicas: 4");
-  const view = await viewWith("file 4");
+  const view = await viewWith("\nFails: the HPA sets replicas to 5 (api.yaml:7)");
   expect(view).toMatch(/Blocked by 1 old problem.*\n {2}.*\(web.yaml:7\)/);
   // Each object stands once, folded below its problem.
   expect(view).toMatch(/\(api.yaml:7\)\n {2}fail shop\/api \(Deployment\)\n.*\n.*\n {4}fail shop\/web \(Deployment\)/);

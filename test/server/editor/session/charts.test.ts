@@ -402,7 +402,7 @@ ${printData("prod", "two.example.com")}`;
   const it = startSession({ ...repository, ...files }, { settings });
   it.open(environment, text);
   expect(await listMessages(it, environment, text)).toEqual([
-    expect.stringMatching(/^"url": Upgrade of store will fail/),
+    expect.stringMatching(/^"url": Upgrade will fail: kubectl edit owns ini/),
   ]);
   for (const key of ["mode", "url"])
     expect((await it.session.hoverAt(environment, text.indexOf(key)))?.markdown).toContain("Update · live/shop.yaml");
