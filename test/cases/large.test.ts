@@ -154,25 +154,25 @@ describe("C39: a file of many documents", () => {
     expect(taken / opening).toBeLessThan(0.1);
   });
 
-  test("editing the last of 500 documents reanalyses and requests only that one", async () => {
+  test("editing the last of 500 documents reanalyses only that one, and requests nothing", async () => {
     const text = some.join("---\n");
     const { session, asked } = await started(text);
     const before = { found: await session.getDiagnostics(uri), asked: asked.length };
-    // Only some objects of a long file are requested, and all share one namespace.
-    expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(50);
-    expect(asked.length).toBeLessThan(60);
+    // Each object is requested once, and all share one namespace.
+    expect(asked.filter((name) => name.startsWith("test: web-"))).toHaveLength(500);
+    expect(asked.length).toBeLessThan(510);
     session.change(uri, editLast(text), 2);
     await session.waitForLiveReads(uri);
     // The findings are identical by reference, so the rule did not run again.
-    const found = (await session.getDiagnostics(uri)).slice(0, 50);
+    const found = (await session.getDiagnostics(uri)).slice(0, 499);
     expect(found.every(({ managers }, index) => managers === before.found[index]?.managers)).toBe(true);
-    expect(asked.slice(before.asked)).toEqual(["test: web-499"]);
+    expect(asked.slice(before.asked)).toEqual([]);
   });
 
   test("a merge conflict skips only its document, and the other diagnostics keep their ranges", async () => {
     const { session } = await started(conflicted);
     const found = await session.getDiagnostics(uri);
-    expect(found).toHaveLength(50);
+    expect(found).toHaveLength(499);
     for (const { range } of found) expect(conflicted.slice(range.start, range.end)).toBe("replicas");
     expect((await listSkipped(session, uri)).map(({ reason, broken }) => [reason, broken])).toEqual([
       ["line 18: a merge conflict is not resolved here", true],
@@ -181,7 +181,7 @@ describe("C39: a file of many documents", () => {
 
   test("only the half-typed document is skipped", async () => {
     const { session } = await started(`${some.join("---\n")}---\napiVersion: v1\nkind: ConfigMap\ndata: {a: [`);
-    expect(await session.getDiagnostics(uri)).toHaveLength(50);
+    expect(await session.getDiagnostics(uri)).toHaveLength(500);
     expect((await listSkipped(session, uri)).map(({ broken }) => broken)).toEqual([true]);
   });
 

@@ -458,11 +458,12 @@ data:
   const said = (fixture: string): string =>
     readFixture(fixture).snapshots.flatMap((one) => checkSnapshot(one))[0]?.message ?? "";
 
-  test("a backup tool's field: force in the deployer's syntax, and no offer to leave it", async () => {
+  test("a backup tool's field: force in the deployer's syntax, and no advice to leave it", async () => {
     const restored = changed("gkebackup=Update", "pulumi-kubernetes-1a2b");
     expect(said(restored)).toContain('a restore by "gkebackup" set mode');
     expect(said(restored)).toContain('pulumi.com/patchForce: "true"');
-    expect(await readMenuIds(restored.replace("mode: fast", "mode: f$0ast"))).not.toContain("leave");
+    expect(said(restored)).not.toContain("leave it");
+    expect((await readMenuIds(restored.replace("mode: fast", "mode: f$0ast"))).at(-1)).toBe("leave");
   });
 
   test("a deployer that applied the whole object under another name: apply under that name", () => {

@@ -167,7 +167,7 @@ test("an export has a lens that opens its clean-up", async () => {
   const editor = await open(exported, { connected: [] });
   await preview(editor);
   const lenses = (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [];
-  expect(lenses.filter(({ command }) => command?.title.includes("export")).map(({ command }) => command)).toEqual([
+  expect(lenses.filter(({ command }) => command?.title.includes("manifest")).map(({ command }) => command)).toEqual([
     { title: "$(lightbulb) Fix: Turn into a manifest…", command: reviewCommand, arguments: [{ uri }] },
   ]);
 });
