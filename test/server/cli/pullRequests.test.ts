@@ -59,7 +59,7 @@ describe.each(["text", "json", "markdown", "github", "gitlab", "sarif"])("-o %s"
     };
     const { stdout, stderr } = await runOn(files, `diff -o ${format}`);
     expect(stdout + stderr).not.toMatch(/planted|cGxhbnRlZ/);
-    expect(format === "text" ? stderr : stdout).toMatch(/data\.word.*no live object/s);
+    expect(format === "text" ? stderr : stdout).toMatch(/sets word.*no live object/s);
   });
 });
 

@@ -6,7 +6,7 @@ import { CodeLensRequest } from "vscode-languageserver";
 import { stringify } from "yaml";
 import { type LiveValue, liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { reviewCommand } from "../../../../shared/protocol/review.ts";
-import { keepMine, mergeBoth, takeTheirs } from "../../../support/intentLabels.ts";
+import { keepMine, mergeBoth, remove, takeTheirs } from "../../../support/intentLabels.ts";
 import { repositoryWith } from "../../../support/repository.ts";
 import { applyFileEdits, clickResolution } from "../../../support/review.ts";
 import { startWire } from "../../../support/wire.ts";
@@ -32,8 +32,12 @@ interface Manifest {
 const metadata = { name: "web", namespace: "shop", labels: { app: "web" } };
 const print = (manifest: Manifest): string => stringify({ ...manifest, metadata: manifest.metadata ?? metadata });
 
-/** Git is read in the background, so this waits for a lens that has `awaitedLabel`. */
-async function show({ applied, live, file = applied, fieldsV1, isApplierUnknown }: History, awaitedLabel = keepMine) {
+/** Git is read in the background, so this waits for a lens that has `awaitedLabel`, and for `awaitedMessage`. */
+async function show(
+  { applied, live, file = applied, fieldsV1, isApplierUnknown }: History,
+  awaitedLabel = keepMine,
+  awaitedMessage = "",
+) {
   const createEntry = (manager: string, operation: string, time: string, fields: object) => ({
     manager,
     operation,
@@ -66,7 +70,10 @@ async function show({ applied, live, file = applied, fieldsV1, isApplierUnknown 
     async () => (await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } })) ?? [],
     (found) => found.some(({ command }) => command?.title.includes(awaitedLabel)),
   );
-  const diagnostics = await editor.diagnostics(uri);
+  const diagnostics = await editor.until(
+    () => editor.diagnostics(uri),
+    (found) => found.some(({ message }) => String(message).includes(awaitedMessage)),
+  );
   const conflict = diagnostics.find(({ code }) => code !== "who-applies");
   const { start } = conflict?.range ?? { start: { line: 0, character: 0 } };
   const fixes = await editor.fixes(uri, { start, end: start }, diagnostics);
@@ -101,7 +108,11 @@ const ownsRules = { "f:spec": { "f:rules": {} } };
 
 test("Keep mine names the route that was added by hand", async () => {
   const live = createIngress("/api", "/webhooks");
-  const { click, ...shown } = await show({ applied: createIngress("/api"), live, fieldsV1: ownsRules });
+  const { click, ...shown } = await show(
+    { applied: createIngress("/api"), live, fieldsV1: ownsRules },
+    keepMine,
+    "added",
+  );
   expect(shown.message).toContain("kubectl edit added /webhooks to rules");
   expect(shown.lens).toEqual(["Conflict with kubectl edit", `${keepMine}…`, takeTheirs, "Compare"]);
   expect(shown.notes).toEqual(["paths:   live also has /webhooks"]);
@@ -156,7 +167,7 @@ test("two edits of one text are named by their lines, and merge", async () => {
     `${keepMine}…`,
     `${takeTheirs}…`,
     `★ ${mergeBoth}…`,
-    "Compare",
+    `${remove}…`,
   ]);
   expect(shown.notes).toEqual(["db.pool.size=10   live: db.pool.size=40"]);
   expect(shown.hover).toContain("    theirs  db.pool.size=40n    mine    tracing.sample=0.10");

@@ -248,12 +248,14 @@ test("a late read or watch event does not overwrite newer data", async () => {
   one.session.save("web.yaml");
   await eventually(() => expect(one.asked).toEqual(["web"]));
   one.event("web", 7);
-  await eventually(async () => expect((await one.session.getDiagnostics("web.yaml"))[0]?.message).toContain("live 7"));
+  await eventually(async () =>
+    expect((await one.session.getDiagnostics("web.yaml"))[0]?.message).toContain("replicas to 7"),
+  );
   release();
   await one.settled();
   one.event("web", 4);
   await one.settled();
-  expect((await one.session.getDiagnostics("web.yaml"))[0]?.message).toContain("live 7");
+  expect((await one.session.getDiagnostics("web.yaml"))[0]?.message).toContain("replicas to 7");
   one.session.dispose();
 });
 
