@@ -37,7 +37,7 @@ async function start(text = manifest) {
       const findings = await session.getDiagnostics("web.yaml");
       return findings.map(({ code, range }) => `${code} ${current.slice(range.start, range.end)}`);
     },
-    messages: async () => (await session.getDiagnostics("web.yaml")).map(({ message }) => message),
+    identities: async () => (await session.getDiagnostics("web.yaml")).map(({ identity }) => identity),
     hoverAt: async (word: string) => (await session.hoverAt("web.yaml", at(word)))?.markdown,
     fixes: () => listMenu(session, "web.yaml", { start: 0, end: current.length }),
     status: async () => (await session.getStatus("web.yaml"))?.tooltip,
@@ -100,9 +100,9 @@ test("a document that never parsed has findings for its readable fields, and non
 test("an empty value counts as null once the file is saved", async () => {
   const one = await start();
   one.change("replicas: 3", "replicas: ");
-  expect(await one.messages()).toEqual([expect.stringContaining("file 3")]);
+  expect(await one.identities()).toEqual([expect.stringContaining("file 3")]);
   one.session.save("web.yaml");
-  expect(await one.messages()).toEqual([expect.stringContaining("null")]);
+  expect(await one.identities()).toEqual([expect.stringContaining("null")]);
   one.session.dispose();
 });
 
