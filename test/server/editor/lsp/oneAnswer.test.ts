@@ -183,7 +183,7 @@ test("an edit that was discarded on disk does not change the advice", async () =
   await type("web.yaml", "value: post", "value: shop");
   await editor.until(
     () => getSquiggles("web.yaml"),
-    (squiggles) => squiggles.join().includes("added spot to tolerations"),
+    (squiggles) => squiggles.join().includes("the file lacks spot"),
   );
   const range = { start: { line: 16, character: 8 }, end: { line: 16, character: 8 } };
   const titles = (await editor.fixes(uriOf("web.yaml"), range, await editor.diagnostics(uriOf("web.yaml")))).map(
