@@ -82,6 +82,7 @@ test("a list that is too long to merge gets the whole-value choices, and the rea
   expect(finding.hunks).toMatchObject([{ kind: "value" }]);
   expect(finding.resolutions.map(({ intent }: { intent: string }) => intent).sort()).toEqual([
     "keep-mine",
+    "leave",
     "take-theirs",
   ]);
 });
