@@ -237,7 +237,9 @@ test("no query result contains a Secret value", async () => {
   );
   open("s.yaml", text);
   const findings = await session.getDiagnostics("s.yaml");
-  expect(findings).toMatchObject([{ code: "apply-conflict", message: expect.stringMatching(/^Apply will fail: "other" sets password\. /) }]);
+  expect(findings).toMatchObject([
+    { code: "apply-conflict", message: expect.stringMatching(/^Apply will fail: "other" sets password\. /) },
+  ]);
   const print = (value: unknown): string =>
     JSON.stringify(value, (_, item) =>
       item instanceof Map ? [...item] : typeof item === "bigint" ? String(item) : item,
