@@ -65,9 +65,10 @@ async function chooseAndApply({ name, image, tolerations, replicas, deployComman
   await press("Escape");
   await choose(image, takeTheirs, `bulb-${name}-hotfix`);
   await showsStatus(/2 apply conflicts|by 2 problems/);
-  await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
-  await showsStatus(/1 apply conflict|by a problem/);
+  // The list goes first: the review of replicas would also save the list's recommended choice, which is not Remove.
   await choose(tolerations, `${remove} tolerations (a new cluster gets none)`, `bulb-${name}-list`);
+  await showsStatus(/1 apply conflict|by a problem/);
+  await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
   await showsStatus(/no change/);
 
   await runInShell(deployCommand);
