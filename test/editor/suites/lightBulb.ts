@@ -25,7 +25,8 @@ interface Job {
   readonly name: string;
   readonly image: Place;
   readonly tolerations: Place;
-  readonly replicas: Place;
+  /** Absent if the list's removal opens the review, which saves the recommended removal of replicas with it. */
+  readonly replicas?: Place;
   readonly deployCommand: string;
 }
 
@@ -67,8 +68,10 @@ async function chooseAndApply({ name, image, tolerations, replicas, deployComman
   await showsStatus(/2 apply conflicts|by 2 problems/);
   // The list goes first: the review of replicas would also save the list's recommended choice, which is not Remove.
   await choose(tolerations, `${remove} tolerations (a new cluster gets none)`, `bulb-${name}-list`);
-  await showsStatus(/1 apply conflict|by a problem/);
-  await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
+  if (replicas !== undefined) {
+    await showsStatus(/1 apply conflict|by a problem/);
+    await choose(replicas, `${remove} replicas`, `bulb-${name}-replicas`);
+  }
   await showsStatus(/no change/);
 
   await runInShell(deployCommand);
@@ -133,7 +136,6 @@ export const run: () => Promise<void> = suite({
       name: "web",
       image: ["web/values-prod.yaml", "web:1.0.0"],
       tolerations: ["web/values-prod.yaml", "storefront"],
-      replicas: ["web/values-prod.yaml", "3"],
       deployCommand: "helm upgrade web web -n shop -f web/values-prod.yaml",
     }),
 });
