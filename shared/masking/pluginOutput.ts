@@ -27,7 +27,7 @@ export function redactCredentials(line: string): string {
     .replace(longWord, "[hidden]");
 }
 
-/** For a message to the person who signs in: keeps the code to enter, and the long parameters of an address. */
+/** For a sign-in message to the user: keeps the code to enter, and the long parameters of an address. */
 export function redactSignInLine(line: string): string {
   return line
     .replace(/(https?:\/\/)[^\s/@]{1,500}@/g, "$1[hidden]@")

@@ -224,7 +224,7 @@ export interface ReviewDifference {
   readonly text: string;
   /** The command that restores the chosen value. */
   readonly line?: string;
-  /** Stands in place of a command. */
+  /** Shown instead of a command. */
   readonly note?: string;
 }
 

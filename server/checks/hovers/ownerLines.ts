@@ -275,7 +275,7 @@ export function describeFieldCountsByOwner(subject: OwnerDescriptionContext, pat
   return countTexts.length === 0 ? undefined : `Set by ${formatList(countTexts, 5)}`;
 }
 
-/** The last run of whoever deploys the object, for the hover of its kind. */
+/** The last run of the object's deployer, for the hover of its kind. */
 export function describeObjectRun({ units = [] }: Pick<OwnerDescriptionContext, "units">): HoverLines {
   const [unit] = units;
   const run = unit && describeLastRun(unit);

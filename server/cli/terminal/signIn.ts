@@ -1,4 +1,4 @@
-/** Lets a credential plugin deal with the person as it would under kubectl. */
+/** Lets a credential plugin prompt the user as it would under kubectl. */
 
 import type { SignInHost } from "../../io/cluster/ports.ts";
 import type { CliEnvironment } from "../model.ts";

@@ -38,7 +38,7 @@ function findFinding({ findings }: ClickedFields, field: LocatedUnownedField): C
 
 const maxRefusalLength = 90;
 
-/** Stands in the place of a removal that does not work. */
+/** Builds the disabled quick fix that says why a field cannot be removed. */
 export function toRefusedRemoval(path: FieldPath, obstacle: string, place = ""): CodeAction {
   const title = truncate(
     toSanitizedLine(`${removalLabel} ${nameFieldBriefly(path)}${place}: ${obstacle}`),

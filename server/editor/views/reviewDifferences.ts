@@ -105,7 +105,7 @@ function listRestoringOperations(unmet: UnmetChoice, { live }: KubectlObjectTarg
   return [...itemTests, absenceTest, createPatchOperation("add", addedKeys, valueAtKeyPath(restored, addedKeys))];
 }
 
-/** Stands in for the test that a list lacks an item, which a JSON patch has not. `generation` ignores the status. */
+/** A substitute for testing that a list lacks an item, which JSON Patch cannot do. `generation` ignores the status. */
 function createVersionTest(object: Value): Value {
   const key = valueAt(object, "metadata", "generation") === undefined ? "resourceVersion" : "generation";
   return createPatchOperation("test", ["metadata", key], valueAt(object, "metadata", key));

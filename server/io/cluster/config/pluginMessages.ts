@@ -14,7 +14,7 @@ export interface PluginMessageFilter {
 const quietMs = 100;
 const maxCharacters = 64 * 1024;
 
-/** `isInteractive`: the person's answer ends a prompt's line, so what follows is not the value of a `Password:`. */
+/** `isInteractive`: the user's answer ends a prompt's line, so what follows is not the value of a `Password:`. */
 export function createPluginMessageFilter(
   onText: (text: string) => void,
   knownSecrets: readonly string[],

@@ -57,7 +57,7 @@ function predictUndo(
   if (isSent !== true && (applier.with === "replace" || isEntryAdoptedByApplier(unit, writer)))
     return { undo: undoByFullRun };
   if (isSent === false) return { undo: undefined };
-  // A client-side apply overwrites or deletes all that the annotation lists, whoever has put it there.
+  // A client-side apply overwrites or deletes every field in the annotation, even if another manager recorded it.
   const isRecorded =
     applier.with === "client-side" && ownsLastAppliedAnnotation(writer) && !unit.entries.includes(writer);
   const nextUndo = ignoreRule === undefined ? undo : undoByFullRun;
