@@ -32,6 +32,8 @@ function findRelease(file: string, release: string, liveReplicas: number): () =>
     await clickLens("Use this");
     await hover(values, "replicas", "Compare");
     await eventually("the conflict", () => assert.deepEqual(squiggles(values), ["1: replicas"]));
+    // The live value is in the squiggle's message, which a hover lacks if it opens before the squiggle is drawn.
+    await shows(".editor-group-container.active .squiggly-error", "");
     await vscode.commands.executeCommand("editor.action.showHover");
     await shows(".monaco-hover", String(liveReplicas));
     await picture(`hover-${liveReplicas}`);
