@@ -214,15 +214,15 @@ export const reviewProgressRequest: RequestType<
 
 export interface ReviewStatus {
   readonly progress: ReviewProgress;
-  /** For `differs`, the chosen values that are lost. For `applied`, those that their other manager has changed since. */
+  /** For `differs`, what is not as chosen. For `applied`, those that their other manager has changed since. */
   readonly differences?: readonly ReviewDifference[];
 }
 
-/** A live value that is not the chosen one. */
+/** A live value that is not the chosen one, or a field that is still shared. */
 export interface ReviewDifference {
   /** Such as "replicas is 1, and you chose to keep 6". */
   readonly text: string;
-  /** The command that restores the chosen value. */
+  /** The command that restores the chosen value, or ends the sharing. */
   readonly line?: string;
   /** Shown instead of a command. */
   readonly note?: string;
@@ -231,7 +231,7 @@ export interface ReviewDifference {
 /**
  * The verdict and the commands of an accepted review hold only while it is `pending`. `filesChanged` includes a change
  * of who applies the files, and where. `unknown`: the file is closed, or the cluster does not answer. `differs`:
- * a live value is not the chosen one, as after an apply without the step before it.
+ * a live value or its owners are not the chosen ones, as after an apply without the step before it.
  */
 export type ReviewProgress = "pending" | "applied" | "differs" | "filesChanged" | "clusterChanged" | "unknown";
 

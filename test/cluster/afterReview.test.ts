@@ -128,6 +128,49 @@ test.each([
   expect(await shell("git status --porcelain")).not.toContain("??");
 });
 
+describe.each([
+  { tool: "kubectl", file: "web.yaml", deploy: "kubectl apply --server-side -f web.yaml" },
+  { tool: "Helm 4", file: "prod.yaml", deploy: "helm upgrade --install web web -f prod.yaml" },
+])("Take theirs for a hotfix, with $tool", ({ tool, file, deploy }) => {
+  const files =
+    tool === "kubectl"
+      ? { "web.yaml": deployment }
+      : {
+          "web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+          "web/values.yaml": "mode: slow\n",
+          "web/templates/app.yaml": deployment.replace("value: fast", "value: {{ .Values.mode }}"),
+          "prod.yaml": "mode: fast\n",
+          ".field-ownership.yaml": "paths:\n- {path: web/**, release: web, namespace: NAMESPACE, values: prod.yaml}\n",
+        };
+  const hotfix = "kubectl set env deployment/web MODE=safe";
+  const applyNextEdit = `sed -i s/safe/next/ ${file} && ${deploy}`;
+
+  test("gets its tick after the command and the apply, though no value changes", async () => {
+    const { shell, acceptChoice } = await setUp(files, `${deploy} && ${hotfix}`);
+    const { review, waitFor } = await acceptChoice(file, "take-theirs");
+    await shell(review.steps[0]?.line ?? "false");
+    await shell(deploy);
+    expect(await waitFor(({ progress }) => progress !== "pending")).toEqual({ progress: "applied", differences: [] });
+    await shell(applyNextEdit);
+  });
+
+  test("gets no tick if another write has made its command fail, but a new command", async () => {
+    const { shell, acceptChoice } = await setUp(files, `${deploy} && ${hotfix}`);
+    const { review, waitFor } = await acceptChoice(file, "take-theirs");
+    await shell('kubectl patch deployment/web --field-manager=tuner -p \'{"spec":{"minReadySeconds":3}}\'');
+    await expect(shell(review.steps[0]?.line ?? "true")).rejects.toThrow();
+    await shell(deploy);
+    const status = await waitFor(({ progress }) => progress !== "pending");
+    expect(status).toMatchObject({
+      progress: "differs",
+      differences: [{ text: "You still share env[MODE].value with kubectl set, so your next edit would conflict" }],
+    });
+    await shell(status.differences?.[0]?.line ?? "false");
+    await waitFor(({ progress }) => progress === "applied");
+    await shell(applyNextEdit);
+  });
+});
+
 test("a scale to zero, which leaves no owner, is no loss", async () => {
   const deploy = "kubectl apply -f web.yaml && kubectl scale deployment/web --replicas=6";
   const { shell, acceptChoice } = await setUp({ "web.yaml": deployment }, deploy);

@@ -79,6 +79,7 @@ export {
   explainPrunedObject,
   removesObject,
 } from "./removals/removesObject.ts";
+export { findManualOwnership, planFreeing } from "./retirement/disownFields.ts";
 export { isAnonymous, isRetirable, planRetirement } from "./retirement/planRetirement.ts";
 export { certificateHarm, describeRemovalHarm } from "./retirement/protectedFields.ts";
 export {

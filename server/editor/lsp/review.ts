@@ -23,7 +23,7 @@ import type { Session } from "../session/model.ts";
 import { followAcceptedReview } from "../store/acceptedReview.ts";
 import { narrowToRemovals } from "../views/removalReview.ts";
 import { buildReviewContent, explainEmptyReview } from "../views/review.ts";
-import { toReviewDifference } from "../views/reviewDifferences.ts";
+import { toReviewDifference, toSharingDifference } from "../views/reviewDifferences.ts";
 import { listReviewSteps } from "../views/reviewSteps.ts";
 import { toFilePath } from "./editorSettings.ts";
 import { getStore, handleRequest, type LspHandlerContext, requestFailed } from "./feature.ts";
@@ -107,8 +107,13 @@ export function handleReviews(context: LspHandlerContext, listRoots: () => reado
     const readProgress = followAcceptedReview(removal, { readText: getStore(session).readText, planAgain });
     const namesObjects = (removal.basis?.snapshotsById.size ?? 0) > 1;
     async function readStatus(): Promise<ReviewStatus> {
-      const { progress, unmet = [] } = await readProgress();
-      return { progress, differences: unmet.map((choice) => toReviewDifference(choice, namesObjects)) };
+      const { progress, unmet = [], stillShared = [] } = await readProgress();
+      // Restoring a value increments `generation`, which the patch of the owners tests. So that patch comes first.
+      const differences = [
+        ...stillShared.map((fields) => toSharingDifference(fields, namesObjects)),
+        ...unmet.map((choice) => toReviewDifference(choice, namesObjects)),
+      ];
+      return { progress, differences };
     }
     lastAccepted = { fingerprint: review.fingerprint, readStatus };
   }

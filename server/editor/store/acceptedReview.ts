@@ -16,10 +16,13 @@ import { listConsequencesOfApply, withApplyOptions } from "../../checks/resoluti
 import { listConsequences } from "../../checks/rules/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { listChosenValues, listUnmetParts, type UnmetChoice } from "./chosenValues.ts";
+import { areOwnedByApplier, areSharedWithManualEdit, type FreedFields, listFreedFields } from "./freedFields.ts";
 
 export interface AcceptedReviewStatus {
   readonly progress: ReviewProgress;
   readonly unmet?: readonly UnmetChoice[];
+  /** The fields that the apply shares with an edit by hand, because the command before it did not run. */
+  readonly stillShared?: readonly FreedFields[];
 }
 
 interface ProgressSources {
@@ -48,10 +51,12 @@ export function followAcceptedReview(
     savedTexts ??= texts;
     if (savedTexts.some((text, index) => text !== texts[index])) return { progress: "filesChanged" };
     const current = await planAgain();
-    const progress = current === undefined ? "unknown" : judgeProgress(accepted, current);
+    if (current === undefined) return { progress: "unknown" };
+    const freed = listFreedFields(accepted, current);
+    const progress = judgeProgress(accepted, current, freed);
     if (progress === "unknown" || progress === "filesChanged") return { progress };
     const unmet = chosenValues.flatMap((chosen) => {
-      const snapshot = current?.basis?.snapshotsById.get(chosen.objectId);
+      const snapshot = current.basis?.snapshotsById.get(chosen.objectId);
       return snapshot !== undefined && (chosen.isKept || progress === "applied")
         ? listUnmetParts(chosen, snapshot)
         : [];
@@ -60,7 +65,8 @@ export function followAcceptedReview(
     const lost = unmet.filter((each) => !each.isKept || !isSetByOthers(each) || lostIds.has(identifyChoice(each)));
     lostIds = new Set(lost.map(identifyChoice));
     wasApplied ||= progress === "applied";
-    if (lost.length > 0) return { progress: "differs", unmet: lost };
+    const stillShared = progress === "applied" ? freed.filter(areSharedWithManualEdit) : [];
+    if (lost.length > 0 || stillShared.length > 0) return { progress: "differs", unmet: lost, stillShared };
     if (progress === "applied") return { progress, unmet };
     // A value that comes back after the apply is a new change, even if it equals the one that was overwritten.
     return { progress: wasApplied ? "clusterChanged" : progress };
@@ -76,7 +82,11 @@ function identifyChoice({ objectId, path }: UnmetChoice): string {
   return `${objectId}:${identifyPath(path)}`;
 }
 
-function judgeProgress(accepted: UnownedFieldRemoval, current: UnownedFieldRemoval): ReviewProgress {
+function judgeProgress(
+  accepted: UnownedFieldRemoval,
+  current: UnownedFieldRemoval,
+  freed: readonly FreedFields[],
+): ReviewProgress {
   const snapshotsById = current.basis?.snapshotsById;
   if (snapshotsById === undefined || snapshotsById.size === 0) return "unknown";
   for (const [id, snapshot] of snapshotsById) {
@@ -87,7 +97,7 @@ function judgeProgress(accepted: UnownedFieldRemoval, current: UnownedFieldRemov
   }
   const decided = accepted.disputes.filter(({ finding }) => finding.dispute.chosen !== undefined);
   const isApplied =
-    changesCluster(accepted) &&
+    (changesCluster(accepted) || (freed.length > 0 && freed.every(areOwnedByApplier))) &&
     // An object that the files no longer have is not read, so nothing shows that it has survived.
     decided.every(({ objectId }) => snapshotsById.has(objectId)) &&
     !current.disputes.some(({ id }) => decided.some((dispute) => dispute.id === id)) &&
@@ -127,7 +137,7 @@ function undoesUnseenChange(reviewed: Snapshot, current: Snapshot): boolean {
   );
 }
 
-/** False if the steps only keep the cluster as it is, so that nothing there can show that they were taken. */
+/** False if the steps only keep the live values as they are, so that none of them can show that they were taken. */
 function changesCluster({ preview }: UnownedFieldRemoval): boolean {
   const { commands = [], options = [], effects = [] } = preview ?? {};
   return (

@@ -12,6 +12,7 @@ import {
   pathsOverlap,
 } from "../../../shared/fieldpath/pathElement.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners/owners.ts";
 import { splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
@@ -86,15 +87,17 @@ function toStoredPath({ object }: Snapshot, path: FieldPath): FieldPath {
 }
 
 function listAnnouncedChanges({ preview }: UnownedFieldRemoval, liveObject: Value): readonly Consequence[] {
-  const namespace = stringAt(liveObject, "metadata", "namespace");
   return (preview?.effects ?? [])
-    .filter(
-      ({ object }) =>
-        object.kind === stringAt(liveObject, "kind") &&
-        object.name === stringAt(liveObject, "metadata", "name") &&
-        (object.namespace ?? namespace) === namespace,
-    )
+    .filter(({ object }) => isNameOf(object, liveObject))
     .flatMap(({ consequences }) => consequences.filter(({ category }) => category !== "restart"));
+}
+
+export function isNameOf({ kind, name, namespace }: ObjectName, liveObject: Value | undefined): boolean {
+  return (
+    kind === stringAt(liveObject, "kind") &&
+    name === stringAt(liveObject, "metadata", "name") &&
+    (namespace === undefined || namespace === stringAt(liveObject, "metadata", "namespace"))
+  );
 }
 
 /** Lists the parts of a chosen value that the object lacks now. What was added beside them takes nothing away. */

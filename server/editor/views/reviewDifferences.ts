@@ -1,13 +1,13 @@
-/** Words the live values that differ from those of an accepted review, and builds the commands that restore them. */
+/** Words where the live objects differ from an accepted review, and builds the commands that make up for it. */
 
-import { equalPaths, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { isMultiLineText } from "../../../shared/hunks/lines.ts";
 import { toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { valueAtKeyPath } from "../../../shared/manifest/setValue.ts";
 import { maskLikelySecrets } from "../../../shared/masking/likelySecrets.ts";
 import { containsMaskToken } from "../../../shared/masking/tokens.ts";
-import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { holdsPrivateValue, isLiveValueMarked } from "../../../shared/ownership/prediction/valueMarks.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
 import {
@@ -22,15 +22,17 @@ import {
 import { formatOwnerNames, formatShortFieldPath, formatShortValue } from "../../../shared/ownership/wording/words.ts";
 import type { ReviewDifference } from "../../../shared/protocol/review.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
-import { toSanitizedLine } from "../../../shared/util/text.ts";
+import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { withLiveValue } from "../../checks/resolutions/public.ts";
+import { findManualOwnership, planFreeing } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { UnmetChoice } from "../store/chosenValues.ts";
+import type { FreedFields } from "../store/freedFields.ts";
 
 /** `namesObject` is set if the review covers several objects. */
 export function toReviewDifference(unmet: UnmetChoice, namesObject: boolean): ReviewDifference {
   const { current, path, writers } = unmet;
-  const name = formatShortFieldPath(path) + (namesObject ? ` of ${current.object.kind} ${current.object.name}` : "");
+  const name = nameFields(current, [path], namesObject);
   const isSecret = mayBeSecret(unmet);
   const text = toSanitizedLine(`${name} ${describeValues(unmet, isSecret)}`);
   // Another manager's value is newer than the choice, so it may well be the right one.
@@ -41,6 +43,21 @@ export function toReviewDifference(unmet: UnmetChoice, namesObject: boolean): Re
     text,
     note: isSecret ? "The value may be secret: restore it from its source" : "Restore it with kubectl edit",
   };
+}
+
+/** The review's own patch tests the object as it was before the apply, so the command is planned anew. */
+export function toSharingDifference({ current, paths }: FreedFields, namesObject: boolean): ReviewDifference {
+  const { entries, sharedPaths } = findManualOwnership(current, paths);
+  const names = nameFields(current, sharedPaths, namesObject);
+  const text = `You still share ${names} with ${formatOwnerNames(current, entries)}, so your next edit would conflict`;
+  const line = planFreeing(current, sharedPaths)?.line;
+  const remedy = line === undefined ? { note: "Choose Keep mine at that conflict" } : { line };
+  return { text: toSanitizedLine(text), ...remedy };
+}
+
+function nameFields({ object }: Snapshot, paths: readonly FieldPath[], namesObject: boolean): string {
+  const names = formatList(paths.map((path) => formatShortFieldPath(path)));
+  return namesObject ? `${names} of ${object.kind} ${object.name}` : names;
 }
 
 function mayBeSecret({ reviewed, current, path, value, liveValue, isKept }: UnmetChoice): boolean {

@@ -221,6 +221,8 @@ export interface AdvisedCommand {
   readonly runsFirst?: true;
   /** Set if the next apply succeeds without it too. Only a later one needs it. */
   readonly isOptional?: true;
+  /** The fields that the command takes out of the entries of edits by hand. */
+  readonly freedPaths?: readonly FieldPath[];
   /** Set if `line` has placeholders for hidden values, and does not run until the user fills those in. */
   readonly hasHiddenValues?: true;
   /** Set if the command sends a JSON patch, which can then be written to a file. */

@@ -145,6 +145,29 @@ export const contestedFieldSteps: Tests = {
     await vscode.workspace.fs.delete(workspaceFile("skipped"), { recursive: true });
   },
 
+  "a hotfix that is still shared after the apply gets no tick, but a new command": async () => {
+    await writeFile("unfreed/web.yaml", deployment.replace("moved", "unfreed"));
+    const apply = "kubectl apply --server-side -f unfreed";
+    await runInShell(`${apply} && kubectl set image deployment/unfreed web=registry.example.com/web:0.9`);
+    await open("unfreed/web.yaml");
+    await shows(lens, takeTheirs);
+    await openWholeReview();
+    await chooseInReview("image", takeTheirs);
+    await acceptReviewAndCopy("copy the command");
+    await runInShell(apply);
+    await showsVerdict("You still share containers[web].image with kubectl set");
+    assert.doesNotMatch((await textsInWebView("main")).join(), /✓/);
+    await picture("review-still-shared");
+
+    await vscode.env.clipboard.writeText("");
+    await clickReviewLink("Copy");
+    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl patch/));
+    await runInShell(await vscode.env.clipboard.readText());
+    await showsVerdict("The cluster has what you chose");
+    await closeReview();
+    await vscode.workspace.fs.delete(workspaceFile("unfreed"), { recursive: true });
+  },
+
   "a choice that edits an overlay shows that file at the edit, where Undo takes it back": async () => {
     const overlay = "nameSuffix: -prod\nresources:\n  - ../base\n";
     await writeFile("shared/base/kustomization.yaml", "resources: [settings.yaml]\n");

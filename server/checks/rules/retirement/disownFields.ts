@@ -51,14 +51,25 @@ export function planFreeing(snapshot: Snapshot, paths: readonly FieldPath[]): Ad
   const target = isSimulated(snapshot.live) ? undefined : toKubectlObjectTarget(snapshot);
   if (target === undefined) return undefined;
   const { managedFields } = target.live;
-  const changes = managedFields
-    .filter((entry) => isManualEdit(snapshot, [entry]) && paths.some((path) => hasAtOrBelow(entry.fields, path)))
-    .map((entry) => removeFields(entry, paths));
+  const { entries, sharedPaths } = findManualOwnership(snapshot, paths);
+  const changes = entries.map((entry) => removeFields(entry, paths));
   // The first apply to an object without any entry conflicts with `before-first-apply` on all fields.
   const leavesNoEntry = changes.filter(({ kind }) => kind === "remove").length === managedFields.length;
   const patch = changes.length === 0 || leavesNoEntry ? undefined : buildEntryPatch(snapshot, target.live, changes);
   const purpose = `make the ${pluralize(paths.length, "field", "fields")} yours again`;
-  return patch && buildPatchCommand(target, purpose, patch.operations);
+  const command = patch && buildPatchCommand(target, purpose, patch.operations);
+  return command && { ...command, freedPaths: sharedPaths };
+}
+
+/** Finds those of the fields that edits by hand own, and the entries of these edits. */
+export function findManualOwnership(
+  snapshot: Snapshot,
+  paths: readonly FieldPath[],
+): { readonly entries: readonly ManagedFieldsEntry[]; readonly sharedPaths: readonly FieldPath[] } {
+  const entries = ("live" in snapshot.live ? snapshot.live.live.managedFields : []).filter(
+    (entry) => isManualEdit(snapshot, [entry]) && paths.some((path) => hasAtOrBelow(entry.fields, path)),
+  );
+  return { entries, sharedPaths: paths.filter((path) => entries.some(({ fields }) => hasAtOrBelow(fields, path))) };
 }
 
 function removeFields(before: ManagedFieldsEntry, paths: readonly FieldPath[]): EntryChange {
