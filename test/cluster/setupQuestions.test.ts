@@ -246,11 +246,12 @@ test("naming a running release in the config does not make its hooks new", async
 });
 
 describe("a values file that no readable command names", () => {
+  // A values file is compared with every release on the shared server, so no other test may store these values.
   const createFiles = (chart: string) => ({
     ...createReplicatedChart(chart),
-    "envs/blue.yaml": 'replicas: 2\ntag: "2.0"\n',
-    "envs/green.yaml": 'replicas: 3\ntag: "3.0"\n',
-    "envs/unused.yaml": 'replicas: 4\ntag: "4.0"\n',
+    "envs/blue.yaml": `replicas: 21\ntag: ${chart}-blue\n`,
+    "envs/green.yaml": `replicas: 22\ntag: ${chart}-green\n`,
+    "envs/unused.yaml": `replicas: 23\ntag: ${chart}-unused\n`,
   });
 
   test("gets the release that has stored it", async () => {
