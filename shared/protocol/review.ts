@@ -214,7 +214,7 @@ export const reviewProgressRequest: RequestType<
 
 export interface ReviewStatus {
   readonly progress: ReviewProgress;
-  /** For `differs`, what is not as chosen. For `applied`, those that their other manager has changed since. */
+  /** For `differs`, what is not as chosen. For `applied`, the values that their other manager has changed since. */
   readonly differences?: readonly ReviewDifference[];
 }
 

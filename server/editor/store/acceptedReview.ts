@@ -16,13 +16,19 @@ import { listConsequencesOfApply, withApplyOptions } from "../../checks/resoluti
 import { listConsequences } from "../../checks/rules/public.ts";
 import type { UnownedFieldRemoval } from "../../unit/types/public.ts";
 import { listChosenValues, listUnmetParts, type UnmetChoice } from "./chosenValues.ts";
-import { areOwnedByApplier, areSharedWithManualEdit, type FreedFields, listFreedFields } from "./freedFields.ts";
+import {
+  areOwnedByApplier,
+  type FreedFields,
+  listFreedFields,
+  type SharedFields,
+  selectSharedFields,
+} from "./freedFields.ts";
 
 export interface AcceptedReviewStatus {
   readonly progress: ReviewProgress;
   readonly unmet?: readonly UnmetChoice[];
   /** The fields that the apply shares with an edit by hand, because the command before it did not run. */
-  readonly stillShared?: readonly FreedFields[];
+  readonly stillShared?: readonly SharedFields[];
 }
 
 interface ProgressSources {
@@ -65,7 +71,7 @@ export function followAcceptedReview(
     const lost = unmet.filter((each) => !each.isKept || !isSetByOthers(each) || lostIds.has(identifyChoice(each)));
     lostIds = new Set(lost.map(identifyChoice));
     wasApplied ||= progress === "applied";
-    const stillShared = progress === "applied" ? freed.filter(areSharedWithManualEdit) : [];
+    const stillShared = progress === "applied" ? selectSharedFields(freed) : [];
     if (lost.length > 0 || stillShared.length > 0) return { progress: "differs", unmet: lost, stillShared };
     if (progress === "applied") return { progress, unmet };
     // A value that comes back after the apply is a new change, even if it equals the one that was overwritten.

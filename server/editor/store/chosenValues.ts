@@ -11,7 +11,8 @@ import {
   getFieldName,
   pathsOverlap,
 } from "../../../shared/fieldpath/pathElement.ts";
-import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
+import type { Value } from "../../../shared/fieldpath/value.ts";
+import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners/owners.ts";
@@ -93,11 +94,8 @@ function listAnnouncedChanges({ preview }: UnownedFieldRemoval, liveObject: Valu
 }
 
 export function isNameOf({ kind, name, namespace }: ObjectName, liveObject: Value | undefined): boolean {
-  return (
-    kind === stringAt(liveObject, "kind") &&
-    name === stringAt(liveObject, "metadata", "name") &&
-    (namespace === undefined || namespace === stringAt(liveObject, "metadata", "namespace"))
-  );
+  const live = readObjectKey(liveObject);
+  return kind === live.kind && name === live.name && (namespace === undefined || namespace === live.namespace);
 }
 
 /** Lists the parts of a chosen value that the object lacks now. What was added beside them takes nothing away. */

@@ -24,10 +24,10 @@ import type { ReviewDifference } from "../../../shared/protocol/review.ts";
 import { findExistingPathPrefix } from "../../../shared/typed/atPath.ts";
 import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
 import { withLiveValue } from "../../checks/resolutions/public.ts";
-import { findManualOwnership, planFreeing } from "../../checks/rules/public.ts";
+import { planFreeing } from "../../checks/rules/public.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { UnmetChoice } from "../store/chosenValues.ts";
-import type { FreedFields } from "../store/freedFields.ts";
+import type { SharedFields } from "../store/freedFields.ts";
 
 /** `namesObject` is set if the review covers several objects. */
 export function toReviewDifference(unmet: UnmetChoice, namesObject: boolean): ReviewDifference {
@@ -45,12 +45,11 @@ export function toReviewDifference(unmet: UnmetChoice, namesObject: boolean): Re
   };
 }
 
-/** The review's own patch tests the object as it was before the apply, so the command is planned anew. */
-export function toSharingDifference({ current, paths }: FreedFields, namesObject: boolean): ReviewDifference {
-  const { entries, sharedPaths } = findManualOwnership(current, paths);
-  const names = nameFields(current, sharedPaths, namesObject);
-  const text = `You still share ${names} with ${formatOwnerNames(current, entries)}, so your next edit would conflict`;
-  const line = planFreeing(current, sharedPaths)?.line;
+/** The review's own patch tests the object as it was before the apply, so the command is planned again. */
+export function toSharingDifference({ current, paths, owners }: SharedFields, namesObject: boolean): ReviewDifference {
+  const names = nameFields(current, paths, namesObject);
+  const text = `You still share ${names} with ${formatOwnerNames(current, owners)}, so your next edit would conflict`;
+  const line = planFreeing(current, paths)?.line;
   const remedy = line === undefined ? { note: "Choose Keep mine at that conflict" } : { line };
   return { text: toSanitizedLine(text), ...remedy };
 }
