@@ -65,6 +65,14 @@ async function pictureInBothThemes(name: string): Promise<void> {
   }
 }
 
+/** The clipboard is cleared first, since it holds the review's own command, which may match the pattern too. */
+async function copyAndRunRemedy(pattern: RegExp): Promise<void> {
+  await vscode.env.clipboard.writeText("");
+  await clickReviewLink("Copy");
+  await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), pattern));
+  await runInShell(await vscode.env.clipboard.readText());
+}
+
 export const contestedFieldSteps: Tests = {
   "a Deployment that has moved from Helm 3 is taken over by clicks, and the apply of its new image works": async () => {
     const apply = "kubectl apply --server-side -f moved/web.yaml";
@@ -137,9 +145,7 @@ export const contestedFieldSteps: Tests = {
     assert.doesNotMatch((await textsInWebView("main")).join(), /✓/);
     await pictureInBothThemes("review-step-skipped");
 
-    await clickReviewLink("Copy");
-    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl scale/));
-    await runInShell(await vscode.env.clipboard.readText());
+    await copyAndRunRemedy(/^kubectl scale/);
     await showsVerdict("The cluster has what you chose");
     await closeReview();
     await vscode.workspace.fs.delete(workspaceFile("skipped"), { recursive: true });
@@ -159,10 +165,7 @@ export const contestedFieldSteps: Tests = {
     assert.doesNotMatch((await textsInWebView("main")).join(), /✓/);
     await picture("review-still-shared");
 
-    await vscode.env.clipboard.writeText("");
-    await clickReviewLink("Copy");
-    await eventually("the command", async () => assert.match(await vscode.env.clipboard.readText(), /^kubectl patch/));
-    await runInShell(await vscode.env.clipboard.readText());
+    await copyAndRunRemedy(/^kubectl patch/);
     await showsVerdict("The cluster has what you chose");
     await closeReview();
     await vscode.workspace.fs.delete(workspaceFile("unfreed"), { recursive: true });

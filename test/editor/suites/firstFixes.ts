@@ -126,7 +126,7 @@ export const firstFixSteps: Tests = {
       await choosing;
       await eventually("the role to count", async () => {
         const titles = (await fixes(document, "mode")).map(({ title }) => title);
-        assert.ok(titles.some((title) => title.startsWith(takeTheirs)));
+        assert.ok(titles.some((title) => title.startsWith(takeTheirs) && !title.includes("for now")));
         assert.ok(!titles.includes('Say what "tuner" is…'));
       });
     } finally {
