@@ -1,11 +1,10 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
-import type { Severity } from "../../shared/ownership/model/finding.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import type { RemoteSource } from "../io/remoteSources/public.ts";
 import type { ApplyUnit } from "../repository/deployers/public.ts";
-import { listFindings, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
+import { getRunVerdict, listReasonsNotChecked, listSentObjects } from "../unit/plan/public.ts";
 import type { ChangedFile, Plan } from "../unit/types/public.ts";
 import type { InputReadResult } from "./inputs/inputs.ts";
 import type { Menu } from "./terminal/menu.ts";
@@ -120,19 +119,18 @@ export interface RunCounts {
   readonly hints: number;
 }
 
-export function countRunTotals({ plans, fileCount }: PlanRun): RunCounts {
+export function countRunTotals(run: PlanRun): RunCounts {
+  const { plans, fileCount } = run;
   const objects = listSentObjects(plans);
-  const findings = listFindings(plans);
-  const countBySeverity = (severity: Severity): number =>
-    findings.filter((finding) => finding.severity === severity).length;
+  const { findingCounts } = getRunVerdict(run);
   return {
     files: fileCount,
     objects: objects.length,
     compared: objects.filter(({ live }) => live.state === "live" || live.state === "absent").length,
     notJudged: listReasonsNotChecked(plans).length,
-    errors: countBySeverity("error"),
-    warnings: countBySeverity("warning"),
-    information: countBySeverity("information"),
-    hints: countBySeverity("hint"),
+    errors: findingCounts.error,
+    warnings: findingCounts.warning,
+    information: findingCounts.information,
+    hints: findingCounts.hint,
   };
 }

@@ -1,5 +1,5 @@
 /** `diff`: what an apply would change, computed with read access only. */
-import { countActions } from "../../unit/plan/public.ts";
+import { getRunVerdict } from "../../unit/plan/public.ts";
 import { chooseExitCode } from "../exitCode.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 import { planFlags } from "../flags/ciFlags.ts";
@@ -63,7 +63,7 @@ async function runDiff(options: ReportOptions, environment: CliEnvironment): Pro
 function chooseDiffExitCode(run: PlanRun, options: CheckOptions): number {
   const exitCode = chooseExitCode(run, options);
   if (exitCode !== exitCodes.clean) return exitCode === exitCodes.findings ? exitCodes.diffTrouble : exitCode;
-  const { create, update, replace, delete: deleteCount, fail, notChecked } = countActions(run.plans);
+  const { create, update, replace, delete: deleteCount, fail, notChecked } = getRunVerdict(run).counts;
   // A new manifest that no deployer reads also counts as a difference. The user may apply it by hand, so its diff is
   // printed.
   const hasUnreadDiff = run.plans.some(({ objects }) =>

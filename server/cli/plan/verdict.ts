@@ -1,29 +1,23 @@
 /** The end of a plan: one verdict, and at most one next step. */
 
-import { verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { formatNextStep } from "../../../shared/ownership/model/nextStep.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import type { RowEffect } from "../../checks/rules/public.ts";
 import { getToolProfile } from "../../repository/deployers/public.ts";
 import {
+  type ApplyVerdict,
   describeDataLoss,
   describeDeferredChanges,
   describeOpenChanges,
   describeOutOfScope,
   describeReservations,
-  findDataLoss,
   formatActionCounts,
-  isAboutField,
-  isDeferred,
-  listCountedObjects,
+  getRunVerdict,
+  getVerdict,
   listFindings,
-  listRows,
-  selectUncountedFiles,
-  summarize,
   willUnitFail,
 } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
-import { countRunTotals, type PlanRun } from "../model.ts";
+import type { PlanRun } from "../model.ts";
 import { printAdoptionSteps } from "../reports/adoptedReleases.ts";
 import { describeResolveStep } from "../resolve/resolveStep.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
@@ -31,67 +25,63 @@ import { formatProse, type Layout } from "./layout.ts";
 import { describeDestination } from "./objectNames.ts";
 
 export function formatVerdict(run: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {
-  const loss = findDataLoss(run.plans);
-  const verdict = [describeResult(run), describePartialUpgrade(run.plans), loss && describeDataLoss(loss)]
-    .filter(Boolean)
-    .join(". ");
-  return [...formatProse("", `${verdict}.`, layout, "bold"), ...formatStep(run, resolveCommand, layout)];
+  const verdict = getRunVerdict(run);
+  const { loss } = verdict;
+  const sentences = [describeResult(run, verdict), describePartialUpgrade(run.plans), loss && describeDataLoss(loss)];
+  const text = `${sentences.filter(Boolean).join(". ")}.`;
+  return [...formatProse("", text, layout, "bold"), ...formatStep(run, resolveCommand, layout)];
 }
 
-function describeResult(run: PlanRun): string {
+function describeResult(run: PlanRun, verdict: ApplyVerdict): string {
   const { plans, changedFiles, caveat } = run;
-  const { counts, isConclusive, outcome, doubtCount } = summarize(plans);
+  const { result, counts, findingCounts } = verdict;
   const operation = nameOperation(plans);
   const destination = describeDestination(plans);
   const subject =
     destination === undefined ? operation : `${operation} ${operation === "apply" ? "to" : "in"} ${destination}`;
-  const failing = listCountedObjects(plans).filter(({ planned }) => planned.action === "fail");
-  if (counts.fail > 0) {
-    const isLater = !plans.some(willUnitFail) && failing.every(({ planned }) => isDeferred(planned));
-    return withDetails(`${isLater ? "A later" : "The"} ${subject} will fail`, countFailures(plans));
-  }
-  const harms = formatList(listHarms(plans));
-  const { errors, warnings } = countRunTotals(run);
+  const harms = formatList(listHarms(verdict));
   const details = [
     formatActionCounts({ ...counts, unchanged: 0, outOfScope: 0 }),
     describeOpenChanges(plans, changedFiles),
     describeDeferredChanges(plans),
     describeReservations(plans),
-    errors > 0 ? formatCount(errors, "error") : "",
-    warnings > 0 ? formatCount(warnings, "warning") : "",
+    findingCounts.error > 0 ? formatCount(findingCounts.error, "error") : "",
+    findingCounts.warning > 0 ? formatCount(findingCounts.warning, "warning") : "",
     describeOutOfScope(plans) ?? "",
   ];
-  const mayFail = listFindings(plans).some(
-    ({ verdict, severity, isDeferred }) =>
-      severity !== "hint" && !isDeferred && verdict !== "failsLater" && verdictsOfFailures.includes(verdict),
-  );
-  const hasGap = doubtCount > 0 || !run.isComplete || selectUncountedFiles(changedFiles).length > 0;
-  if (hasGap || mayFail) {
-    const isOnlyDeletions =
-      !mayFail &&
-      doubtCount > 0 &&
-      doubtCount === plans.flatMap(({ gaps }) => gaps.filter((gap) => gap.isAboutDeletions)).length;
-    const doubt = isOnlyDeletions
-      ? `Not known what the ${subject} deletes`
-      : `Not known whether the ${subject} will succeed`;
-    return harms === "" ? withDetails(doubt, details) : `${doubt}. It would ${harms}`;
+  const describeDoubt = (doubt: string): string =>
+    harms === "" ? withDetails(doubt, details) : `${doubt}. It would ${harms}`;
+  switch (result) {
+    case "fails":
+      return withDetails(`The ${subject} will fail`, listFailureCounts(verdict));
+    case "failsLater":
+      return withDetails(`A later ${subject} will fail`, listFailureCounts(verdict));
+    case "unknown":
+      return describeDoubt(`Not known whether the ${subject} will succeed`);
+    case "deletionsUnknown":
+      return describeDoubt(`Not known what the ${subject} deletes`);
+    case "nothingChecked":
+      return withDetails(run.hasOnlyAffectedUnits ? "No object is affected" : "Nothing was checked", details);
+    case "harms":
+      return `The ${subject} will ${harms}`;
+    case "unchanged":
+      return withDetails("Nothing changes", [describeUnchanged(plans, counts.unchanged, destination), ...details]);
+    case "changes": {
+      // Without a cluster, or if the deployer does not run now, nothing promises a success.
+      const isPromised =
+        caveat === undefined &&
+        findingCounts.error === 0 &&
+        describeReservations(plans) + describeDeferredChanges(plans) === "";
+      return withDetails(`The ${subject}${isPromised ? " will succeed" : ""}`, details);
+    }
   }
-  if (!isConclusive && counts.notChecked === 0)
-    return withDetails(run.hasOnlyAffectedUnits ? "No object is affected" : "Nothing was checked", details);
-  if (harms !== "") return `The ${subject} will ${harms}`;
-  if (outcome === "unchanged")
-    return withDetails("Nothing changes", [describeUnchanged(plans, destination), ...details]);
-  // Without a cluster, or if the deployer does not run now, nothing promises a success.
-  const isPromised =
-    caveat === undefined && errors === 0 && describeReservations(plans) + describeDeferredChanges(plans) === "";
-  return withDetails(`The ${subject}${isPromised ? " will succeed" : ""}`, details);
 }
 
 /** Helm goes on after a conflict, whereas most other errors stop it before its first write. Counterpart in Go: `Client.update`. */
 function describePartialUpgrade(plans: readonly Plan[]): string | undefined {
   const [plan, otherPlan] = plans;
   if (plan === undefined || otherPlan !== undefined || plan.unit.deployer !== undefined) return undefined;
-  const { counts } = summarize(plans);
+  const { counts } = getVerdict(plans);
   const failsOnlyOnConflicts =
     counts.fail > 0 &&
     !willUnitFail(plan) &&
@@ -117,43 +107,25 @@ function nameOperation(plans: readonly Plan[]): string {
   return other === undefined ? only : "apply";
 }
 
-function describeUnchanged(plans: readonly Plan[], destination: string | undefined): string {
+function describeUnchanged(plans: readonly Plan[], count: number, destination: string | undefined): string {
   const release = plans.length === 1 ? plans[0]?.chart?.release : undefined;
-  const objects = formatCount(summarize(plans).counts.unchanged, "object");
+  const objects = formatCount(count, "object");
   return [objects, release && `of release ${release}`, destination && `in ${destination}`].filter(Boolean).join(" ");
 }
 
-function countFailures(plans: readonly Plan[]): readonly string[] {
-  const { conflicts } = summarize(plans).extent;
-  const otherErrors = plans
-    .flatMap(({ findings, objects }) => [
-      ...findings,
-      ...objects.flatMap((planned) =>
-        planned.findings.filter((finding) => !planned.conflictPaths?.some((path) => isAboutField(finding, path))),
-      ),
-    ])
-    .filter(({ severity }) => severity === "error");
+function listFailureCounts({ extent: { conflicts }, otherErrorCount }: ApplyVerdict): readonly string[] {
   return [
     conflicts > 0 ? formatCount(conflicts, "conflict") : "",
-    otherErrors.length > 0 ? formatCount(otherErrors.length, "error") : "",
+    otherErrorCount > 0 ? formatCount(otherErrorCount, "error") : "",
   ];
 }
 
-/** Counts what the apply takes from others or from the user, unless the user has silenced that. */
-function listHarms(plans: readonly Plan[]): readonly string[] {
-  const rows = listCountedObjects(plans).flatMap(({ planned }) => {
-    const findings = planned.findings.filter(({ severity, isDeferred }) => severity !== "hint" && !isDeferred);
-    return listRows(planned).filter(({ path }) => findings.some((finding) => isAboutField(finding, path)));
-  });
-  const describe = (effect: RowEffect, compose: (count: number) => string): readonly string[] => {
-    const { length } = rows.filter((row) => row.effect === effect);
-    return length === 0 ? [] : [compose(length)];
-  };
+function listHarms({ harms: { undoes, overwrites, "not-arriving": notArriving } }: ApplyVerdict): readonly string[] {
   return [
-    ...describe("undoes", (count) => `undo ${formatCount(count, "change")} made in the cluster`),
-    ...describe("overwrites", (count) => `overwrite ${formatCount(count, "value")} of others`),
-    ...describe("not-arriving", (count) => `leave out ${count} of your edits`),
-  ];
+    undoes > 0 ? `undo ${formatCount(undoes, "change")} made in the cluster` : "",
+    overwrites > 0 ? `overwrite ${formatCount(overwrites, "value")} of others` : "",
+    notArriving > 0 ? `leave out ${notArriving} of your edits` : "",
+  ].filter(Boolean);
 }
 
 function formatStep({ plans }: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {

@@ -24,12 +24,11 @@ import {
   type FindingOccurrence,
   findRestatedLosses,
   formatActionCounts,
+  getRunVerdict,
   getSubject,
+  getVerdict,
   groupUnitsByVerdict,
-  isCertainLoss,
-  listFindings,
   losesData,
-  summarize,
 } from "../../unit/plan/public.ts";
 import type { Plan } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
@@ -98,7 +97,7 @@ export function printMarkdown(
     },
   ]);
   const hasActions =
-    formatActionCounts({ ...countActions(run.plans), unchanged: 0, outOfScope: 0 }) +
+    formatActionCounts({ ...getRunVerdict(run).counts, unchanged: 0, outOfScope: 0 }) +
       describeOpenChanges(run.plans, run.changedFiles) !==
     "";
   const isAtRest = run.plans.every(({ decision }) => (decision?.verdict ?? "no-sync") === "no-sync");
@@ -127,7 +126,7 @@ export function printMarkdown(
 function isIdle(plan: Plan): boolean {
   return (
     plan.decision?.verdict === "no-sync" &&
-    summarize([plan]).outcome === "unchanged" &&
+    getVerdict([plan]).outcome === "unchanged" &&
     describeOpenChanges([plan]) === ""
   );
 }
@@ -158,7 +157,7 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
   const { plans, isComplete, changedFiles } = run;
   const errorCount = countOf("errors");
   const warningCount = countOf("broken") + countOf("warnings");
-  const { counts, outcome } = summarize(plans);
+  const { counts, outcome, loss } = getRunVerdict(run);
   const openChanges = describeOpenChanges(plans, changedFiles);
   // The gaps that the base has too are listed apart from the others, and so they are counted apart.
   const { notChecked } = countActions(withoutOldGaps(plans));
@@ -176,13 +175,12 @@ function printHeadline(run: PlanRun, countOf: (topic: Topic) => number, hasOnlyA
   ]
     .filter(Boolean)
     .join("; ");
-  const losses = listFindings(plans).filter(losesData);
-  const lossVerb = losses.some(isCertainLoss) ? "will" : "may";
+  const lossVerb = loss?.isCertain ? "will" : "may";
   if (counts.fail > 0) {
     const failures = describeFailures(plans, (count) => formatCount(count, "object"));
-    return `### ${failures}${losses.length > 0 ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
+    return `### ${failures}${loss ? ` and ${lossVerb} lose data` : ""}${details && `; ${details}`}`;
   }
-  if (losses.length > 0) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
+  if (loss) return `### Apply ${lossVerb} lose data${details && `: ${details}`}`;
   if (outcome === "unchanged" && isComplete && errorCount === 0 && openChanges === "")
     return `### No changes: ${details}`;
   return `### Apply plan: ${details || (hasOnlyAffectedUnits && plans.length === 0 ? "nothing deployed is affected" : "nothing was checked")}`;

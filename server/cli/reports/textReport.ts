@@ -15,12 +15,12 @@ import {
   foldProblems,
   formatActionCounts,
   formatUnitCounts,
+  getRunVerdict,
+  getVerdict,
   listFindings,
   listReasonsNotChecked,
   listSentObjects,
   listVerdictLines,
-  selectUncountedFiles,
-  summarize,
   willUnitFail,
 } from "../../unit/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
@@ -121,7 +121,7 @@ export function summarizeRun(run: PlanRun): string {
 /** Says "no findings" only if there are objects, none fails and all were checked. */
 function formatSummary(run: PlanRun, styles: TextStyles): string {
   const { files, errors, warnings, information } = countRunTotals(run);
-  const { counts, isConclusive } = summarize(run.plans);
+  const { counts, isConclusive } = getRunVerdict(run);
   const objectCount = countObjects(run.plans);
   const hookCount = countHooksToRun(run.plans);
   const outcome = [
@@ -146,8 +146,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
       describeFailures(run.plans, (count) => (objectCount === 1 ? "" : `${count} of ${objectCount} objects`)),
       joinNonEmpty("; ", findingsText, outcome),
     );
-  const noFindingsText =
-    isConclusive && run.isComplete && selectUncountedFiles(run.changedFiles).length === 0 ? "no findings" : "";
+  const noFindingsText = isConclusive ? "no findings" : "";
   const extent = run.hasOnlyAffectedUnits ? "checked for this change" : `in ${formatCount(files, "file")}`;
   return `${formatCount(objectCount, "object")} ${extent}: ${joinNonEmpty("; ", outcome, findingsText || noFindingsText) || "nothing was checked"}`;
 }
@@ -159,7 +158,7 @@ function formatSummary(run: PlanRun, styles: TextStyles): string {
 export function describeFailures(plans: readonly Plan[], formatObjects: (count: number) => string): string {
   const failingUnits = plans.filter(willUnitFail).map(({ unit }) => unit);
   const unitCount = failingUnits.length;
-  const objectCount = summarize(plans).counts.fail - unitCount;
+  const objectCount = getVerdict(plans).counts.fail - unitCount;
   const totalCount = plans.filter(
     ({ objects, findings, gaps }) => objects.length + findings.length + gaps.length > 0,
   ).length;

@@ -1,0 +1,181 @@
+/**
+ * The verdict of an apply, over all that it writes and deletes. The status item, the lenses, the views, the last line
+ * of a report and the exit code print it, and count nothing themselves.
+ */
+
+import { type Severity, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
+import { memoize } from "../../../shared/util/collections.ts";
+import type { RowEffect } from "../../checks/rules/public.ts";
+import type { ChangedFile } from "../types/changedFiles.ts";
+import type { PlanFinding } from "../types/findings.ts";
+import type { Plan } from "../types/plan.ts";
+import type { LiveStatus } from "../types/plannedObject.ts";
+import { type DataLoss, findDataLoss } from "./dataLoss.ts";
+import { isDeferred } from "./fate.ts";
+import { selectUncountedFiles } from "./openChanges.ts";
+import { isAboutField, listRows } from "./rows.ts";
+import {
+  listCountedObjects,
+  listFindings,
+  listSentObjects,
+  type SentObject,
+  type Summary,
+  summarize,
+  willUnitFail,
+} from "./summary.ts";
+
+/** The answer to "does my apply work?", the worst first. */
+export type ApplyResult =
+  | "fails"
+  /** Nothing that runs now fails, but a deferred apply will. */
+  | "failsLater"
+  /** The apply may fail, or something that can make it fail was not checked. */
+  | "unknown"
+  /** All that the apply sends was checked, but not all that it deletes. */
+  | "deletionsUnknown"
+  | "nothingChecked"
+  /** The apply succeeds, and loses somebody's value: see `harms`. */
+  | "harms"
+  | "changes"
+  | "unchanged";
+
+export interface ApplyVerdict extends Summary {
+  readonly result: ApplyResult;
+  /** The errors other than the conflicts, which `extent` counts. */
+  readonly otherErrorCount: number;
+  readonly findingCounts: Readonly<Record<Severity, number>>;
+  /** How many fields the apply takes from others or from the user, unless the user has silenced that. */
+  readonly harms: Readonly<Record<Extract<RowEffect, "undoes" | "overwrites" | "not-arriving">, number>>;
+  readonly loss: DataLoss | undefined;
+  /** Whether a finding counts for `--fail-on data-loss`. */
+  readonly hasDataLossFinding: boolean;
+  /** Whether an object fails for certain, and the user has not ignored or downgraded the reason. */
+  readonly hasUnwaivedFailure: boolean;
+  /** The objects, gaps and changed files that were not checked. */
+  readonly uncheckedCount: number;
+  /** Whether some input could not be read, or does not parse. */
+  readonly hasInvalidInput: boolean;
+  /** Whether the cluster refused a read that the result depends on, or did not answer it. */
+  readonly hasFailedRead: boolean;
+  readonly dryRuns: Readonly<Record<"isAnyRefused" | "isAnyMissing" | "isAnyUnanswered", boolean>>;
+}
+
+/** Plans, and what their caller knows of the inputs that are in none of them. */
+interface JudgedRun {
+  readonly plans: readonly Plan[];
+  readonly changedFiles?: readonly ChangedFile[];
+  /** False if some input could not be read. */
+  readonly isComplete?: boolean;
+}
+
+/** Returns the verdict of a run, which is computed at the first call. */
+export const getRunVerdict: (run: JudgedRun) => ApplyVerdict = memoize(judge);
+
+const getVerdictOfOne = memoize((plan: Plan) => judge({ plans: [plan] }));
+const getVerdictOfMany = memoize((plans: readonly Plan[]) => judge({ plans }));
+
+/** Returns the verdict of one apply, or of several together. It is computed at the first call. */
+export function getVerdict(plans: readonly Plan[]): ApplyVerdict {
+  const [plan] = plans;
+  return plan !== undefined && plans.length === 1 ? getVerdictOfOne(plan) : getVerdictOfMany(plans);
+}
+
+function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerdict {
+  const summary = summarize(plans);
+  const findings = listFindings(plans);
+  const sentObjects = listSentObjects(plans).filter(isInScope);
+  const uncheckedFileCount = selectUncountedFiles(changedFiles).length;
+  const verdict = {
+    ...summary,
+    isConclusive: summary.isConclusive && isComplete && uncheckedFileCount === 0,
+    otherErrorCount: countOtherErrors(plans),
+    findingCounts: countBySeverity(findings),
+    harms: countHarms(plans),
+    loss: findDataLoss(plans, findings),
+    hasDataLossFinding: findings.some(({ dataLoss }) => dataLoss === true),
+    hasUnwaivedFailure: plans.some(({ objects }) =>
+      objects.some(({ action, isFailureWaived }) => action === "fail" && !isFailureWaived),
+    ),
+    uncheckedCount: summary.counts.notChecked + uncheckedFileCount,
+    hasInvalidInput: !isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken)),
+    hasFailedRead: sentObjects.some(({ live }) => isLiveReadUnanswered(live)),
+    dryRuns: judgeDryRuns(sentObjects),
+  };
+  const mayFail = !isComplete || uncheckedFileCount > 0 || findings.some(isPossibleFailure);
+  return { ...verdict, result: chooseResult(plans, verdict, mayFail) };
+}
+
+function chooseResult(plans: readonly Plan[], verdict: Omit<ApplyVerdict, "result">, mayFail: boolean): ApplyResult {
+  const { counts, outcome, doubtCount, isConclusive, harms, dryRuns } = verdict;
+  if (dryRuns.isAnyRefused && counts.fail === 0) return "fails";
+  if (counts.fail > 0) return failsNow(plans) ? "fails" : "failsLater";
+  if (mayFail) return "unknown";
+  if (doubtCount > 0) return doubtCount === countDeletionGaps(plans) ? "deletionsUnknown" : "unknown";
+  if (!isConclusive && counts.notChecked === 0) return "nothingChecked";
+  if (Object.values(harms).some((count) => count > 0)) return "harms";
+  return outcome === "unchanged" ? "unchanged" : "changes";
+}
+
+function failsNow(plans: readonly Plan[]): boolean {
+  return (
+    plans.some(willUnitFail) ||
+    listCountedObjects(plans).some(({ planned }) => planned.action === "fail" && !isDeferred(planned))
+  );
+}
+
+function isPossibleFailure(finding: PlanFinding): boolean {
+  return speaksOfThisApply(finding) && finding.verdict !== "failsLater" && verdictsOfFailures.includes(finding.verdict);
+}
+
+function speaksOfThisApply({ severity, isDeferred }: PlanFinding): boolean {
+  return severity !== "hint" && !isDeferred;
+}
+
+function countDeletionGaps(plans: readonly Plan[]): number {
+  return plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
+}
+
+function countOtherErrors(plans: readonly Plan[]): number {
+  return plans
+    .flatMap(({ findings, objects }) => [
+      ...findings,
+      ...objects.flatMap((planned) =>
+        planned.findings.filter((finding) => !planned.conflictPaths?.some((path) => isAboutField(finding, path))),
+      ),
+    ])
+    .filter(({ severity }) => severity === "error").length;
+}
+
+function countBySeverity(findings: readonly PlanFinding[]): ApplyVerdict["findingCounts"] {
+  const counts = { error: 0, warning: 0, information: 0, hint: 0 };
+  for (const { severity } of findings) counts[severity]++;
+  return counts;
+}
+
+function countHarms(plans: readonly Plan[]): ApplyVerdict["harms"] {
+  const rows = listCountedObjects(plans).flatMap(({ planned }) => {
+    const findings = planned.findings.filter(speaksOfThisApply);
+    if (findings.length === 0) return [];
+    return listRows(planned).filter(({ path }) => findings.some((finding) => isAboutField(finding, path)));
+  });
+  const count = (effect: RowEffect): number => rows.filter((row) => row.effect === effect).length;
+  return { undoes: count("undoes"), overwrites: count("overwrites"), "not-arriving": count("not-arriving") };
+}
+
+function judgeDryRuns(objects: readonly SentObject[]): ApplyVerdict["dryRuns"] {
+  const reports = objects.flatMap(({ verified }) => verified ?? []);
+  return {
+    isAnyRefused: reports.some(({ accepted }) => accepted === false),
+    isAnyMissing: reports.some(({ accepted }) => accepted === undefined),
+    isAnyUnanswered: reports.some(({ unreachable }) => unreachable),
+  };
+}
+
+function isInScope({ action, notChecked }: SentObject): boolean {
+  return action !== "outOfScope" && notChecked?.cause !== "other-target";
+}
+
+/** A denied request and a missing kubeconfig also count as failed reads. */
+function isLiveReadUnanswered({ state }: LiveStatus): boolean {
+  return ["denied", "signedOut", "unreachable", "slow", "pending", "off"].includes(state);
+}
