@@ -30,6 +30,7 @@ export function exec(more: object = {}): object {
   return { exec: { apiVersion: `${group}/v1`, command: "./plugin", interactiveMode: "Never", ...more } };
 }
 
+const failingPlugin = { plugin: "#!/bin/sh\nexit 1\n" };
 const base64 = (file: string): string => readFileSync(file).toString("base64");
 const clientA = { "client-certificate": dataFile("clientA.crt.pem"), "client-key": dataFile("client.key.pem") };
 const clientAData = {
@@ -221,11 +222,30 @@ const ofPlugins: readonly CredentialCase[] = [
     files: { plugin: plugin(pluginCertificate) },
     sent: { client: "client b" },
   },
+  { name: "no plugin beside a token", user: { token: "t", ...exec() }, files: failingPlugin, sent: bearer("t") },
   {
-    name: "a token wins over a plugin's",
-    user: { token: "t", ...exec() },
-    files: { plugin: plugin({ token: "p" }) },
+    name: "no plugin beside a token file",
+    user: { tokenFile: "tok", ...exec() },
+    files: { ...failingPlugin, tok: "t" },
     sent: bearer("t"),
+  },
+  {
+    name: "no plugin beside a password",
+    user: { username: "u", password: "p", ...exec() },
+    files: failingPlugin,
+    sent: { authorization: "Basic dTpw" },
+  },
+  {
+    name: "no plugin beside a client certificate",
+    user: { ...clientAData, ...exec() },
+    files: failingPlugin,
+    sent: { client: "client a" },
+  },
+  {
+    name: "a plugin that prints YAML",
+    user: exec(),
+    files: { plugin: `#!/bin/sh\nprintf 'apiVersion: ${group}/v1\\nkind: ExecCredential\\nstatus:\\n  token: p\\n'\n` },
+    sent: bearer("p"),
   },
   {
     name: "arguments and environment",

@@ -83,10 +83,13 @@ export function createEditorSignIn(
   return { isAttended: true, getTerminal: () => undefined, observe };
 }
 
+/** A device code follows the word "code" at once, or the colon that ends its sentence. */
+const deviceCodePattern = /[Cc]ode(?: is|[a-z ]{1,60}:)?[ :="']{1,4}([A-Z\d][A-Z\d-]{3,30})\b/g;
+
 /** Takes the last address and code, since warnings with links come first, and a new code replaces an expired one. */
 export function readPluginMessage(output: string): Pick<WaitingSignIn, "text" | "address" | "code"> {
   const text = toSanitizedLine(output).trim();
   const address = text.match(/https?:\/\/[^\s"'<>]*[^\s"'<>.,;:!)\]]/g)?.at(-1);
-  const code = [...text.matchAll(/[Cc]ode(?: is)?[ :="']{1,4}([A-Z\d][A-Z\d-]{3,30})\b/g)].at(-1)?.[1];
+  const code = [...text.matchAll(deviceCodePattern)].at(-1)?.[1];
   return { text: text || "its plugin is still running, and may have opened your browser.", address, code };
 }

@@ -7,7 +7,7 @@ import type http from "node:http";
 import { createAgent, type TlsCertificates } from "../transport/agent.ts";
 import type { ApiServerRoute } from "../transport/route.ts";
 import type { CachedFileReader } from "./fileContents.ts";
-import type { UserEntry } from "./kubeconfigFile.ts";
+import type { ExecSpec, UserEntry } from "./kubeconfigFile.ts";
 import type { ExecPluginCredentials } from "./runPlugin.ts";
 
 /** The headers and agent that authenticate a request. */
@@ -21,10 +21,19 @@ export interface RawCredentials extends TlsCertificates {
   readonly token: string;
 }
 
+/**
+ * Returns the user's exec plugin, unless the kubeconfig has credentials of its own, which win.
+ * Counterpart in Go: client-go exec's UpdateTransportConfig.
+ */
+export function findPluginToRun(user: UserEntry | undefined): ExecSpec | undefined {
+  if (user === undefined) return undefined;
+  const ownCredentials = [user.token, user.tokenFile, user.username, user.certificateData, user.certificateFile];
+  return ownCredentials.some((text) => text !== "") ? undefined : user.exec;
+}
+
 /** Builds the request headers and the HTTP agent from raw credentials. Throws if a certificate is unusable. */
 export function createCredentials(data: RawCredentials, route: ApiServerRoute): RequestCredentials {
   const { user } = route;
-  // Basic authentication takes precedence over a plugin's token.
   const basicAuthHeader = user?.username
     ? `Basic ${Buffer.from(`${user.username}:${user.password}`).toString("base64")}`
     : undefined;

@@ -6,8 +6,9 @@
 
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { parseJson, printJson } from "../../../../shared/fieldpath/json.ts";
+import { printJson } from "../../../../shared/fieldpath/json.ts";
 import { isMap, stringAt, type Value, type ValueMap, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { readDocumentValues } from "../../../../shared/manifest/kubectlValues.ts";
 import { hideCredentials, redactCredentials } from "../../../../shared/masking/pluginOutput.ts";
 import { findProgram } from "../../files/programs/findProgram.ts";
 import { type ProgramResult, runProgram } from "../../files/programs/runProgram.ts";
@@ -81,11 +82,13 @@ export async function runPlugin(
   const execInfoEnv = { KUBERNETES_EXEC_INFO: printJson(new Map<string, Value>(Object.entries(execCredential))) };
   const secrets = spec.env.flatMap(([name, value]) => (/token|secret|password|key$/i.test(name) ? value : []));
   const messages = createPluginMessageFilter(onText, secrets, isInteractive);
+  // The editor sets this variable for our own process. It would turn a plugin or browser built on Electron into Node.js.
+  const { ELECTRON_RUN_AS_NODE: _editorsOwn, ...inheritedEnv } = env;
   const run = await runProgram(program.value, spec.args, {
     // Run the plugin in its own folder. In the language server's working directory, the workspace, a Python plugin
     // would import the repository's modules.
     cwd: path.dirname(program.value),
-    env: { ...env, ...Object.fromEntries(spec.env), ...execInfoEnv },
+    env: { ...inheritedEnv, ...Object.fromEntries(spec.env), ...execInfoEnv },
     maxMs: timeoutMs,
     maxBytes: maxOutputBytes,
     signal,
@@ -114,10 +117,12 @@ function readResult(
   };
 }
 
-/** Parses a plugin's ExecCredential. Errors never quote the text, which may contain a token. */
+/** Parses a plugin's ExecCredential, which is JSON or YAML. Errors never quote the text, which may contain a token. */
 function parseExecCredential(text: string, apiVersion: string): ValueOrErrorMessage<ExecPluginCredentials> {
-  const { value, problem } = parseJson(text);
-  if (problem !== undefined) return { problem: "printed no JSON: an ExecCredential was expected" };
+  const syntaxErrors: string[] = [];
+  const [value] = [...readDocumentValues(text, (message) => syntaxErrors.push(message))];
+  if (syntaxErrors.length > 0 || !isMap(value))
+    return { problem: "printed no JSON or YAML object: an ExecCredential was expected" };
   const kind = stringAt(value, "kind") ?? "";
   if (kind !== "ExecCredential")
     return { problem: `printed ${kind === "" ? "no ExecCredential" : "another kind than ExecCredential"}` };

@@ -4,7 +4,12 @@
  * Counterpart in Go: client-go clientcmd.ClientConfig.
  */
 
-import { createCredentials, type RequestCredentials, readRawCredentials } from "../config/credentials.ts";
+import {
+  createCredentials,
+  findPluginToRun,
+  type RequestCredentials,
+  readRawCredentials,
+} from "../config/credentials.ts";
 import { buildPluginClusterInfo, createExecCredentialCache, type ExecCredentialCache } from "../config/execPlugin.ts";
 import { createCachedFileReader } from "../config/fileContents.ts";
 import type { PinnedClusterTarget } from "../config/kubeconfig.ts";
@@ -51,6 +56,7 @@ export function resolveEndpoint(
   const problem = validateKubeconfigEntries(cluster, user);
   if (problem !== undefined) return { problem };
 
+  const plugin = findPluginToRun(user);
   const files = createCachedFileReader();
   let pluginCredentials: ExecCredentialCache | undefined;
   /** The current credentials and the plugin output that they include. */
@@ -67,12 +73,12 @@ export function resolveEndpoint(
 
   /** Gets credentials from the user's exec plugin; undefined if none applies. */
   async function getPluginCredentials(): Promise<ExecPluginCredentials | RequestFailure | undefined> {
-    if (user?.exec === undefined || target.program === undefined) return undefined;
+    if (user === undefined || plugin === undefined || target.program === undefined) return undefined;
     if (pluginCredentials === undefined) {
-      const clusterInfo = user.exec.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
-      const messagePrefix = `No credentials for ${serverName}: the exec plugin ${user.exec.command} of user "${user.name}"`;
+      const clusterInfo = plugin.provideClusterInfo ? await buildPluginClusterInfo(cluster, files) : undefined;
+      const messagePrefix = `No credentials for ${serverName}: the exec plugin ${plugin.command} of user "${user.name}"`;
       pluginCredentials ??= createExecCredentialCache(
-        { spec: user.exec, program: target.program, cluster: clusterInfo, env, target: signInTarget },
+        { spec: plugin, program: target.program, cluster: clusterInfo, env, target: signInTarget },
         messagePrefix,
         limits,
         signInHost,
@@ -111,12 +117,12 @@ export function resolveEndpoint(
       signInAdvice:
         user === undefined
           ? "the kubeconfig names no user"
-          : buildSignInAdvice(user.name, user.exec?.command, user.tokenFile),
-      signInStep: user?.exec === undefined ? credentialsStep : adviseSigningIn(signInTarget).nextStep,
+          : buildSignInAdvice(user.name, plugin?.command, user.tokenFile),
+      signInStep: plugin === undefined ? credentialsStep : adviseSigningIn(signInTarget).nextStep,
       signInDelayReason:
-        user?.exec === undefined
+        user === undefined || plugin === undefined
           ? "reading its credentials takes long"
-          : `the exec plugin ${user.exec.command} of user "${user.name}" still runs`,
+          : `the exec plugin ${plugin.command} of user "${user.name}" still runs`,
       getCredentials,
       async renewCredentials(rejectedCredentials) {
         files.clear();

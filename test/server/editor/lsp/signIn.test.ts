@@ -17,6 +17,10 @@ function start(isOwnExtension = true) {
 test.each([
   ["open the page https://login.example.com/device and enter the code F7QX2LBN to go on.", "F7QX2LBN"],
   ["Open:\n\nhttps://login.example.com/device\n\nThen enter the code:\n\nABCD-EFGH\n", "ABCD-EFGH"],
+  [
+    "Please enter the following code when asked in your browser: WDJB-MJHT\nhttps://login.example.com/device",
+    "WDJB-MJHT",
+  ],
   ["Outdated, see https://docs.example.com. Visit https://login.example.com/device.", undefined],
 ])("the address and the code are found in %j", (output, code) => {
   expect(readPluginMessage(output)).toMatchObject({ address: "https://login.example.com/device", code });

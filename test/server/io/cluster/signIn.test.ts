@@ -41,6 +41,16 @@ async function start(script: string, spec: object = {}, terminal?: "input" | "se
   return { folder, seen, connect };
 }
 
+test("a plugin does not inherit the variable that makes the editor's program a Node.js", async () => {
+  vi.stubEnv("ELECTRON_RUN_AS_NODE", "1");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { folder, connect } = await start("env > variables");
+  await connect().get("/x", never);
+  const variables = readFileSync(`${folder.root}/variables`, "utf8");
+  expect(variables).toContain("KUBERNETES_EXEC_INFO=");
+  expect(variables).not.toContain("ELECTRON_RUN_AS_NODE");
+});
+
 test("the message arrives while the plugin waits, and all connections share one sign-in", async () => {
   const { folder, seen, connect } = await start(deviceLogin);
   const answers = Promise.all([connect().get("/x", never), connect().get("/x", never)]);
