@@ -1,4 +1,4 @@
-/** Reports the defaults of `apply` in the user's kuberc that change its result, and that only a deploy command follows. */
+/** Reports what a check does not follow of the user's kuberc: all of it, or defaults that need a deploy command. */
 
 import type { GivenFlag } from "../../../shared/deployCommand/command.ts";
 import { listFlagsWithEffect } from "../../../shared/deployCommand/fields.ts";
@@ -7,28 +7,39 @@ import { isKubectlApplyManager } from "../../../shared/ownership/owners/appliers
 import { formatList } from "../../../shared/util/text.ts";
 import type { KubercApplyFlags } from "../../io/cluster/config/kuberc.ts";
 import { listSentObjects } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
+import type { Gap, Plan } from "../../unit/types/public.ts";
 import type { CheckOptions } from "../flags/arguments.ts";
 
-/** Returns a function that adds a gap to each plan that kubectl applies, if there is such a default. */
+/** Returns a function that adds a gap to each plan that kubectl applies, if the kuberc is not followed. */
 export function createKubercGapAdder(
   options: CheckOptions,
   kuberc: KubercApplyFlags | undefined,
 ): (plan: Plan) => Plan {
-  const defaults = options.deployCommand === undefined ? kuberc?.flags : undefined;
-  const flags = defaults === undefined ? [] : listUnfollowedFlags(defaults, options);
-  const ownManager = defaults?.get("field-manager");
-  const isUsersManager = (manager: string): boolean => isKubectlApplyManager(manager) || manager === ownManager;
+  const unfollowed = kuberc && explainUnfollowedKuberc(kuberc, options);
+  const ownManager = kuberc?.flags.get("field-manager");
+  const isUsersManager = (manager: string): boolean =>
+    options.deployCommand?.action === "apply" || isKubectlApplyManager(manager) || manager === ownManager;
   return (plan) => {
-    if (flags.length === 0) return plan;
+    if (unfollowed === undefined) return plan;
     if (!listSentObjects([plan]).some(({ applier }) => applier.decided && isUsersManager(applier.manager))) return plan;
-    const gap = {
-      cause: "unsupported",
-      reason: `your kuberc gives kubectl apply ${formatList(flags)}, which this check does not follow`,
-      nextStep: "Pass your kubectl apply command after --, or set KUBERC=off if another machine applies",
-      ...plan.unit.declaredAt,
-    } as const;
-    return { ...plan, gaps: [...plan.gaps, gap] };
+    return { ...plan, gaps: [...plan.gaps, { cause: "unsupported", ...unfollowed, ...plan.unit.declaredAt }] };
+  };
+}
+
+function explainUnfollowedKuberc(
+  { file, flags: defaults, problem }: KubercApplyFlags,
+  options: CheckOptions,
+): Pick<Gap, "reason" | "nextStep"> | undefined {
+  if (problem !== undefined)
+    return {
+      reason: `your kuberc, ${file}, ${problem}, so its defaults for kubectl apply are not known`,
+      nextStep: "Correct the file, or set KUBERC=off and pass your kubectl apply command with all its flags after --",
+    };
+  const flags = options.deployCommand === undefined ? listUnfollowedFlags(defaults, options) : [];
+  if (flags.length === 0) return undefined;
+  return {
+    reason: `your kuberc gives kubectl apply ${formatList(flags)}, which this check does not follow`,
+    nextStep: "Pass your kubectl apply command after --, or set KUBERC=off if another machine applies",
   };
 }
 

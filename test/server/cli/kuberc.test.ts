@@ -49,7 +49,7 @@ function printKuberc(
 ): string {
   const options = Object.entries(flags).map(([name, value]) => ({ name, default: value }));
   const commands =
-    version === "v1beta1" ? { defaults: [{ command, options }] } : { overrides: [{ command, flags: options }] };
+    version === "v1alpha1" ? { overrides: [{ command, flags: options }] } : { defaults: [{ command, options }] };
   return JSON.stringify({ apiVersion: `kubectl.config.k8s.io/${version}`, kind: "Preference", ...commands });
 }
 
@@ -62,6 +62,7 @@ interface Situation {
 }
 
 const serverSide = printKuberc({ "server-side": "true" });
+const stableServerSide = printKuberc({ "server-side": "true" }, "v1");
 const everything = printKuberc({ "server-side": "true", "field-manager": "me", "force-conflicts": "1" });
 const clientSideLive = printLive("kubectl-client-side-apply", "Update");
 
@@ -84,6 +85,8 @@ const conflicting = ["kubectl", "server-side", 1] as const;
 test.each<[string, Situation, readonly [manager: string, method: string, exitCode: number]]>([
   ["server-side", {}, conflicting],
   ["v1alpha1", { kuberc: printKuberc({ "server-side": "true" }, "v1alpha1") }, conflicting],
+  ["v1 with kubectl 1.38", { kuberc: stableServerSide, variables: nameKubectl(38) }, conflicting],
+  ["v1 with kubectl 1.37, which skips it", { kuberc: stableServerSide }, clientSide],
   ["the first document that kubectl knows", { kuberc: `${printKuberc({}, "v9")}\n---\n${serverSide}` }, conflicting],
   ["a manager and force", { kuberc: everything }, ["me", "server-side", 0]],
   ["a manager alone", { kuberc: printKuberc({ "field-manager": "me" }) }, ["me", "client-side", 0]],
@@ -111,6 +114,19 @@ test.each<[string, Situation, readonly [manager: string, method: string, exitCod
   const { code, stdout } = await check({ ...situation, flags: `${situation.flags ?? ""} -o json`.trim() });
   const { objects }: JsonReport = JSON.parse(stdout);
   expect([objects[0]?.as.manager, objects[0]?.as.with, code]).toEqual(expected);
+});
+
+test.each([
+  [printKuberc({ "server-side": "true" }, "v2"), "has no Preference of a known version"],
+  ["{", "cannot be read"],
+])("a kuberc that is not understood is a gap: %s", async (kuberc, problem) => {
+  const { code, stdout, stderr } = await check({ kuberc, flags: "--strict" });
+  expect(stdout + stderr).toContain(`kuberc, ${problem}`);
+  expect(code).toBe(1);
+});
+
+test("a kuberc of comments is no gap", async () => {
+  expect((await check({ kuberc: "# nothing yet\n", flags: "--strict" })).code).toBe(0);
 });
 
 test.each([serverSide, everything])("the stated reason names the kuberc: %#", async (kuberc) => {

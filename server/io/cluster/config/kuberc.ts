@@ -10,15 +10,19 @@ import { findHomeFolder } from "./homeFolder.ts";
 
 export interface Kuberc {
   readonly file: string;
-  /** The Preference documents of the versions that kubectl knows; "broken" if the file is unreadable or invalid. */
-  readonly preferences: readonly Value[] | "broken";
+  /** The Preference documents, also those of an unknown version. */
+  readonly preferences: readonly Value[];
+  /** Set if the file has content, and none that we understand. It follows the file's name. */
+  readonly problem?: string;
 }
 
-export const betaVersion = "kubectl.config.k8s.io/v1beta1";
+/** kubectl reads this version from 1.38 on. */
+export const stableVersion = "kubectl.config.k8s.io/v1";
 
 /** The keys of the list of commands, and of each command's list of flags. */
 const keysByVersion: ReadonlyMap<string | undefined, { readonly commands: string; readonly flags: string }> = new Map([
-  [betaVersion, { commands: "defaults", flags: "options" }],
+  [stableVersion, { commands: "defaults", flags: "options" }],
+  ["kubectl.config.k8s.io/v1beta1", { commands: "defaults", flags: "options" }],
   ["kubectl.config.k8s.io/v1alpha1", { commands: "overrides", flags: "flags" }],
 ]);
 
@@ -27,23 +31,26 @@ export function readKuberc(env: NodeJS.ProcessEnv): Kuberc | undefined {
   if (env.KUBERC === "off" || env.KUBECTL_KUBERC?.toLowerCase() === "false") return undefined;
   const file = env.KUBERC || path.join(findHomeFolder(env), ".kube", "kuberc");
   const text = readTextSync(file);
-  if ("problem" in text) return { file, preferences: "broken" };
+  if ("problem" in text) return { file, preferences: [], problem: "cannot be read" };
   const { documents, error } = readDocumentsAsKubectl(text.value ?? "");
-  const preferences = documents.filter(
-    (item) => stringAt(item, "kind") === "Preference" && keysByVersion.has(stringAt(item, "apiVersion")),
-  );
-  return { file, preferences: preferences.length === 0 && error !== undefined ? "broken" : preferences };
+  const preferences = documents.filter((item) => stringAt(item, "kind") === "Preference");
+  if (preferences.some((item) => keysByVersion.has(stringAt(item, "apiVersion")))) return { file, preferences };
+  if (error !== undefined) return { file, preferences, problem: "cannot be read" };
+  return { file, preferences, ...(documents.length > 0 && { problem: "has no Preference of a known version" }) };
 }
 
 /** All defaults of `kubectl apply`, by the flag's name. */
 export interface KubercApplyFlags {
   readonly file: string;
   readonly flags: ReadonlyMap<string, string>;
+  /** Why the flags are not known, as in `Kuberc`. */
+  readonly problem?: string;
 }
 
 export function readKubercApplyFlags(env: NodeJS.ProcessEnv): KubercApplyFlags | undefined {
   const kuberc = readKuberc(env);
-  if (kuberc === undefined || kuberc.preferences === "broken") return undefined;
+  if (kuberc === undefined) return undefined;
+  if (kuberc.problem !== undefined) return { file: kuberc.file, flags: new Map(), problem: kuberc.problem };
   const flags = kuberc.preferences.map(readApplyFlags).find((candidate) => candidate !== undefined);
   return flags && { file: kuberc.file, flags };
 }

@@ -8,20 +8,25 @@ import { mebibyte } from "../../../../shared/inputLimits.ts";
 import { findTool, type ToolSearchOptions } from "../../files/programs/findTool.ts";
 import { runProgram } from "../../files/programs/runProgram.ts";
 import type { KubercDefaults } from "../ports.ts";
-import { readKubercApplyFlags, toKubectlDefaults } from "./kuberc.ts";
+import { readKuberc, readKubercApplyFlags, stableVersion, toKubectlDefaults } from "./kuberc.ts";
 
 /**
  * Returns the variables under which a current kubectl reads the same kuberc as the installed one. 1.33 reads one only
- * on request, and before 1.35 `KUBERC` cannot name a file. kubectl is asked only if a kuberc has defaults for `apply`.
+ * on request, before 1.35 `KUBERC` cannot name a file, and before 1.38 version `v1` is skipped. kubectl is asked only if
+ * a kuberc has defaults for `apply`.
  */
 export async function findKubercVariables(options: ToolSearchOptions): Promise<{ readonly KUBERC?: string }> {
   const { env = process.env } = options;
   if (env.KUBERC === "off") return {};
   const hasDefaults = [env, { ...env, KUBERC: "" }].some((one) => readKubercApplyFlags(one)?.flags.size);
   const minor = hasDefaults ? await findKubectlMinor(options) : undefined;
-  if (minor === undefined || minor >= 35) return {};
-  const isEnabled = minor === 34 || (minor === 33 && env.KUBECTL_KUBERC?.toLowerCase() === "true");
-  return { KUBERC: isEnabled ? "" : "off" };
+  if (minor === undefined || minor >= 38) return {};
+  const variables = minor >= 35 ? {} : { KUBERC: "" };
+  const isEnabled = minor >= 34 || (minor === 33 && env.KUBECTL_KUBERC?.toLowerCase() === "true");
+  const preferences = readKuberc({ ...env, ...variables })?.preferences ?? [];
+  const isTooNew =
+    preferences.length > 0 && preferences.every((item) => stringAt(item, "apiVersion") === stableVersion);
+  return isEnabled && !isTooNew ? variables : { KUBERC: "off" };
 }
 
 /** For the editor, which cannot wait: until kubectl has told its version, it is taken for a current one. */

@@ -3,24 +3,33 @@
  * Counterpart in Go: kubectl pkg/kuberc, client-go exec's PluginPolicy.
  */
 
-import { isList, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { listAt, stringAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { groupBy } from "../../../../shared/util/collections.ts";
 import { findProgram } from "../../files/programs/findProgram.ts";
-import { betaVersion, readKuberc } from "./kuberc.ts";
+import { readKuberc } from "./kuberc.ts";
 
-/** Returns why the program at this absolute path may not run, if so. An invalid kuberc forbids all plugins. */
+/**
+ * Returns why the program at this absolute path may not run, if so. A kuberc that we cannot read forbids all plugins.
+ * kubectl takes the first document of a version that it knows, so the first of each version must allow the program.
+ */
 export function checkPluginPolicy(program: string, env: NodeJS.ProcessEnv): string | undefined {
   const kuberc = readKuberc(env);
   if (kuberc === undefined) return undefined;
-  const { file: kubercFile, preferences } = kuberc;
-  if (preferences === "broken") return `was not run: ${kubercFile}, which may forbid it, cannot be read`;
-  const preference = preferences.find((item) => stringAt(item, "apiVersion") === betaVersion);
-  const policy = stringAt(preference, "credentialPluginPolicy") ?? "";
-  if (policy === "" || policy === "AllowAll") return undefined;
-  if (policy !== "Allowlist") return `was not run: credentialPluginPolicy in ${kubercFile} is ${policy}`;
-  const allowlist = valueAt(preference, "credentialPluginAllowlist") ?? [];
-  const isAllowed = (isList(allowlist) ? allowlist : []).some((item) => {
+  const { file, preferences, problem } = kuberc;
+  if (problem !== undefined) return `was not run: ${file}, which may forbid it, ${problem}`;
+  for (const [preference] of groupBy(preferences, (item) => stringAt(item, "apiVersion")).values()) {
+    const policy = stringAt(preference, "credentialPluginPolicy") ?? "";
+    if (policy === "" || policy === "AllowAll") continue;
+    if (policy !== "Allowlist") return `was not run: credentialPluginPolicy in ${file} is ${policy}`;
+    if (!isInAllowlist(program, preference, env))
+      return `was not run: ${program} is not in credentialPluginAllowlist of ${file}`;
+  }
+  return undefined;
+}
+
+function isInAllowlist(program: string, preference: Value, env: NodeJS.ProcessEnv): boolean {
+  return listAt(preference, "credentialPluginAllowlist").some((item) => {
     const allowedProgram = findProgram(stringAt(item, "name") || stringAt(item, "command") || "", env);
     return "value" in allowedProgram && allowedProgram.value === program;
   });
-  return isAllowed ? undefined : `was not run: ${program} is not in credentialPluginAllowlist of ${kubercFile}`;
 }
