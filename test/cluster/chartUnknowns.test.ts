@@ -1,4 +1,5 @@
 /** Which fields the renderer marks as unknown, with the real Helm. */
+import { spawnSync } from "node:child_process";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
 import type { Release } from "../../server/repository/render/helm/release.ts";
@@ -134,8 +135,35 @@ test("a schema's references are not fetched, and the rest of it is checked", asy
     $id: `${url}/own`,
     properties: { color: { $ref: "other.json" }, size: { type: "integer" } },
   };
-  const { errors, notes } = await render(head, {}, { "values.schema.json": JSON.stringify(schema) });
+  const { errors, possibleFailures } = await render(head, {}, { "values.schema.json": JSON.stringify(schema) });
   expect(errors?.map(({ message }) => message)).toEqual(["values.schema.json rejects size (got string, want integer)"]);
-  expect(notes).toEqual([expect.stringContaining("not fully checked")]);
+  expect(possibleFailures).toHaveLength(1);
   expect(requests).toEqual([]);
+});
+
+const address = "http://127.0.0.1:1/color.json";
+const referring = { properties: { color: { $ref: address } } };
+
+test.each<[string, object, "fails" | "passes"]>([
+  ["an address", referring, "fails"],
+  ["a file", { properties: { color: { $ref: "color.json#/a" } } }, "fails"],
+  ["a dialect of its own", { $schema: address }, "fails"],
+  ["a bundled schema", { ...referring, $defs: { color: { $id: address, type: "string" } } }, "passes"],
+  ["the standard's schema", { properties: { a: { $ref: "http://json-schema.org/draft-07/schema#" } } }, "passes"],
+  ["a URN", { properties: { color: { $ref: "urn:example:color" } } }, "passes"],
+  ["an address in a default", { properties: { a: { default: { $ref: address } } } }, "passes"],
+])("a schema that refers to %s is a certain failure only if this Helm refuses it", async (_, schema, outcome) => {
+  const files = { "values.schema.json": JSON.stringify(schema) };
+  const { root } = folderWith({ "Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\n", ...files });
+  const { status } = spawnSync(path.join(inject("deployers"), "helm4"), ["template", root]);
+  expect(status === 0 ? "passes" : "fails").toBe(outcome);
+  const { possibleFailures = [] } = await render(head, {}, files);
+  expect(possibleFailures.map(({ failure }) => failure !== undefined)).toEqual([outcome === "fails"]);
+});
+
+test("a schema's reference is no certain failure for another tool's Helm, and none without validation", async () => {
+  const files = { "values.schema.json": JSON.stringify(referring) };
+  const { possibleFailures = [] } = await render(head, { operation: "template" }, files);
+  expect(possibleFailures.map(({ failure }) => failure)).toEqual([undefined]);
+  expect((await render(head, { skipSchemaValidation: true }, files)).possibleFailures).toBeUndefined();
 });

@@ -69,6 +69,8 @@ export interface Rendering {
   readonly refusal?: RenderProblem;
   /** Reasons and locations for omitted objects. The omissions don't affect the other objects. */
   readonly leftOut?: readonly RenderProblem[];
+  /** Why the real tool fails or may fail, although all objects were rendered here. */
+  readonly possibleFailures?: readonly RenderProblem[];
   /** Why the tool rejects the whole unit before it applies anything, such as values that violate the chart's schema. */
   readonly errors?: readonly (DeployerRejection & FileRange)[];
   /** The objects that the deployer must read from the cluster, and that nothing is known to create. */

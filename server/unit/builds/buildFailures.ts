@@ -14,9 +14,15 @@ import {
 import type { RenderProblem } from "../../repository/render/public.ts";
 import { explainPatchFailure } from "./patches/stalePatches.ts";
 
+/** Lists the reasons why objects are missing from the rendering. */
 export function listRenderProblems({ rendering }: RenderedUnit): readonly RenderProblem[] {
   const { refusal, leftOut = [] } = rendering;
   return refusal === undefined ? leftOut : [refusal, ...leftOut];
+}
+
+/** Lists all problems that the user is told of, as findings or as gaps. */
+export function listReportedProblems(renderedUnit: RenderedUnit): readonly RenderProblem[] {
+  return [...listRenderProblems(renderedUnit), ...(renderedUnit.rendering.possibleFailures ?? [])];
 }
 
 /** Locates a problem in a file. One that names only a folder is reported where the unit is declared. */
@@ -35,7 +41,7 @@ export function listBuildFailures(
 ): readonly UnitFindingDraft[] {
   const { unit, name, rendering } = renderedUnit;
   const condition = findFailureCondition(unit, isNamed, decision);
-  return listRenderProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
+  return listReportedProblems(renderedUnit).flatMap((problem): UnitFindingDraft | readonly never[] => {
     if (problem.failure === undefined) return [];
     const patchFailure = explainPatchFailure(renderedUnit, problem);
     const { detail = problem.message } = patchFailure ?? problem.failure;

@@ -94,6 +94,7 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
       unopenedProjectConfigPath,
       rendering.hasPendingEdits,
       rendering.leftOut,
+      rendering.possibleFailures,
       rendering.staleSources,
       rendering.requiredObjects,
     ],

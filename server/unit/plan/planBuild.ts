@@ -12,7 +12,7 @@ import {
 } from "../../repository/deployers/public.ts";
 import { findFieldSource, gapCauseByRefusalCode, type RenderProblem } from "../../repository/render/public.ts";
 import { toSourceLocation } from "../analysis/chartLines.ts";
-import { listBuildFailures, listRenderProblems, locateRenderProblem } from "../builds/buildFailures.ts";
+import { listBuildFailures, listReportedProblems, locateRenderProblem } from "../builds/buildFailures.ts";
 import type { UnitBuild } from "../builds/builds.ts";
 import { withClusterProblems } from "../builds/clusterProblems.ts";
 import { listPreflightGaps } from "../builds/preflight.ts";
@@ -160,7 +160,7 @@ function listRenderGaps(renderedUnit: RenderedUnit, findings: readonly UnitFindi
   const hasBuildError = findings.some(
     ({ code, severity }) => [buildFails.code, releaseBlocked.code].includes(code) && severity === "error",
   );
-  const problems = listRenderProblems(renderedUnit).filter(({ failure }) => failure === undefined || !hasBuildError);
+  const problems = listReportedProblems(renderedUnit).filter(({ failure }) => failure === undefined || !hasBuildError);
   const problemGaps = problems.map((refusal) => ({
     cause: gapCauseByRefusalCode[refusal.code],
     ...(refusal.isSecretDenied && { cause: "unlisted-kinds" as const, kinds: ["Secret"] }),

@@ -28,6 +28,7 @@ import { findLookupGuard, type LookupGuard } from "./lookupGuards.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges, HelmRunner, TemplateEdits } from "./model.ts";
 import { markUnknownFields, type ObjectWithUnknownInputs, runHelmWithMarkers } from "./probe.ts";
 import { listRereadScalars } from "./rereadScalars.ts";
+import { reportSchemaReferences } from "./schemaReferences.ts";
 import type { SecretChecksum } from "./secretChecksums.ts";
 import { findStandInFields, markStandInFields } from "./standInFields.ts";
 import { maskSecretStoredValues } from "./storedValues.ts";
@@ -42,12 +43,7 @@ import {
   type UnknownChartInput,
 } from "./unknownInputs.ts";
 import { findUnterminatedTexts } from "./unterminatedTexts.ts";
-import {
-  isValuesSchemaFailure,
-  isValuesSchemaFile,
-  makeOfflineSchema,
-  parseValuesSchemaViolations,
-} from "./valuesSchema.ts";
+import { isValuesSchemaFailure, isValuesSchemaFile, parseValuesSchemaViolations } from "./valuesSchema.ts";
 import { type HelmObject, parseHelmOutput } from "./yaml.ts";
 
 export interface ReleaseManifest extends RenderedOutput {
@@ -56,6 +52,7 @@ export interface ReleaseManifest extends RenderedOutput {
   readonly checksumsPerObject: readonly (readonly SecretChecksum[])[];
   /** The keys that a map of the output has twice. */
   readonly duplicateKeys: readonly DuplicateKey[];
+  readonly possibleFailures: readonly RenderProblem[];
   readonly idleHooks: readonly IdleHook[];
   readonly hookOutlines: NonNullable<Rendering["hookOutlines"]>;
 }
@@ -110,8 +107,10 @@ export async function renderManifest(
   const unterminatedTexts = findUnterminatedTexts(objects);
   const { declaredAt } = inputs.chart;
   const guard = await findLookupGuard(inputs, probe.taintedInputs, probedObjects, renderedOutput.edits, runHelm);
+  const possibleFailures = await reportSchemaReferences(inputs, listSchemas(inputs), describeFirstRun(inputs), runHelm);
   return {
     ...renderedOutput,
+    possibleFailures,
     objects: probedObjects.map((object, index) => {
       const unterminatedText = unterminatedTexts[index];
       const rereadScalars = objects[index] ? listRereadScalars(objects[index]) : [];
@@ -252,8 +251,6 @@ async function renderOutput(
   const { edits, validatesSchema } = firstRun;
   const notes: string[] = [];
   if (schemas.length > 0 && !validatesSchema) notes.push("values.schema.json was not checked: some values are unknown");
-  else if (schemas.some((file) => !makeOfflineSchema(file).isComplete))
-    notes.push("values.schema.json was not fully checked: the schemas that it refers to are not fetched");
 
   let result = firstResult ?? (await runHelm(firstRun));
   let errors: RenderedOutput["errors"] = [];

@@ -69,6 +69,8 @@ export interface HelmRunChanges {
   readonly extraFlags?: readonly string[];
   /** Whether Helm checks the values against the charts' schemas. */
   readonly validatesSchema?: boolean;
+  /** With `validatesSchema`, Helm gets the schemas of `makeReferenceProbe`. */
+  readonly probesReferences?: boolean;
   /** Whether Helm also prints `crds/` and hooks. They can be megabytes, so only the first run asks for them. */
   readonly listsExtras?: boolean;
 }

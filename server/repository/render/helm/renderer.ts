@@ -110,7 +110,7 @@ export function createChartRenderer(): ChartRenderer {
           ? caches.getTracedObjects(inputs, traceObjects)
           : traceObjects();
     const [manifest, objects] = await Promise.all([manifestPromise, objectsPromise]);
-    const { errors, idleHooks, hookOutlines, duplicateKeys, crds = [] } = manifest;
+    const { errors, possibleFailures, idleHooks, hookOutlines, duplicateKeys, crds = [] } = manifest;
     const isInSecret = release.deployer !== undefined || (options.env ?? process.env).HELM_DRIVER !== "sql";
     const oversizedRelease =
       isInSecret && (await caches.getOversizedRelease(inputs, () => findOversizedRelease(inputs, manifest.output)));
@@ -122,6 +122,7 @@ export function createChartRenderer(): ChartRenderer {
       renderDraft: (values, wantedKind) => runDraft({ inputs, manifest }, run, values, wantedKind),
       ...(metadata && { chart: { name: metadata.name, version: metadata.version } }),
       ...(leftOut.length > 0 && { leftOut }),
+      ...(possibleFailures.length > 0 && { possibleFailures }),
       ...(errors.length > 0 && { errors }),
       ...(notes.length > 0 && { notes }),
       ...(crds.length > 0 && { crds }),

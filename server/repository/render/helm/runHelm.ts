@@ -15,6 +15,7 @@ import { withHelmProgram } from "./helmVersion.ts";
 import { plansHooks } from "./hooks.ts";
 import type { HelmInputs, HelmResult, HelmRunChanges } from "./model.ts";
 import { createRevisionTemplate } from "./revision.ts";
+import { makeReferenceProbe } from "./schemaReferences.ts";
 import { reuseOrRun, type SharedHelmRuns } from "./sharedRuns.ts";
 import { stdinLayerName } from "./storedValues.ts";
 import { editTemplate } from "./templateSyntax.ts";
@@ -69,10 +70,8 @@ function createArguments(inputs: HelmInputs, changes: HelmRunChanges): readonly 
   return [...args, ...flags, ...extraFlags, "--", name, isPassedAsArchive(inputs) ? "./chart.tgz" : "./chart"];
 }
 
-function createHelmInputFiles(
-  inputs: HelmInputs,
-  { edits = [], lookupEdits = inputs.lookups?.edits ?? [], values, extraValues, validatesSchema }: HelmRunChanges,
-): ReadonlyMap<string, string | Buffer> {
+function createHelmInputFiles(inputs: HelmInputs, changes: HelmRunChanges): ReadonlyMap<string, string | Buffer> {
+  const { edits = [], lookupEdits = inputs.lookups?.edits ?? [], values, extraValues, validatesSchema } = changes;
   // The edits that answer `lookup` calls come first. Of overlapping edits the first wins, so an answered call is not
   // replaced by a stub or by `fail`.
   const editsByFile = groupBy([...lookupEdits, ...hideUnservedApiVersions(inputs), ...edits], ({ name }) => name);
@@ -84,7 +83,8 @@ function createHelmInputFiles(
         `chart/${name}`,
         toDeployedContent(file, fileEdits && editTemplate(getChartFileText(file), fileEdits)),
       );
-    else if (validatesSchema) copies.set(`chart/${name}`, makeOfflineSchema(file).text);
+    else if (validatesSchema)
+      copies.set(`chart/${name}`, changes.probesReferences ? makeReferenceProbe(file) : makeOfflineSchema(file).text);
   }
   const revisionTemplate = createRevisionTemplate(inputs);
   if (revisionTemplate !== undefined) copies.set(`chart/${revisionTemplate.name}`, revisionTemplate.text);

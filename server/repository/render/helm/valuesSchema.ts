@@ -36,17 +36,27 @@ const nonMonotonicKeywords: ReadonlySet<string> = new Set([
   "unevaluatedItems",
 ]);
 
+/** Whether Helm may load another document because of this key of a schema. */
+export function isExternalReference(key: string, value: string): boolean {
+  return (
+    (referenceKeywords.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraftPattern.test(value))
+  );
+}
+
+/** Whether the key sets the base URL against which references are resolved. */
+export function isIdKeyword(key: string): boolean {
+  return key === "$id" || key === "id";
+}
+
 export const makeOfflineSchema: (file: ChartFile) => OfflineSchema = memoize(({ content }) => {
   let isComplete = true;
   let isMonotonic = true;
   const sanitize = (key: string, value: unknown): unknown => {
     if (nonMonotonicKeywords.has(key)) isMonotonic = false;
     if (typeof value !== "string") return value;
-    const isExternal =
-      (referenceKeywords.has(key) && !value.startsWith("#")) || (key === "$schema" && !builtInDraftPattern.test(value));
+    const isExternal = isExternalReference(key, value);
     if (isExternal) isComplete = false;
-    // Remove `$id` and `id` too, since they change the base URL against which local references are resolved.
-    return isExternal || key === "$id" || key === "id" ? undefined : value;
+    return isExternal || isIdKeyword(key) ? undefined : value;
   };
   try {
     const text = JSON.stringify(JSON.parse(content.toString("utf8")), sanitize);

@@ -122,7 +122,7 @@ function restoreSourcesOfChart(
   rendering: Rendering,
   generatedFile: InMemoryManifestFile,
 ): Rendering {
-  const { files, leftOut, errors, notes } = rendering;
+  const { files, leftOut, possibleFailures, errors, notes } = rendering;
   return {
     ...builtRendering,
     objects: builtRendering.objects.map((object) =>
@@ -130,6 +130,7 @@ function restoreSourcesOfChart(
     ),
     files: new Map([...builtRendering.files, ...files].filter(([file]) => file !== generatedFile.file)),
     ...(leftOut && { leftOut: [...(builtRendering.leftOut ?? []), ...leftOut] }),
+    ...(possibleFailures && { possibleFailures: [...(builtRendering.possibleFailures ?? []), ...possibleFailures] }),
     ...(errors && { errors: [...(builtRendering.errors ?? []), ...errors] }),
     ...(notes && { notes: [...(builtRendering.notes ?? []), ...notes] }),
   };

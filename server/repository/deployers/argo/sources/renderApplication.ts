@@ -174,6 +174,8 @@ function joinRenderings(a: Rendering, b: Rendering): Rendering {
     files: new Map([...a.files, ...b.files]),
     isFullyTraced: a.isFullyTraced === true && b.isFullyTraced === true,
     ...(a.leftOut && b.leftOut && { leftOut: [...a.leftOut, ...b.leftOut] }),
+    ...(a.possibleFailures &&
+      b.possibleFailures && { possibleFailures: [...a.possibleFailures, ...b.possibleFailures] }),
     ...(a.errors && b.errors && { errors: [...a.errors, ...b.errors] }),
     ...(a.crds && b.crds && { crds: [...a.crds, ...b.crds] }),
     ...(a.notes && b.notes && { notes: [...a.notes, ...b.notes] }),
