@@ -1,5 +1,6 @@
 /** Types shared by the CLI: its environment, exit codes and check results. */
 
+import type { ToolFlag } from "../../shared/deployCommand/command.ts";
 import type { Impersonation } from "../io/cluster/config/impersonation.ts";
 import type { Cluster } from "../io/cluster/ports.ts";
 import type { RemoteSource } from "../io/remoteSources/public.ts";
@@ -18,6 +19,8 @@ export interface CliEnvironment {
   readonly prepareForLargeRun?: () => void;
   readonly cwd: string;
   readonly variables: Readonly<Record<string, string | undefined>>;
+  /** The flags that the user's Helm or kubectl has beyond ours. Set only if the command after `--` may need them. */
+  readonly newerFlags?: readonly ToolFlag[];
   /** Whether stdout is a terminal. */
   readonly isStdoutTerminal: boolean;
   /** The width of stdout, if that is a terminal. */

@@ -14,7 +14,9 @@ export type FlagEffect =
   /** It turns a check of the tool off. The command may then succeed where a failure is predicted. */
   | "lenient"
   /** It changes what is applied or deleted, in a way that is not predicted. */
-  | "unmodelled";
+  | "unmodelled"
+  /** The user's tool lists it in its help, and is newer than our list of flags. */
+  | "unknown";
 
 export interface ToolFlag extends FlagSyntax {
   readonly effect: FlagEffect;
@@ -76,6 +78,8 @@ interface ParsedWords {
   readonly words: readonly Word[];
   /** Every known flag with a valid value, in order. */
   readonly flags: readonly GivenFlag[];
+  /** The declarations that were taken from the tool's help. Whoever reads the words again needs them. */
+  readonly newerFlags: readonly ToolFlag[];
   /** As they were typed, without their values. Such a flag's value in a word of its own counts as an argument. */
   readonly unknownFlags: readonly string[];
   /** If there is one, the tool refuses the command, or the fields may be incomplete. */

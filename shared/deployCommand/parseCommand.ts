@@ -22,7 +22,7 @@ import {
   splitArguments,
   type Word,
 } from "./flagSyntax.ts";
-import { flagsByAction } from "./toolFlags.ts";
+import { listDeclaredFlags } from "./toolFlags.ts";
 
 type Positional = Extract<ArgumentToken<ToolFlag>, { kind: "positional" }>;
 
@@ -49,10 +49,13 @@ export function readMajorFromName(program: string): number | undefined {
 }
 
 /** `words` start with the program. Returns undefined unless they are `helm upgrade`, `helm install` or `kubectl apply`. */
-export function parseDeployCommand(words: readonly Word[]): DeployCommand | undefined {
+export function parseDeployCommand(
+  words: readonly Word[],
+  newerFlags: readonly ToolFlag[] = [],
+): DeployCommand | undefined {
   const tool = identifyTool(words[0]?.text ?? "");
   for (const action of tool === undefined ? [] : actionsByTool[tool]) {
-    const tokens = splitArguments(words, flagsByAction[action]);
+    const tokens = splitArguments(words, listDeclaredFlags({ action, newerFlags }));
     const [, ...positionals] = tokens.filter((token) => token.kind === "positional");
     // An unknown word before the action can only stand for flags.
     const actionIndex = positionals.findIndex(({ word }) => !word.isUnknown);
@@ -65,6 +68,7 @@ export function parseDeployCommand(words: readonly Word[]): DeployCommand | unde
     const parts = {
       words,
       flags,
+      newerFlags,
       unknownFlags: [...new Set(flagTokens.flatMap(({ flag, spelling }) => (flag === undefined ? spelling : [])))],
       problems: [...positionals.slice(0, actionIndex).map(refuseArgument), ...results.filter((one) => "kind" in one)],
       ...readCommonFields(flags),

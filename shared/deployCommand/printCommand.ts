@@ -4,7 +4,7 @@ import { composeCommandLine } from "../ownership/wording/kubectlCommands.ts";
 import { groupBy } from "../util/collections.ts";
 import type { DeployCommand, GivenFlag, ToolFlag } from "./command.ts";
 import { type ArgumentToken, type FlagToken, needsValue, splitArguments, toWords, type Word } from "./flagSyntax.ts";
-import { flagsByAction } from "./toolFlags.ts";
+import { listDeclaredFlags } from "./toolFlags.ts";
 
 export interface CommandChanges {
   /** Flags with their values, as the tool takes them. They replace earlier flags of the same name, other than lists. */
@@ -17,15 +17,17 @@ export interface CommandChanges {
 
 /** Returns the words of the changed command, which `parseDeployCommand` reads again. */
 export function changeDeployCommand(
-  { words, action }: DeployCommand,
+  command: DeployCommand,
   { add = [], remove = [], replaceValue }: CommandChanges,
 ): readonly Word[] {
+  const { words } = command;
+  const declaredFlags = listDeclaredFlags(command);
   const addedWords = toWords(add);
-  const addedTokens = splitArguments(addedWords, flagsByAction[action]);
+  const addedTokens = splitArguments(addedWords, declaredFlags);
   const replacedNames = addedTokens.flatMap((token) =>
     token.kind === "flag" && token.flag !== undefined && !token.flag.isList ? token.flag.name : [],
   );
-  const tokens = splitArguments(words, flagsByAction[action]);
+  const tokens = splitArguments(words, declaredFlags);
   // No flag can follow `--`.
   const end = tokens.find(({ kind }) => kind === "terminator")?.start ?? words.length;
   const tokensBeforeEnd = tokens.filter(({ start }) => start < end);

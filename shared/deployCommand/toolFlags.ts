@@ -59,7 +59,7 @@ const helmFlags: readonly ToolFlag[] = [
     ...withValues("color", "colour"),
   ]),
   ...declareFlags("download", [
-    ...switches("plain-http", "insecure-skip-tls-verify", "pass-credentials"),
+    ...switches("plain-http", "insecure-skip-tls-verify", "pass-credentials", "pass-credentials-all"),
     ...credentials("username", "password"),
     ...withValues("ca-file", "cert-file", "key-file", "registry-config", "repository-config"),
   ]),
@@ -134,6 +134,14 @@ export const flagsByAction: Readonly<Record<DeployCommand["action"], readonly To
   install: helmInstallFlags,
   apply: kubectlApplyFlags,
 };
+
+/** Lists the flags by which the words of a command are read. */
+export function listDeclaredFlags({
+  action,
+  newerFlags,
+}: Pick<DeployCommand, "action" | "newerFlags">): readonly ToolFlag[] {
+  return [...flagsByAction[action], ...newerFlags];
+}
 
 /** Whether the flag takes a login or chart values. */
 export function mayHoldSecret({ name, isCredential }: ToolFlag): boolean {

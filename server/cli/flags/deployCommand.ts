@@ -56,7 +56,7 @@ function requireNoError(command: DeployCommand, suffix: string): void {
 }
 
 function addFlags(command: DeployCommand, add: readonly string[]): DeployCommand {
-  return parseDeployCommand(changeDeployCommand(command, { add })) ?? command;
+  return parseDeployCommand(changeDeployCommand(command, { add }), command.newerFlags) ?? command;
 }
 
 /** These say how to look at the apply. All other flags of their groups say what the apply is. */

@@ -5,7 +5,7 @@ import { identifyTool } from "../../../shared/deployCommand/parseCommand.ts";
 import { findProgramOutsideRoots, pathExistsSync } from "../../io/files/public.ts";
 import type { CliEnvironment } from "../model.ts";
 
-export type CommandLineContext = Pick<CliEnvironment, "cwd" | "variables">;
+export type CommandLineContext = Pick<CliEnvironment, "cwd" | "variables" | "newerFlags">;
 
 /** The inputs that check what a program deploys. */
 const inputsByProgram: ReadonlyMap<string, string> = new Map([

@@ -42,7 +42,7 @@ export function parseCommandLine(
     if (parsedFlags.getBoolean("help") || commandName === "help" || args.length === 0)
       return { kind: "help", text: command === undefined ? formatTopLevelHelp(commands) : formatCommandHelp(command) };
     if (command === undefined) throw new UsageError(`no command given: try ${commandList}`);
-    const deployCommand = hasTool ? parseDeployCommand(toWords(trailingArgs)) : undefined;
+    const deployCommand = hasTool ? parseDeployCommand(toWords(trailingArgs), context.newerFlags) : undefined;
     if (command.takesDeployCommand && deployCommand === undefined && (hasTool || isCommand(trailingArgs, context)))
       throw new UsageError(describeUnreadCommand(trailingArgs, command.name));
     if (!hasTool) return { kind: "run", command, options: command.read(parsedFlags) };

@@ -12,8 +12,12 @@ import type { CheckOptions } from "../flags/arguments.ts";
 import { startsWithTool } from "../flags/otherCommands.ts";
 import type { CliEnvironment } from "../model.ts";
 import { printLine } from "../terminal/printable.ts";
+import { findNewerFlags } from "./newerFlags.ts";
 
-/** Adds the variables that select the named program, and the kuberc that the user's kubectl reads. */
+/**
+ * Adds the variables that select the named program and the kuberc that the user's kubectl reads, and the flags that
+ * only that program knows.
+ */
 export async function selectPrograms(args: readonly string[], environment: CliEnvironment): Promise<CliEnvironment> {
   const { cwd } = environment;
   const inputFolders = new Set(args.map((arg) => path.resolve(cwd, arg.slice(arg.indexOf("=") + 1))));
@@ -23,8 +27,9 @@ export async function selectPrograms(args: readonly string[], environment: CliEn
   inputFolders.delete(path.resolve(cwd, program));
   const roots = [findRepositoryRoot(cwd) ?? cwd, ...[...inputFolders].flatMap((one) => findRepositoryRoot(one) ?? [])];
   const variables = { ...environment.variables, ...selectNamedProgram(program, roots, environment) };
-  const kubercVariables = await findKubercVariables({ roots, env: { ...process.env, ...variables } });
-  return { ...environment, variables: { ...variables, ...kubercVariables } };
+  const search = { roots, env: { ...process.env, ...variables } };
+  const [kubercVariables, newerFlags] = await Promise.all([findKubercVariables(search), findNewerFlags(words, search)]);
+  return { ...environment, variables: { ...variables, ...kubercVariables }, newerFlags };
 }
 
 function selectNamedProgram(

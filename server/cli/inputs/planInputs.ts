@@ -32,6 +32,7 @@ import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster 
 import { isOwnDump } from "./exportInputs.ts";
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
 import { createKubercGapAdder, noteKubercDefaults } from "./kubercGaps.ts";
+import { addNewerFlagsGap } from "./newerFlags.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
 import { decideReleaseAccess } from "./releaseAccess.ts";
 import { describeSkippedDocuments, describeSyntaxErrors, parseLiveFiles } from "./savedContents.ts";
@@ -206,8 +207,10 @@ async function planWithSavedLiveFiles(
     inputs.length > largeRunFileCount || inputs.reduce((sum, { text }) => sum + text.length, 0) > largeRunLength;
   if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
   const addKubercGap = createKubercGapAdder(options, kuberc);
-  const applyScope = (plan: Plan): Plan =>
-    request.isForReport ? service.applyScope(addKubercGap(plan), options.outOfScope) : plan;
+  const applyScope = (analyzedPlan: Plan): Plan => {
+    const plan = addNewerFlagsGap(addKubercGap(analyzedPlan), options.deployCommand);
+    return request.isForReport ? service.applyScope(plan, options.outOfScope) : plan;
+  };
   const plans: Plan[] = [];
   const unaffectedPlans: Plan[] = [];
   const plansOfOldFindings: Plan[] = [];

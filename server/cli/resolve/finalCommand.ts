@@ -45,8 +45,8 @@ export function composeFinalCommand(
       value === undefined ? [spelling] : end - start > 1 ? [spelling, value.text] : [`${spelling}=${value.text}`];
     const assignments = value === undefined ? [] : listAssignments({ flag, value });
     addedValues.push(...assignments.map(({ source }) => source));
-    changed =
-      parseDeployCommand(replaceAssignment(changed, assignments) ?? addFlag(changed, flag.name, words)) ?? changed;
+    const changedWords = replaceAssignment(changed, assignments) ?? addFlag(changed, flag.name, words);
+    changed = parseDeployCommand(changedWords, command.newerFlags) ?? changed;
   }
   const publicTexts = plans
     .flatMap(({ objects }) => objects.flatMap(({ states }) => [states?.before?.object, states?.after?.object]))

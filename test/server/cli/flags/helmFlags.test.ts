@@ -6,7 +6,7 @@ import { parseCommandLine } from "../../../../server/cli/flags/program.ts";
 const parse = (flags: string) => parseCommandLine(`check --helm chart ${flags}`.split(" "), commands);
 
 test.each([
-  "--plain-http --insecure-skip-tls-verify --pass-credentials",
+  "--plain-http --insecure-skip-tls-verify --pass-credentials --pass-credentials-all",
   "--username robot --password planted --ca-file a --cert-file b --key-file c --keyring d",
   "--registry-config a --repository-config b --repository-cache c --content-cache d --colour never",
   "--kube-apiserver https://cluster.test --kube-token planted --base HEAD",
