@@ -45,6 +45,11 @@ const gapCauses = [
 
 export type GapCause = (typeof gapCauses)[number];
 
+/** Whether the cluster refused a read that the result depends on, or did not answer it. */
+export function isFailedRead(cause: GapCause): boolean {
+  return cause === "not-permitted" || cause === "unreachable";
+}
+
 /** Whether a name can be put out of scope: a cause, or the kind of an object. */
 export function isScopeName(name: string): boolean {
   return /^[A-Z][A-Za-z\d]*$/.test(name) || gapCauses.some((cause) => cause === name);

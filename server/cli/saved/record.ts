@@ -79,7 +79,8 @@ export function createClusterResponseRecorder(namespace: string | undefined): Cl
     },
     async listReleaseRevisions(target, release, signal) {
       const revisions = await cluster.listReleaseRevisions(target, release, signal);
-      if (revisions !== undefined) saved.releaseRevisions.set(toRequestId(release.namespace, release.name), revisions);
+      if (revisions !== undefined && !("problem" in revisions))
+        saved.releaseRevisions.set(toRequestId(release.namespace, release.name), revisions);
       return revisions;
     },
     async listObjects(target, resource, listedNamespace, signal) {

@@ -11,6 +11,7 @@ import {
   describeController,
   getObjectId,
   getRepositoryRelativeName,
+  getToolProfile,
   indexObjectKeys,
 } from "../../repository/deployers/public.ts";
 import { createUnitFinding } from "../../unit/builds/public.ts";
@@ -25,7 +26,7 @@ import {
   toPlan,
   willUnitFail,
 } from "../../unit/plan/public.ts";
-import type { OwnershipService, Plan, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";
+import type { OwnershipService, Plan, PlanOptions, PredictedUnit, UnitFinding } from "../../unit/types/public.ts";
 import { withNote } from "../ordering/model.ts";
 import { flatMapUnits } from "../planner/concurrency.ts";
 import { planSelectedUnit } from "../planner/planSelection.ts";
@@ -47,12 +48,15 @@ import { noteNewExemptions } from "./dataKinds.ts";
 import { listInputChanges } from "./inputChanges.ts";
 import type { ObjectDifference, ObjectVersions } from "./objectVersions.ts";
 import { hasUnreadValues, haveOtherUnreadValues } from "./releaseValues.ts";
+import { listFormerKeys } from "./removedObjects.ts";
 import { createDataAccount, type DataAccount } from "./unaccountedData.ts";
 import { withUnresolvedChange } from "./unresolvedInputs.ts";
 import { markUntouchedGaps } from "./untouchedGaps.ts";
 import { findUnusedValues } from "./unusedValues.ts";
 
 export interface BaseComparison extends Pick<OwnershipService, "planFormerUnit" | "listEditedObjects"> {
+  /** See `PlanOptions.formerKeys`. A simulated cluster needs none, since all its records can be read. */
+  listFormerKeys(unit: ApplyUnit): Promise<PlanOptions["formerKeys"]>;
   /** Completes the prediction of a unit, before it is run. */
   refine(unit: ApplyUnit, prediction: PredictedUnit): Promise<PredictedUnit>;
   readonly dataAccount: DataAccount;
@@ -254,6 +258,12 @@ export function createBaseComparison(
     async listEditedObjects(unit) {
       const versions = await records.findVersions(unit);
       return versions && new Set(versions.differences.keys());
+    },
+    async listFormerKeys(unit) {
+      if (findClusterView !== undefined || !affectedIds.has(unit.id) || !getToolProfile(unit).keepsInventory)
+        return undefined;
+      const versions = await records.findVersions(unit);
+      return versions && listFormerKeys(unit, versions);
     },
     async refine(unit, prediction) {
       if (!affectedIds.has(unit.id) || prediction.placement?.runsHere === false) return prediction;

@@ -216,7 +216,8 @@ export function createOwnershipService(workspace: Workspace, serviceOptions: Ser
       ): Promise<Result> {
         const { id } = unit;
         async function predictWith(options: PlanOptions): Promise<Result> {
-          const result = await predictFresh(options);
+          const formerKeys = await baseComparison?.listFormerKeys(unit);
+          const result = await predictFresh({ ...options, formerKeys });
           return baseComparison === undefined || !isPlanned
             ? result
             : { ...result, plan: await baseComparison.refine(unit, result.plan) };

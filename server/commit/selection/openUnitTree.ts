@@ -87,7 +87,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
     readsReleases: options.readsReleases,
     readLastRelease: chartTargets.readLastRelease,
     prefetchRelease: options.released ? async () => undefined : chartTargets.prefetchRelease,
-    openSession(rendered, { states, snapshots, detailsFor, commit, runsHere, onEarlyFinding } = {}, views) {
+    openSession(rendered, { states, snapshots, detailsFor, commit, formerKeys, runsHere, onEarlyFinding } = {}, views) {
       const { cluster: loadCluster } = options;
       return createUnitSession({
         ...options,
@@ -97,6 +97,7 @@ export function openUnitTree(workspace: Workspace, options: ServiceOptions, base
           const key = readObjectKey(value);
           return isPodPolicy(key) ? toPodPolicyChange(key, rendered?.release?.namespace, value) : [];
         }),
+        formerKeys,
         runsHere,
         onEarlyFinding,
         async renderKustomization(file) {

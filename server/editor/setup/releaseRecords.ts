@@ -39,7 +39,8 @@ export function createReleaseRecords({ sources: { clusters, releases } }: QueryC
     const namespaceId = getReleaseId(target, { name: "", namespace });
     if (closedNamespaces.has(namespaceId)) return undefined;
     const cluster = await clusters.loadAllowed();
-    const revisions = await cluster?.listReleaseRevisions(target, { name, namespace }, signal);
+    const listing = await cluster?.listReleaseRevisions(target, { name, namespace }, signal);
+    const revisions = listing && "problem" in listing ? undefined : listing;
     if (cluster === undefined || signal.aborted || revisions?.length === 0) return undefined;
     const revisionId = JSON.stringify([getReleaseId(target, { name, namespace }), revisions]);
     if (revisions !== undefined && factsByRevision.has(revisionId)) return factsByRevision.get(revisionId);

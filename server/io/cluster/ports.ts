@@ -188,6 +188,8 @@ export interface ReleaseProblem {
   readonly problem: string;
   /** `unreadable`: the request failed, or the Secret is damaged or too large. Absent if no request was sent. */
   readonly cause?: "denied" | "absent" | "unreadable";
+  /** Set if the release is unreadable because the request failed. */
+  readonly isUnanswered?: true;
 }
 
 export type { StoredRelease };
@@ -212,10 +214,10 @@ export type ReleaseObjects =
       readonly unlistedKinds: readonly string[];
       /** The kinds that were left out to bound the number of requests. */
       readonly unsearchedKinds?: readonly string[];
-      /** Set if a list request failed for a reason other than missing permission. */
-      readonly hasFailedRequest?: true;
+      /** Why a list request failed, unless that was for lack of permission. */
+      readonly failure?: string;
     }
-  | { readonly problem: string };
+  | ListFailure;
 
 /**
  * Writes a user-visible log line about cluster requests, failures or skipped checks. Must never receive Secret values,
@@ -342,14 +344,14 @@ export interface Cluster {
   /** Whether a Helm release exists, found by listing metadata only; undefined if that is unknown. */
   hasRelease(target: ClusterTarget, release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
   /**
-   * Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if its Secrets cannot be
-   * listed.
+   * Lists a Helm release's revisions, oldest first, by listing metadata only; undefined if the user may not list
+   * its Secrets, or no cluster is asked.
    */
   listReleaseRevisions(
     target: ClusterTarget,
     release: HelmRelease,
     signal: AbortSignal,
-  ): Promise<readonly ReleaseRevision[] | undefined>;
+  ): Promise<readonly ReleaseRevision[] | ListFailure | undefined>;
   /** Reads a Helm release from its Secret in `release.namespace`. Call only at the user's request. */
   readStoredRelease(target: ClusterTarget, release: ReleaseQuery, signal: AbortSignal): Promise<StoredReleaseResult>;
   /**

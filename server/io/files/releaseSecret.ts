@@ -29,7 +29,7 @@ interface DecodingLimit {
 
 /** The two revisions that an upgrade reads. They are one, unless an upgrade or a rollback has not succeeded. */
 interface UpgradeSecrets {
-  /** The deployed revision, or else the last failed one. */
+  /** The deployed revision, or else the last failed or superseded one. */
   readonly current: Value;
   readonly newest: Value;
 }
@@ -41,7 +41,7 @@ export function selectUpgradeSecrets(secrets: readonly Value[]): UpgradeSecrets 
   if (newest === undefined || readStatus(newest) === "uninstalled") return undefined;
   const current =
     ordered.findLast((secret) => readStatus(secret) === "deployed") ??
-    ordered.findLast((secret) => readStatus(secret) === "failed");
+    ordered.findLast((secret) => ["failed", "superseded"].includes(readStatus(secret) ?? ""));
   return current === undefined ? undefined : { current, newest };
 }
 

@@ -3,6 +3,7 @@
  * deployer objects.
  */
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatList } from "../../../shared/util/text.ts";
@@ -15,8 +16,10 @@ import {
   isGenerator,
   type NotCheckedReason,
 } from "../../repository/deployers/public.ts";
+import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { LiveObjectStore } from "../liveState/liveStore.ts";
 import type { RemovedObject } from "./removalFindings.ts";
+import { describeUnreadRemovals, type UnreadRemoval } from "./unreadRemovals.ts";
 
 export interface CascadedRemovals {
   /** The objects deleted by cascade. Each has the source location of the removal that causes it. */
@@ -26,7 +29,7 @@ export interface CascadedRemovals {
    * objects.
    */
   readonly keysToRead: readonly ObjectKey[];
-  readonly gap: NotCheckedReason | undefined;
+  readonly gaps: readonly NotCheckedReason[];
 }
 
 /** Limits on following a cascade, since every object in it is read from the cluster. */
@@ -49,6 +52,7 @@ export function findCascadedRemovals(
   const adoptedKeys = indexObjectKeys(directCount === 0 ? [] : renderedKeys);
   const keysToRead: ObjectKey[] = [];
   const incompleteOwners = new Set<string>();
+  const unreadRemovals: UnreadRemoval[] = [];
   const unlistedGenerators: { name: string; managedCount: number }[] = [];
   for (const { key: ownerKey, live: owner, file, range, race } of deletions) {
     const cascade = findCascadingDeletion(owner);
@@ -62,7 +66,8 @@ export function findCascadedRemovals(
       const answer = keysToRead.length < maxObjects ? live.answer(target, key) : undefined;
       if (answer !== undefined) keysToRead.push(key);
       const object = answer && getUpToDateLiveObject(answer);
-      if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind")
+      if (answer !== undefined && isFailedRead(getGapCauseOfRead(answer))) unreadRemovals.push({ key, answer });
+      else if (object === undefined && answer?.state !== "absent" && answer?.state !== "noSuchKind")
         incompleteOwners.add(ownerName);
       if (object === undefined || answer === undefined || !("source" in answer)) continue;
       if (stringAt(object, "metadata", "deletionTimestamp") !== undefined) continue;
@@ -93,7 +98,12 @@ export function findCascadedRemovals(
     nextStep: "Look for volumes and other data among them before you apply",
     ...(unlistedGenerators.length === incompleteOwners.size && { unlistedGenerators }),
   };
-  return { objects: deletions.slice(directCount), keysToRead, gap: incompleteOwners.size === 0 ? undefined : gap };
+  const readGaps = describeUnreadRemovals(unreadRemovals, "deployed by a deleted object");
+  return {
+    objects: deletions.slice(directCount),
+    keysToRead,
+    gaps: incompleteOwners.size === 0 ? readGaps : [...readGaps, gap],
+  };
 }
 
 /** Alternates between listing objects and reading the new ones, until no more appear or `maxRounds` is reached. */

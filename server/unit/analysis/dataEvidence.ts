@@ -12,6 +12,7 @@ import { formatList } from "../../../shared/util/text.ts";
 import type { ClusterTarget, ObjectKey } from "../../io/cluster/ports.ts";
 import type { NotCheckedReason } from "../../repository/deployers/public.ts";
 import type { Rendering } from "../../repository/render/public.ts";
+import { getGapCauseOfList } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { FileConfig } from "../openFiles/openFile.ts";
 import type { RemovedObject } from "./removalFindings.ts";
@@ -74,12 +75,14 @@ export function judgeRemovals(
 
   const objects = removals.map(judge);
   if (unresolvedNames.length === 0) return { objects, keysToRead, gap: undefined };
+  const [failure] = removals.flatMap(
+    ({ key }) => sources.resourcePolicies.findFailure(target, key.namespace ?? "", claimKind) ?? [],
+  );
+  const statement = `PVCs could not be listed, and some may go with ${formatList(unresolvedNames)}`;
   const gap: NotCheckedReason = {
-    cause: removals.some(({ key }) => sources.resourcePolicies.isDenied(target, key.namespace ?? "", claimKind))
-      ? "not-permitted"
-      : "unknown-input",
+    cause: (failure && getGapCauseOfList(failure)) ?? "unknown-input",
     kinds: [claimKind],
-    reason: `PVCs could not be listed, and some may go with ${formatList(unresolvedNames)}`,
+    reason: failure?.isUnanswered ? `${statement}: ${failure.problem}` : statement,
     nextStep: "Get permission to list PersistentVolumeClaims, or look at their ownerReferences",
   };
   return { objects, keysToRead, gap };

@@ -7,7 +7,6 @@
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { stringAt, type Value } from "../../../shared/fieldpath/value.ts";
-import type { GapCause } from "../../../shared/manifest/gapCause.ts";
 import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { getOrCompute, memoize } from "../../../shared/util/collections.ts";
@@ -31,7 +30,6 @@ import {
   type TrackingOwner,
 } from "../../repository/deployers/public.ts";
 import { belongsToRelease, type Inventory } from "../liveState/inventories.ts";
-import { getGapCauseOfRead } from "../liveState/liveAnswers.ts";
 import type { SessionSources } from "../liveState/sources.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
@@ -47,6 +45,7 @@ import {
   type RenderedUnitSummary,
   summarizeUnit,
 } from "./removalFindings.ts";
+import { describeUnreadRemovals, type UnreadRemoval } from "./unreadRemovals.ts";
 
 export interface PruneAnalyzer extends RemovalFindings {
   /** Renders a file's unit and reads its inventory, unless both are cached. */
@@ -186,7 +185,7 @@ export function createPruneAnalyzer(
       release === undefined
         ? controller !== undefined && isTrackedBy(controller, object, config.settings)
         : belongsToRelease(release, object);
-    const unreadKeysByCause = new Map<GapCause, ObjectKey[]>();
+    const unreadRemovals: UnreadRemoval[] = [];
     const objects = missing.flatMap(({ key: listedKey, successor, isRehashed }): readonly RemovedObject[] => {
       if (isRehashed && summary?.hasEncryptedInput) return [];
       const answer = live.answer(target, listedKey);
@@ -196,7 +195,7 @@ export function createPruneAnalyzer(
       const namespace = isInCluster ? stringAt(object, "metadata", "namespace") : undefined;
       const key = namespace === undefined ? listedKey : { ...listedKey, namespace };
       if (object === undefined && !isRehashed && answer.state !== "absent" && answer.state !== "noSuchKind")
-        getOrCompute(unreadKeysByCause, getGapCauseOfRead(answer), () => []).push(key);
+        unreadRemovals.push({ key, answer });
       if (object === undefined || summary === undefined || !("source" in answer)) return [];
       if (
         stringAt(object, "metadata", "deletionTimestamp") !== undefined ||
@@ -236,7 +235,7 @@ export function createPruneAnalyzer(
     // List every gap rather than only the first, so that the others still show if the user declares one out of scope.
     const gaps = isPruningEnabled
       ? [
-          ...Array.from(unreadKeysByCause, describeUnreadObjects),
+          ...describeUnreadRemovals(unreadRemovals, "no longer in the files"),
           inventory.gap,
           describeIncompleteDiff(incompleteReason),
         ]
@@ -363,16 +362,7 @@ export function mergeCascadedRemovals(
     objects: [...direct.filter((removal) => !isExpected(removal)), ...cascaded.filter(isReported)],
     expected: [...cascaded.filter((removal) => !isReported(removal)), ...direct.filter(isExpected)],
     cascadeKeysToRead: [...cascade.keysToRead, ...judged.keysToRead],
-    gaps: [...gaps, cascade.gap, judged.gap].filter((gap) => gap !== undefined),
-  };
-}
-
-function describeUnreadObjects([cause, keys]: readonly [GapCause, readonly ObjectKey[]]): NotCheckedReason {
-  return {
-    cause,
-    kinds: [...new Set(keys.map(({ kind }) => kind))],
-    reason: `${formatList(keys.map(formatObjectKey))}, no longer in the files, could not be read`,
-    nextStep: "Check with kubectl whether that still exists",
+    gaps: [...gaps, ...cascade.gaps, judged.gap].filter((gap) => gap !== undefined),
   };
 }
 

@@ -85,7 +85,8 @@ function listLiveReleaseObjects(
  */
 export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencies): readonly Gap[] {
   const { file, release, unit } = build;
-  if (release === undefined || !sources.releases.isListingUnavailable(file.target, release)) return [];
+  const failure = release && sources.releases.findListingFailure(file.target, release);
+  if (release === undefined || failure === undefined) return [];
   const isReadFromCluster = (key: ObjectKey): boolean => {
     const answer = sources.live.answer(file.target, key);
     return (answer.state === "live" || answer.state === "absent") && answer.source.from === "cluster";
@@ -95,15 +96,12 @@ export function listPreflightGaps(build: UnitBuild, sources: SnapshotDependencie
     !listRenderedKeys(build, sources).some(isReadFromCluster)
   )
     return [];
-  return [
-    {
-      cause: "unlisted-kinds",
-      kinds: ["Secret"],
-      reason: `release ${release.name} may be pending, which fails the upgrade: its Secrets could not be listed`,
-      nextStep: "Have somebody run helm status, or accept this with --out-of-scope Secret",
-      ...unit.declaredAt,
-    },
-  ];
+  const reason = `release ${release.name} may be pending, which fails the upgrade: its Secrets could not be listed`;
+  const gap = { kinds: ["Secret"], ...unit.declaredAt };
+  if (failure.isUnanswered)
+    return [{ ...gap, cause: "unreachable", reason: `${reason}: ${failure.problem}`, nextStep: "Check it again" }];
+  const nextStep = "Have somebody run helm status, or accept this with --out-of-scope Secret";
+  return [{ ...gap, cause: "unlisted-kinds", reason, nextStep }];
 }
 
 /** Lists the live objects that the plan of a rendered unit needs, apart from the rendered ones. */

@@ -173,7 +173,12 @@ export function createChartTargets(
     async listRevisions(unit, { name, namespace }) {
       const { target, saved, access } = resolveTarget(unit);
       const cluster = hasSavedObjects(saved, { name, namespace }) ? undefined : await access?.loadAllowed();
-      return cluster?.listReleaseRevisions(target, { name, namespace }, createDeadline(capabilitiesTimeoutMs));
+      const listing = await cluster?.listReleaseRevisions(
+        target,
+        { name, namespace },
+        createDeadline(capabilitiesTimeoutMs),
+      );
+      return listing && "problem" in listing ? undefined : listing;
     },
     async readLastRelease(unit, { name, namespace }, mayAskCluster) {
       const { target, saved, access } = resolveTarget(unit);

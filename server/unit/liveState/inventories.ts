@@ -1,7 +1,7 @@
 /**
  * The objects that a unit's deployer applied last. The deployer's own record is preferred: the status of its controller
  * object, or the last Helm release. Otherwise they are the live objects that carry the unit's tracking labels or
- * annotations.
+ * annotations, and the objects that the unit had in the base revision of a change.
  */
 
 import { listAt, stringAt, type Value } from "../../../shared/fieldpath/value.ts";
@@ -16,6 +16,7 @@ import {
   type Deployer,
   describeController,
   getControllerKey,
+  indexObjectKeys,
   isSameTrackingOwner,
   isTrackedBy,
   type LastHelmRelease,
@@ -24,7 +25,7 @@ import {
   type TrackingOwner,
 } from "../../repository/deployers/public.ts";
 import type { SessionEnvironment } from "./environment.ts";
-import { getGapCauseOfRead } from "./liveAnswers.ts";
+import { getGapCauseOfList, getGapCauseOfRead } from "./liveAnswers.ts";
 import type { LiveObjectStore } from "./liveStore.ts";
 import { getReleaseId, type HelmReleaseStore } from "./releases.ts";
 
@@ -68,7 +69,7 @@ export function createInventoryLookup(
   live: LiveObjectStore,
   releases: HelmReleaseStore,
 ): InventoryLookup {
-  const { graph, clusters, now } = environment;
+  const { graph, clusters, now, options } = environment;
   const objectsByRelease = graph.createInputTable<ReleaseObjects>(isSameJson);
   const searchesByRelease = new Map<string, { readonly startedAt: number; readonly done: Promise<void> }>();
   let abortController = new AbortController();
@@ -89,7 +90,13 @@ export function createInventoryLookup(
   function mayHaveRecord(target: ClusterTarget, { name, namespace }: TrackingOwner): boolean {
     if (namespace === undefined) return false;
     const { history } = releases.getUnreadState(target, { name, namespace });
-    return isReleaseInstalled(history) || releases.isListingUnavailable(target, { name, namespace });
+    return isReleaseInstalled(history) || releases.findListingFailure(target, { name, namespace }) !== undefined;
+  }
+
+  /** A search covers only some kinds, whereas an object of the base revision can be looked up by its name. */
+  function withFormerKeys(foundKeys: readonly ObjectKey[]): readonly ObjectKey[] {
+    const found = indexObjectKeys(foundKeys);
+    return [...foundKeys, ...(options.formerKeys ?? []).filter((key) => !found.has(key))];
   }
 
   async function runSearch(
@@ -132,9 +139,10 @@ export function createInventoryLookup(
         isWrittenBy(deployer, object) && deployer.findTrackingOwner(object, { controller }) === undefined;
       if (!appliesOtherFolder && live.findSavedObjectKeys(target, deployer.manager, isUntracked).length > 0)
         return { appliedObjectKeys: keys };
-      const reason = `${describeController(controller)} ${appliesOtherFolder ? "applies another folder in this cluster" : "was not read from the cluster"}`;
+      const failure = answer && "source" in answer && "message" in answer ? `: ${answer.message}` : "";
+      const reason = `${describeController(controller)} ${appliesOtherFolder ? "applies another folder in this cluster" : `was not read from the cluster${failure}`}`;
       return {
-        appliedObjectKeys: keys,
+        appliedObjectKeys: appliesOtherFolder ? keys : withFormerKeys(keys),
         gap: {
           cause: appliesOtherFolder ? "other-target" : getGapCauseOfRead(answer ?? { state: "off" }),
           reason,
@@ -158,8 +166,12 @@ export function createInventoryLookup(
         return savedKeys.length > 0
           ? { appliedObjectKeys: savedKeys }
           : {
-              appliedObjectKeys: [],
-              gap: { cause: "no-live-object", reason: searchResult.problem, nextStep: provideReleaseHint },
+              appliedObjectKeys: withFormerKeys([]),
+              gap: {
+                cause: getGapCauseOfList(searchResult) ?? "no-live-object",
+                reason: searchResult.problem,
+                nextStep: provideReleaseHint,
+              },
             };
       const keys = [
         ...new Map([...savedKeys, ...searchResult.objects].map((key) => [JSON.stringify(key), key])).values(),
@@ -169,7 +181,7 @@ export function createInventoryLookup(
         keys.length > 0 || mayHaveRecord(target, release),
         provideReleaseHint,
       );
-      return { appliedObjectKeys: keys, ...(gap && { gap }) };
+      return { appliedObjectKeys: withFormerKeys(keys), ...(gap && { gap }) };
     },
     async searchReleaseObjects(target, release, renderedKeys) {
       if (isPaused || findLastRelease(target, release, renderedKeys) !== undefined) return;
@@ -203,7 +215,7 @@ export function createInventoryLookup(
  * therefore has its own cause, `unlisted-kinds`, that the user can put out of scope.
  */
 function describeUnlistedKinds(
-  { unlistedKinds, unsearchedKinds = [], hasFailedRequest }: Exclude<ReleaseObjects, { problem: string }>,
+  { unlistedKinds, unsearchedKinds = [], failure }: Exclude<ReleaseObjects, { problem: string }>,
   mayBeInstalled: boolean,
   provideReleaseHint: NextStep,
 ): NotCheckedReason | undefined {
@@ -212,8 +224,8 @@ function describeUnlistedKinds(
   const kinds = [...unlistedKinds, ...otherKinds];
   if (kinds.length === 0) return undefined;
   const subject = `objects of the ${pluralize(unlistedKinds.length, "kind", "kinds")} ${formatList(unlistedKinds)}`;
-  if (hasFailedRequest)
-    return { cause: "unreachable", reason: `${subject} could not be listed`, nextStep: provideReleaseHint };
+  if (failure !== undefined)
+    return { cause: "unreachable", reason: `${subject} could not be listed: ${failure}`, nextStep: provideReleaseHint };
   const nextStep = extendNextStep(
     provideReleaseHint,
     `, or accept this with --out-of-scope ${kinds.length === 1 ? kinds[0] : "unlisted-kinds"}`,

@@ -8,7 +8,7 @@ import { updateOwnershipHistory } from "../../../shared/ownership/owners/ownersh
 import { getUid } from "../../../shared/ownership/wording/kubectlCommands.ts";
 import type { Settings } from "../../../shared/settings.ts";
 import { isSameJson } from "../../io/caching/graph.ts";
-import type { ClusterKind, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
+import type { ClusterKind, ListFailure, ObjectKey, ObjectReadResult } from "../../io/cluster/ports.ts";
 import { hashWithProcessKey } from "../../io/files/processDigest.ts";
 import type { SavedLiveObject } from "../../io/files/public.ts";
 
@@ -205,6 +205,12 @@ const causesByState: Readonly<Partial<Record<LiveLookupResult["state"], GapCause
   ownersNotTracked: "unsupported",
   live: "stale",
 };
+
+/** Classifies a list that the cluster refused or did not answer. Undefined if it was not asked. */
+export function getGapCauseOfList({ isDenied, isUnanswered }: ListFailure): GapCause | undefined {
+  if (isDenied) return "not-permitted";
+  return isUnanswered ? "unreachable" : undefined;
+}
 
 /** Classifies a read that gave no usable live object. */
 export function getGapCauseOfRead({ state }: Pick<LiveLookupResult, "state">): GapCause {

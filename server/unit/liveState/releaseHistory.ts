@@ -15,8 +15,11 @@ export function summarizeRevisions(revisions: readonly ReleaseRevision[] | undef
   if (latest.status === "failed" && deployed !== undefined)
     return { state: "failed", number: latest.number, deployedNumber: deployed.number };
   // The history is flawless only if it starts at revision 1: Helm drops old revisions, which may have failed.
-  const isFlawless = revisions.every(
-    ({ number, status }, index) => number === index + 1 && (status === "deployed" || status === "superseded"),
-  );
+  // If the newest revision is superseded, the Secret of a later one has been deleted.
+  const isFlawless =
+    latest.status === "deployed" &&
+    revisions.every(
+      ({ number, status }, index) => number === index + 1 && (status === "deployed" || status === "superseded"),
+    );
   return { state: isFlawless ? "flawless" : "other" };
 }

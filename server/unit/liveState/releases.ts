@@ -28,6 +28,7 @@ import { createDeadline } from "../../io/async/public.ts";
 import { type Derived, isSameJson } from "../../io/caching/graph.ts";
 import type {
   ClusterTarget,
+  ListFailure,
   ObjectKey,
   ReleaseProblem,
   ReleaseRevision,
@@ -85,8 +86,8 @@ export interface HelmReleaseStore {
   getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined;
   /** What is known of a release without its manifest. The result keeps its identity while it is unchanged. */
   getUnreadState(target: ClusterTarget, release: HelmRelease): ReleaseState;
-  /** Whether the last attempt to list the revisions in the cluster was refused or failed. */
-  isListingUnavailable(target: ClusterTarget, release: HelmRelease): boolean;
+  /** Says why the last attempt to list the revisions in the cluster gave none. */
+  findListingFailure(target: ClusterTarget, release: HelmRelease): Partial<ListFailure> | undefined;
   /** Lists the revisions again, from the metadata of the release's Secrets. */
   fetchRevisions(target: ClusterTarget, release: HelmRelease): Promise<void>;
   /**
@@ -99,6 +100,9 @@ export interface HelmReleaseStore {
   /** Evicts the releases that contain none of the objects in `ids`. */
   evictAllExcept(ids: ReadonlySet<ClusterObjectId>): void;
 }
+
+/** A failure is empty if the user may not list Secrets, or if no cluster was asked. */
+type RevisionListing = { readonly revisions?: readonly ReleaseRevision[]; readonly failure?: Partial<ListFailure> };
 
 type ReleaseInCluster = HelmRelease & { readonly target: ClusterTarget };
 
@@ -113,7 +117,7 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
   const { released, upgradeFlags } = options;
   const givenRelease = released ? parseRelease(released, undefined) : undefined;
   const loadedReleases = graph.input<readonly LoadedRelease[]>([]);
-  const revisionsByRelease = graph.createInputTable<readonly ReleaseRevision[] | "unavailable">(isSameJson);
+  const revisionsByRelease = graph.createInputTable<RevisionListing>(isSameJson);
   const unreadReleases = graph.input<readonly (ReleaseInCluster & ReleaseProblem)[]>([], isSameJson);
   const statesByRelease = new Map<string, Derived<ReleaseState>>();
 
@@ -131,16 +135,14 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
   const findProblem: HelmReleaseStore["findProblem"] = (target, release) =>
     unreadReleases.get().find((unreadRelease) => isSameReleaseInCluster(unreadRelease, target, release));
 
-  async function listRevisions(
-    target: ClusterTarget,
-    release: HelmRelease,
-  ): Promise<readonly ReleaseRevision[] | undefined> {
-    return (await clusters.loadAllowed())?.listReleaseRevisions(target, release, createDeadline(10_000));
+  async function listRevisions(target: ClusterTarget, release: HelmRelease): Promise<RevisionListing> {
+    const listing = await (await clusters.loadAllowed())?.listReleaseRevisions(target, release, createDeadline(10_000));
+    return listing === undefined || "problem" in listing ? { failure: listing ?? {} } : { revisions: listing };
   }
 
   function getRevisions(target: ClusterTarget, release: HelmRelease): readonly ReleaseRevision[] | undefined {
-    const listedRevisions = revisionsByRelease.get(getReleaseId(target, release));
-    if (listedRevisions !== undefined && listedRevisions !== "unavailable") return listedRevisions;
+    const listedRevisions = revisionsByRelease.get(getReleaseId(target, release))?.revisions;
+    if (listedRevisions !== undefined) return listedRevisions;
     const keys = live.findSavedObjectKeys(target, releaseSecretPrefix + release.name, (object) =>
       isSecretOfRelease(object, release),
     );
@@ -196,8 +198,8 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
       ]);
       if ("problem" in answer) {
         // Only a listing tells a release that is not installed from one that could not be read.
-        const revisions = await listRevisions(target, query);
-        if (revisions?.length === 0) revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions);
+        const listing = await listRevisions(target, query);
+        if (listing.revisions?.length === 0) revisionsByRelease.set(getReleaseId(target, { name, namespace }), listing);
         return answer.problem;
       }
       const parsedRelease = {
@@ -242,11 +244,11 @@ export function createHelmReleaseStore(environment: SessionEnvironment, live: Li
           isSameJson,
         ),
       ).get(),
-    isListingUnavailable: (target, release) => revisionsByRelease.get(getReleaseId(target, release)) === "unavailable",
+    findListingFailure: (target, release) => revisionsByRelease.get(getReleaseId(target, release))?.failure,
     async fetchRevisions(target, { name, namespace }) {
-      const revisions = await listRevisions(target, { name, namespace });
+      const listing = await listRevisions(target, { name, namespace });
       // After a failure, drop the earlier list of revisions: a pending state in it may be over within seconds.
-      revisionsByRelease.set(getReleaseId(target, { name, namespace }), revisions ?? "unavailable");
+      revisionsByRelease.set(getReleaseId(target, { name, namespace }), listing);
     },
     findOtherListingRelease: (release, { target, key }) =>
       loadedReleases.get().find((other) => {

@@ -9,14 +9,16 @@ import { stringAt } from "../../../shared/fieldpath/value.ts";
 import { listCrdVersions } from "../../../shared/ownership/refusals/crdMerging.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { createDeadline } from "../../io/async/public.ts";
-import type { ClusterTarget, ListableCustomResource, ObjectList } from "../../io/cluster/ports.ts";
+import { isSameJson } from "../../io/caching/graph.ts";
+import type { ClusterTarget, ListableCustomResource, ListFailure, ObjectList } from "../../io/cluster/ports.ts";
 import { getTargetId } from "../openFiles/targets.ts";
 import type { SessionEnvironment } from "./environment.ts";
 
 export interface ResourcePolicyStore {
   /** Undefined unless the list was read. */
   get(target: ClusterTarget, namespace: string, kind: ListedKind): readonly Value[] | undefined;
-  isDenied(target: ClusterTarget, namespace: string, kind: ListedKind): boolean;
+  /** Says why the last attempt to read the list failed. */
+  findFailure(target: ClusterTarget, namespace: string, kind: ListedKind): ListFailure | undefined;
   /** Lists the PersistentVolumeClaims of `namespace`, or of all namespaces if it is empty. */
   fetchClaims(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
   fetch(target: ClusterTarget, namespace: string, maxAgeMs: number): Promise<void>;
@@ -43,7 +45,7 @@ const getClusterId = memoize((target: ClusterTarget) => getTargetId({ ...target,
 
 export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvironment): ResourcePolicyStore {
   const listsById = graph.createInputTable<readonly Value[]>(equalValues);
-  const denialsById = graph.createInputTable<true>((a, b) => a === b);
+  const failuresById = graph.createInputTable<ListFailure>(isSameJson);
   const readsById = new Map<string, { readonly done: Promise<void>; startedAt: number }>();
   const getId = (target: ClusterTarget, namespace: string, kind: string): string =>
     `${getClusterId(target)} ${namespace} ${kind}`;
@@ -81,11 +83,11 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
       .catch(() => undefined)
       .then((list: ObjectList | undefined) => {
         if (readsById.get(id) !== read) return;
+        if (list === undefined || "objects" in list) failuresById.delete(id);
+        else failuresById.set(id, list);
         if (list !== undefined && "objects" in list) return listsById.set(id, list.objects);
         listsById.delete(id);
-        if (!list?.isDenied) return;
-        read.startedAt = Number.POSITIVE_INFINITY;
-        denialsById.set(id, true);
+        if (list?.isDenied) read.startedAt = Number.POSITIVE_INFINITY;
       });
     const read = { done, startedAt: now() };
     readsById.set(id, read);
@@ -94,7 +96,7 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
 
   return {
     get: (target, namespace, kind) => listsById.get(getId(target, namespace, kind)),
-    isDenied: (target, namespace, kind) => denialsById.get(getId(target, namespace, kind)) === true,
+    findFailure: (target, namespace, kind) => failuresById.get(getId(target, namespace, kind)),
     fetchClaims: (target, namespace, maxAgeMs) => fetchList(target, namespace, "PersistentVolumeClaim", maxAgeMs),
     fetch: async (target, namespace, maxAgeMs) =>
       void (await Promise.all(resourcePolicyKinds.map((kind) => fetchList(target, namespace, kind, maxAgeMs)))),
@@ -121,7 +123,7 @@ export function createResourcePolicyStore({ graph, clusters, now }: SessionEnvir
       serverMinorsById.clear();
       readsById.clear();
       listsById.clear();
-      denialsById.clear();
+      failuresById.clear();
     },
   };
 }

@@ -3,6 +3,7 @@
  * of a report and the exit code print it, and count nothing themselves.
  */
 
+import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { type Severity, verdictsOfFailures } from "../../../shared/ownership/model/finding.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import type { RowEffect } from "../../checks/rules/public.ts";
@@ -98,7 +99,9 @@ function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerd
     ),
     uncheckedCount: summary.counts.notChecked + uncheckedFileCount,
     hasInvalidInput: !isComplete || plans.some(({ leftOut }) => leftOut.some(({ broken }) => broken)),
-    hasFailedRead: sentObjects.some(({ live }) => isLiveReadUnanswered(live)),
+    hasFailedRead:
+      sentObjects.some(({ live }) => isLiveReadUnanswered(live)) ||
+      plans.some(({ gaps }) => gaps.some(({ cause }) => isFailedRead(cause))),
     dryRuns: judgeDryRuns(sentObjects),
   };
   const mayFail = !isComplete || uncheckedFileCount > 0 || findings.some(isPossibleFailure);

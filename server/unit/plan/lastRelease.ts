@@ -34,8 +34,8 @@ export function reportLastRelease(
 }
 
 /**
- * Names a release that is damaged, too large or in another storage driver. A missing permission is reported only where
- * a result depends on it, since that is the normal state of a read-only role.
+ * Names a release whose request failed, or that is damaged, too large or in another storage driver. A missing
+ * permission is reported only where a result depends on it, since that is the normal state of a read-only role.
  */
 function listRecordGaps(
   { sources }: PlanContext,
@@ -53,9 +53,8 @@ function listRecordGaps(
   // A controller always uses Secrets, so without one it has no release yet.
   const mayBeElsewhere = release.deployer === undefined && objects.some(wasDeployed);
   if (failure.cause !== "unreadable" && !(failure.cause === "absent" && mayBeElsewhere)) return [];
-  return [
-    { cause: "unknown-input", reason: failure.problem, nextStep: adviseOnLastManifest(true), ...unit.declaredAt },
-  ];
+  const cause = failure.isUnanswered ? "unreachable" : "unknown-input";
+  return [{ cause, reason: failure.problem, nextStep: adviseOnLastManifest(true), ...unit.declaredAt }];
 }
 
 function reportStoredValues(

@@ -1,4 +1,5 @@
 import { stringAt } from "../../../shared/fieldpath/value.ts";
+import { isFailedRead } from "../../../shared/manifest/gapCause.ts";
 import { collectSecrets } from "../../../shared/masking/hiddenValues.ts";
 import { decodeLiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { compareByDataLoss, deletionLosesData } from "../../checks/rules/public.ts";
@@ -29,13 +30,16 @@ export function planDeletions(
       ? []
       : context.analysis.getFileAnalysis(appliedFile).flatMap((document) => document.outcomes);
   // If no object could be checked, the plan already says so, and a further gap for the deletions is not needed. An RBAC
-  // denial is the exception: it concerns only one kind, which the user may have put out of scope.
+  // denial is the exception: it concerns only one kind, which the user may have put out of scope. So is a failed read
+  // if no object has one, since it decides the exit code.
   const isNothingChecked =
     outcomes.length > 0 &&
     outcomes.every((outcome) => outcome?.notChecked !== undefined && outcome.notChecked.cause !== "not-permitted");
-  if (isNothingChecked) return { objects };
+  const isNewFailure = ({ cause }: NotCheckedReason): boolean =>
+    isFailedRead(cause) && !outcomes.some((outcome) => outcome?.notChecked?.cause === cause);
+  const gaps = isNothingChecked ? removals.gaps.filter(isNewFailure) : removals.gaps;
   const location = appliedFile.unit?.declaredAt ?? { file: getPlanFileName(appliedFile), range: { start: 0, end: 0 } };
-  return { objects, gaps: removals.gaps.map((gap) => toDeletionGap(gap, location)) };
+  return { objects, gaps: gaps.map((gap) => toDeletionGap(gap, location)) };
 }
 
 export function toDeletionGap(gap: NotCheckedReason, location: SourceLocation): Gap {

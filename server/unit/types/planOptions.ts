@@ -1,6 +1,7 @@
 /** What a caller asks of a plan. */
 
 import type { PlannedDryRun } from "../../../shared/messages.ts";
+import type { ObjectKey } from "../../io/cluster/ports.ts";
 import type { CommitView } from "../../io/files/public.ts";
 import type { PlannedObject } from "./plannedObject.ts";
 import type { ResolutionRequest } from "./resolutions.ts";
@@ -21,6 +22,11 @@ export interface PlanOptions {
    */
   readonly links?: "affected" | "unaffected";
   readonly commit?: CommitView;
+  /**
+   * The objects that the unit has in the base revision of a change, and no longer has. They are looked up in the
+   * cluster if the deployer's own record of what it applied is not read.
+   */
+  readonly formerKeys?: readonly ObjectKey[] | undefined;
   /**
    * Compares the unit with the current cluster even if its Flux or Argo CD object suggests another cluster. Set if
    * other units prove that this is the right cluster, or if the user named the cluster.

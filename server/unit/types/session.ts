@@ -81,6 +81,8 @@ export interface SessionOptions {
    * open files may hold only part of the unit.
    */
   readonly podPolicies?: readonly PodPolicyChange[];
+  /** See `PlanOptions.formerKeys`. */
+  readonly formerKeys?: readonly ObjectKey[] | undefined;
   /** See `PlanOptions.runsHere`. */
   readonly runsHere?: boolean | undefined;
   /** Adjusts the `dataKinds` that the project config sets for a file. By default they count as they are. */

@@ -4,14 +4,15 @@
  * Counterpart in Go: Helm's storage/driver.
  */
 import { listAt } from "../../../../shared/fieldpath/value.ts";
-import type { HelmRelease } from "../../../../shared/manifest/helmMetadata.ts";
+import { type HelmRelease, toReleaseRevisions } from "../../../../shared/manifest/helmMetadata.ts";
 import { decodeUpgradeSecrets, selectUpgradeSecrets } from "../../files/releaseSecret.ts";
 import type { ApiServerConnection } from "../connection.ts";
-import { describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "../model.ts";
+import { type ApiAnswer, describeSecretFailure, type SizeLimit, type UnsuccessfulAnswer } from "../model.ts";
 import type { ReleaseProblem, ReleaseQuery, StoredReleaseResult } from "../ports.ts";
+import { metadataOnlyAccept } from "./releaseObjects.ts";
 
 export async function readStoredRelease(
-  connection: Pick<ApiServerConnection, "get">,
+  connection: Pick<ApiServerConnection, "get" | "send">,
   release: ReleaseQuery,
   sizeLimit: SizeLimit,
   signal: AbortSignal,
@@ -19,12 +20,7 @@ export async function readStoredRelease(
   const { name, namespace } = release;
   if (!isValidRelease(release))
     return { problem: "the object is marked with a release whose name Helm does not allow" };
-  // An upgrade reads no superseded revision, and those are most of a history.
-  const labelSelector = encodeURIComponent(`owner=helm,name=${name},status!=superseded`);
-  const response = await connection.get(
-    `/api/v1/namespaces/${namespace}/secrets?labelSelector=${labelSelector}`,
-    signal,
-  );
+  const response = await listUpgradeSecrets(connection, release, signal);
   if (response.state !== "ok") return describeSecretListFailure(response, release);
   const items = listAt(response.body, "items");
   const secrets = selectUpgradeSecrets(items);
@@ -44,6 +40,26 @@ export async function readStoredRelease(
   );
 }
 
+/**
+ * Lists the Secrets among which are those that an upgrade reads. Superseded revisions are most of a history, and one
+ * matters only if it is the newest and none is deployed, as after somebody has deleted the Secret of a later one.
+ */
+async function listUpgradeSecrets(
+  connection: Pick<ApiServerConnection, "get" | "send">,
+  { name, namespace }: HelmRelease,
+  signal: AbortSignal,
+): Promise<ApiAnswer> {
+  const toPath = (labels: string): string =>
+    `/api/v1/namespaces/${namespace}/secrets?labelSelector=${encodeURIComponent(`owner=helm,name=${name}${labels}`)}`;
+  const response = await connection.get(toPath(",status!=superseded"), signal);
+  if (response.state !== "ok") return response;
+  if (toReleaseRevisions(listAt(response.body, "items")).some(({ status }) => status === "deployed")) return response;
+  const history = await connection.send({ path: toPath(""), accept: metadataOnlyAccept }, signal);
+  if (history.state !== "ok") return history;
+  const newest = toReleaseRevisions(listAt(history.body, "items")).at(-1);
+  return newest?.status === "superseded" ? connection.get(toPath(`,version=${newest.number}`), signal) : response;
+}
+
 /** Whether the release's name and namespace are safe in a request. They come from untrusted annotations and files. */
 export function isValidRelease({ name, namespace }: HelmRelease): boolean {
   return [name, namespace].every((identifier) => /^[a-z0-9](?:[-.a-z0-9]{0,61}[a-z0-9])?$/.test(identifier));
@@ -51,7 +67,11 @@ export function isValidRelease({ name, namespace }: HelmRelease): boolean {
 
 function describeSecretListFailure(response: UnsuccessfulAnswer, { name, namespace }: HelmRelease): ReleaseProblem {
   if (response.state !== "denied")
-    return { problem: `release ${name} was not read: ${describeSecretFailure(response)}`, cause: "unreadable" };
+    return {
+      problem: `release ${name} was not read: ${describeSecretFailure(response)}`,
+      cause: "unreadable",
+      isUnanswered: true,
+    };
   return {
     problem: `you may not list Secrets in namespace ${namespace}, where Helm keeps release ${name}. Let somebody who may save what "helm get manifest ${name} -n ${namespace}" prints, and run "kubectl ownership check" with --released FILE`,
     cause: "denied",

@@ -5,7 +5,8 @@
 import { listAt } from "../../../../shared/fieldpath/value.ts";
 import { type HelmRelease, toReleaseRevisions } from "../../../../shared/manifest/helmMetadata.ts";
 import type { ApiServerConnection } from "../connection.ts";
-import type { ReleaseRevision } from "../ports.ts";
+import { describeSecretFailure } from "../model.ts";
+import type { ListFailure, ReleaseRevision } from "../ports.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
 import { isValidRelease } from "./helmReleases.ts";
 import { metadataOnlyAccept, type ReleaseObjectFinder } from "./releaseObjects.ts";
@@ -13,12 +14,15 @@ import { metadataOnlyAccept, type ReleaseObjectFinder } from "./releaseObjects.t
 export interface ReleaseExistenceReader {
   /** Undefined if it is unknown whether the release exists. */
   exists(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined>;
-  /** Undefined if the release's Secrets cannot be listed. */
-  listRevisions(release: HelmRelease, signal: AbortSignal): Promise<readonly ReleaseRevision[] | undefined>;
+  /** Undefined if the user may not list the release's Secrets. */
+  listRevisions(
+    release: HelmRelease,
+    signal: AbortSignal,
+  ): Promise<readonly ReleaseRevision[] | ListFailure | undefined>;
   clear(): void;
 }
 
-type RevisionListing = readonly ReleaseRevision[] | "denied" | undefined;
+type RevisionListing = readonly ReleaseRevision[] | "denied" | ListFailure | undefined;
 
 /**
  * How long the answer "the release exists" is cached. Other answers expire sooner, because a missing release is more
@@ -41,7 +45,8 @@ export function createReleaseExistenceReader(
   async function readRevisions({ name, namespace }: HelmRelease, signal: AbortSignal): Promise<RevisionListing> {
     const path = `/api/v1/namespaces/${namespace}/secrets?labelSelector=${encodeURIComponent(`owner=helm,name=${name}`)}`;
     const response = await connection.send({ path, accept: metadataOnlyAccept }, signal);
-    if (response.state !== "ok") return response.state === "denied" ? "denied" : undefined;
+    if (response.state === "denied") return "denied";
+    if (response.state !== "ok") return { problem: describeSecretFailure(response), isUnanswered: true };
     return toReleaseRevisions(listAt(response.body, "items"));
   }
 
@@ -52,7 +57,7 @@ export function createReleaseExistenceReader(
 
   async function readExistence(release: HelmRelease, signal: AbortSignal): Promise<boolean | undefined> {
     const revisions = await getRevisions(release, signal);
-    if (revisions === undefined) return undefined;
+    if (revisions === undefined || (revisions !== "denied" && "problem" in revisions)) return undefined;
     // After `helm uninstall --keep-history`, `helm upgrade --install` installs the release anew.
     const newest = revisions === "denied" ? undefined : revisions.at(-1);
     if (newest !== undefined) return newest.status !== "uninstalled";
@@ -60,7 +65,7 @@ export function createReleaseExistenceReader(
     const search = await releaseObjects.find(release, { purpose: "existence" }, signal);
     if ("problem" in search || signal.aborted) return undefined;
     if (search.objects.length > 0) return true;
-    return revisions === "denied" || search.hasFailedRequest ? undefined : false;
+    return revisions === "denied" || search.failure !== undefined ? undefined : false;
   }
 
   return {

@@ -18,7 +18,8 @@ import { createSemaphore } from "../../async/semaphore.ts";
 import { isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
 import { createListGate } from "../listGate.ts";
-import type { ObjectKey, ReleaseObjects, ReleaseSearch } from "../ports.ts";
+import { describeSecretFailure, type UnsuccessfulAnswer } from "../model.ts";
+import type { ListFailure, ObjectKey, ReleaseObjects, ReleaseSearch } from "../ports.ts";
 import type { DiscoveryClient, ListableKind } from "../schemas/discovery.ts";
 import { createSingleFlightCache } from "../singleFlightCache.ts";
 import {
@@ -48,7 +49,7 @@ interface HelmReleaseObject extends ReleaseMember {
   readonly uid: string | undefined;
 }
 
-type ReleaseObjectListing = readonly HelmReleaseObject[] | "denied" | "failed";
+type ReleaseObjectListing = readonly HelmReleaseObject[] | "denied" | ListFailure;
 
 /** Kinds whose objects are too numerous or too sensitive to list across all namespaces. */
 const perNamespaceKinds = new Set(["Secret", "Pod", "ReplicaSet", "Endpoints", "EndpointSlice"]);
@@ -69,7 +70,7 @@ export function createReleaseObjectFinder(
   discovery: Pick<DiscoveryClient, "listableKinds">,
 ): ReleaseObjectFinder {
   const listingCache = createSingleFlightCache<ReleaseObjectListing>(
-    (listing) => (listing === "failed" ? 0 : cacheTtlMs),
+    (listing) => (isFailure(listing) ? 0 : cacheTtlMs),
     maxCachedListings,
   );
   const requestSlots = createSemaphore(maxConcurrentLists);
@@ -94,13 +95,14 @@ export function createReleaseObjectFinder(
       const response = await gate.pass(kind, namespace, () => connection.send(request, signal));
       if (response === undefined) return "denied";
       if (response.state === "notFound") return [];
-      if (response.state !== "ok") return response.state === "denied" ? "denied" : "failed";
+      if (response.state === "denied") return "denied";
+      if (response.state !== "ok") return { problem: describeSecretFailure(response) };
       members = members.concat(listAt(response.body, "items").flatMap((item) => toHelmReleaseObject(kind, item) ?? []));
       const continueToken = stringAt(response.body, "metadata", "continue");
       if (!continueToken) return members;
       continueParameter = `&${new URLSearchParams({ continue: continueToken })}`;
     }
-    return "failed";
+    return { problem: `there are more than ${maxPages} pages` };
   }
 
   async function listCollection(
@@ -114,7 +116,7 @@ export function createReleaseObjectFinder(
     return (
       (await listingCache.get(path, signal, (flightSignal) =>
         requestSlots.run(() => readPages(kind, namespace, path, flightSignal)),
-      )) ?? "failed"
+      )) ?? { problem: "it took too long" }
     );
   }
 
@@ -158,23 +160,24 @@ export function createReleaseObjectFinder(
     async listReleases(namespace, signal) {
       if (performance.now() - gateCreatedAt > cacheTtlMs) forgetRefusals();
       const kinds = await discovery.listableKinds(signal);
-      if (kinds === undefined) return undefined;
+      if ("state" in kinds) return undefined;
       const listKind = (kind: ListableKind) => listObjectsOfKind(kind, [namespace], { purpose: "existence" }, signal);
       const listings = (await Promise.all(selectCommonKinds(kinds).map(listKind))).flat();
       // A partial result could omit a release, and another release would then look like the only release of that chart.
-      if (listings.includes("failed")) return undefined;
-      return toInstalledReleases(listings.flatMap((listing) => (typeof listing === "string" ? [] : listing)));
+      if (listings.some(isFailure)) return undefined;
+      return toInstalledReleases(listings.filter(isListed).flat());
     },
     async find({ name, namespace }, search, signal) {
       if (performance.now() - gateCreatedAt > cacheTtlMs) forgetRefusals();
-      const kinds = (await discovery.listableKinds(signal))?.filter(mayBelongToRelease);
-      if (kinds === undefined) return { problem: "the cluster does not list its kinds" };
+      const servedKinds = await discovery.listableKinds(signal);
+      if ("state" in servedKinds) return describeDiscoveryFailure(servedKinds);
+      const kinds = servedKinds.filter(mayBelongToRelease);
       const renderedKeys = search.purpose === "deletions" ? search.renderedKeys : [];
       const namespaces = [...new Set([namespace, ...renderedKeys.flatMap((key) => key.namespace ?? [])])];
       const indexesByKind = new Map(kinds.map((kind, index) => [getGroupKind(kind), index]));
       const keysById = new Map<string | ObjectKey, ObjectKey>();
       const unlistedKinds: string[] = [];
-      const failedKinds: string[] = [];
+      let failure: string | undefined;
       const listKind = async (kind: ListableKind) => ({
         kind,
         listings: await listObjectsOfKind(kind, namespaces, search, signal),
@@ -185,13 +188,11 @@ export function createReleaseObjectFinder(
       async function searchKinds(selection: readonly ListableKind[]): Promise<void> {
         for await (const { kind, listings } of mapConcurrently(selection, queueLength, listKind)) {
           unsearchedKinds.delete(kind);
-          if (listings.some((listing) => typeof listing === "string")) unlistedKinds.push(kind.kind);
-          if (listings.includes("failed")) failedKinds.push(kind.kind);
+          if (!listings.every(isListed)) unlistedKinds.push(kind.kind);
+          failure ??= listings.find(isFailure)?.problem;
           // Deduplicate by UID, because two API groups may serve the same object, as OpenShift does with roles. The
           // kind that is searched first is kept.
-          for (const { release, uid, key } of listings.flatMap((listing) =>
-            typeof listing === "string" ? [] : listing,
-          ))
+          for (const { release, uid, key } of listings.filter(isListed).flat())
             if (release.name === name && release.namespace === namespace && !keysById.has(uid ?? key))
               keysById.set(uid ?? key, key);
           if (search.purpose === "existence" && keysById.size > 0) break;
@@ -206,12 +207,26 @@ export function createReleaseObjectFinder(
       const objects = [...keysById.values()].sort((a, b) => getDiscoveryIndex(a) - getDiscoveryIndex(b));
       return {
         objects,
-        ...(failedKinds.length > 0 && { hasFailedRequest: true }),
+        ...(failure !== undefined && { failure }),
         unlistedKinds,
         unsearchedKinds: [...unsearchedKinds].map(({ kind }) => kind),
       };
     },
   };
+}
+
+function isListed(listing: ReleaseObjectListing): listing is readonly HelmReleaseObject[] {
+  return Array.isArray(listing);
+}
+
+function isFailure(listing: ReleaseObjectListing): listing is ListFailure {
+  return listing !== "denied" && !isListed(listing);
+}
+
+function describeDiscoveryFailure({ state, message }: UnsuccessfulAnswer): ListFailure {
+  const statement = "the cluster does not list its kinds";
+  if (state === "notFound") return { problem: statement };
+  return { problem: `${statement}: ${message}`, ...(state === "denied" ? { isDenied: true } : { isUnanswered: true }) };
 }
 
 function toHelmReleaseObject({ apiVersion, kind }: ListableKind, item: Value): HelmReleaseObject | undefined {

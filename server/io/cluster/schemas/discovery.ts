@@ -11,7 +11,7 @@ import { getApiGroup, isNameOfKind } from "../../../../shared/schema/kindNames.t
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { isGroupVersion, isValidPathSegment, toGroupVersionPath } from "../apiPaths.ts";
 import type { ApiServerConnection } from "../connection.ts";
-import type { UnsuccessfulAnswer } from "../model.ts";
+import { abortedFailure, type UnsuccessfulAnswer } from "../model.ts";
 import type { ApiVersionKind, ClusterKind, KindLookup } from "../ports.ts";
 import { createSingleFlightCache, type SingleFlightCache } from "../singleFlightCache.ts";
 
@@ -28,10 +28,10 @@ export interface DiscoveryClient {
   /** Resolves a resource name as typed by a user; undefined if there is no match or discovery is incomplete. */
   findKindByName(name: string, signal: AbortSignal): Promise<KindLookup>;
   /**
-   * Returns every kind that supports list and delete, at its preferred version. Undefined if the server has no
-   * aggregated discovery.
+   * Returns every kind that supports list and delete, at its preferred version. That needs aggregated
+   * discovery.
    */
-  listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | undefined>;
+  listableKinds(signal: AbortSignal): Promise<readonly ListableKind[] | UnsuccessfulAnswer>;
   /**
    * Lists all group-versions and their kinds, such as "apps/v1" and "apps/v1/Deployment". Undefined if discovery is
    * incomplete.
@@ -74,12 +74,14 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
   const discoverRoot = (apiRoot: string, signal: AbortSignal): Promise<DiscoveryResult | undefined> =>
     discoveryCache.get(apiRoot, signal, (flightSignal) => fetchAggregatedDiscovery(connection, apiRoot, flightSignal));
 
-  /**
-   * Discovers all group-versions under /api and /apis. Returns undefined unless aggregated discovery succeeds for both.
-   */
-  async function discoverAllVersions(signal: AbortSignal): Promise<ReturnType<typeof listFreshVersions> | undefined> {
-    const results = await Promise.all(apiRoots.map((root) => discoverRoot(root, signal)));
-    return results.every((result) => result?.state === "ok") ? results.flatMap(listFreshVersions) : undefined;
+  /** Discovers all group-versions under /api and /apis. Fails unless aggregated discovery succeeds for both. */
+  async function discoverAllVersions(
+    signal: AbortSignal,
+  ): Promise<ReturnType<typeof listFreshVersions> | UnsuccessfulAnswer> {
+    const results = await Promise.all(
+      apiRoots.map(async (root) => (await discoverRoot(root, signal)) ?? abortedFailure),
+    );
+    return results.find((result) => result.state !== "ok") ?? results.flatMap(listFreshVersions);
   }
 
   /** Discovers all kinds under /api or /apis, or only those of `apiVersion` if aggregated discovery is unavailable. */
@@ -141,7 +143,7 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
     },
     async listableKinds(signal) {
       const versions = await discoverAllVersions(signal);
-      if (versions === undefined) return undefined;
+      if ("state" in versions) return versions;
       const allKinds = versions.flatMap(([apiVersion, kinds]) =>
         [...kinds].map(([kind, resource]) => ({ apiVersion, kind, ...resource })),
       );
@@ -151,7 +153,8 @@ export function createDiscoveryClient(connection: ApiServerConnection): Discover
     },
     async listApiVersions(signal) {
       const versions = await discoverAllVersions(signal);
-      return versions?.flatMap(([version, kinds]) => [
+      if ("state" in versions) return undefined;
+      return versions.flatMap(([version, kinds]) => [
         version,
         ...[...kinds.keys()].map((kind) => `${version}/${kind}`),
       ]);

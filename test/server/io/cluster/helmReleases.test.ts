@@ -1,7 +1,7 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { parseApiResponse } from "../../../../server/io/cluster/answers.ts";
-import type { ApiAnswer } from "../../../../server/io/cluster/model.ts";
+import type { ApiAnswer, ApiRequest } from "../../../../server/io/cluster/model.ts";
 import type { StoredReleaseResult } from "../../../../server/io/cluster/ports.ts";
 import { readStoredRelease } from "../../../../server/io/cluster/releases/helmReleases.ts";
 import { parseJson } from "../../../../shared/fieldpath/json.ts";
@@ -29,8 +29,9 @@ async function read(
     asked.push(decodeURIComponent(path));
     return answers[asked.length - 1] ?? secrets();
   };
+  const send = ({ path }: ApiRequest): Promise<ApiAnswer> => get(path);
   const max = { bytes: 100_000, values: 100 };
-  return { ...(await readStoredRelease({ get }, release, max, new AbortController().signal)), asked };
+  return { ...(await readStoredRelease({ get, send }, release, max, new AbortController().signal)), asked };
 }
 
 const path = "/api/v1/namespaces/shop/secrets?labelSelector=owner=helm,name=web";
@@ -48,6 +49,17 @@ test("returns only the manifest of the last deployed revision", async () => {
 test("falls back to a failed first revision, as Helm does", async () => {
   expect(await read([secrets(secret(packRelease({ manifest: "a: 1\n" }), 1, "failed"))])).toMatchObject({
     manifest: "a: 1\n",
+  });
+});
+
+test.each([
+  ["there is no other", []],
+  ["an older one has failed", [secret(packRelease({ manifest: "a: 1\n" }), 1, "failed")]],
+])("reads the newest revision although it is superseded, if %s", async (_, others) => {
+  const newest = secret(packRelease({ manifest: "a: 2\n" }), 2, "superseded");
+  expect(await read([secrets(...others), secrets(...others, newest), secrets(newest)])).toEqual({
+    manifest: "a: 2\n",
+    asked: [`${path},status!=superseded`, path, `${path},version=2`],
   });
 });
 

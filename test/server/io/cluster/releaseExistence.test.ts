@@ -18,7 +18,7 @@ test.each<[string, Answer, ReleaseObjects, boolean | undefined]>([
   ["neither a Secret nor objects", list(""), noObjects, false],
   ["objects of a release that is stored elsewhere", list(""), oneObject, true],
   ["no Secret and a failed search", list(""), { problem: "no" }, undefined],
-  ["no Secret and a kind that was not listed", list(""), { ...noObjects, hasFailedRequest: true }, undefined],
+  ["no Secret and a kind that was not listed", list(""), { ...noObjects, failure: "HTTP 500" }, undefined],
   ["forbidden Secrets and objects", failure("denied"), oneObject, true],
   ["forbidden Secrets and no objects", failure("denied"), noObjects, undefined],
   ["an unreachable cluster", failure("unreachable"), noObjects, undefined],
