@@ -17,7 +17,7 @@ import { getUpToDateLiveObject } from "../../../shared/ownership/model/snapshot.
 import { listSnapshotsPerApplier } from "../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { hasManagerTrait } from "../../../shared/ownership/owners/managers.ts";
 import { classifyManager, isManualEdit } from "../../../shared/ownership/owners/roles.ts";
-import { findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
+import { differsFromOthers, findContestedField } from "../../../shared/ownership/prediction/contestedFields.ts";
 import { isCertificateInjection } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import type { Authorship } from "../../../shared/ownership/prediction/history/authorship.ts";
@@ -59,14 +59,17 @@ export function findDisputeAt(snapshot: Snapshot, path: FieldPath): Dispute | un
 }
 
 /**
- * The two values of a field that every likely tool contests do not depend on the tool. The dispute is that of a tool
- * which overwrites the field if there is one, since its resolutions need no force.
+ * The two values of a field that is another manager's for every likely tool do not depend on the tool. The dispute is
+ * that of a tool which overwrites the field if there is one, since its resolutions need no force.
  */
 function findDisputeOfEveryApplier(snapshot: Snapshot, path: FieldPath): Dispute | undefined {
-  const disputes = listSnapshotsPerApplier(snapshot).map((candidate) => findDisputeOfField(candidate, path));
-  if (disputes.includes(undefined)) return undefined;
-  const dispute = disputes.find((candidate) => candidate?.kind === "overwrite") ?? disputes[0];
-  return dispute && { ...dispute, isApplierOpen: true };
+  const possibleSnapshots = listSnapshotsPerApplier(snapshot);
+  const disputes = possibleSnapshots.flatMap((candidate) => findDisputeOfField(candidate, path) ?? []);
+  const dispute = disputes.find(({ kind }) => kind === "overwrite") ?? disputes[0];
+  if (dispute === undefined) return undefined;
+  const isContested = (candidate: Snapshot): boolean =>
+    findContestedField(candidate, path) !== undefined || differsFromOthers(candidate, dispute.field);
+  return possibleSnapshots.every(isContested) ? { ...dispute, possibleSnapshots } : undefined;
 }
 
 /** The dispute over a field whose value the apply would conflict on or overwrite. */

@@ -12,9 +12,10 @@ import { findHarmOfCommands, listLiveChanges, planCommands, withCommands } from 
 
 /** The fields that a choice copies from an edit by hand. A forced apply takes a changed field from its managers anyway. */
 function listKeptPaths({ dispute, proposal }: DisputeChoice): readonly FieldPath[] {
-  const { snapshot, kind, field, habit, isApplierOpen } = dispute;
+  const { snapshot, kind, field, habit, possibleSnapshots } = dispute;
   const { applier } = snapshot;
-  if (habit !== "hand" || isApplierOpen || proposal.intent === "keep-mine" || proposal.writes === undefined) return [];
+  if (habit !== "hand" || possibleSnapshots || proposal.intent === "keep-mine" || proposal.writes === undefined)
+    return [];
   if (!applier.decided || applier.with !== "server-side" || applier.force === true) return [];
   if (proposal.options?.some((option) => option.kind === "force")) return proposal.coupled ?? [];
   if (kind !== "changed-key") return proposal.writes.map(({ path }) => path);

@@ -18,8 +18,8 @@ export interface Dispute {
   readonly snapshot: Snapshot;
   /** Set if the user has asked by its path for the live value, and so knows that it is not admission's. */
   readonly isNamedByUser?: boolean;
-  /** Set if the applier is undecided, so that `snapshot` is only that of one candidate. */
-  readonly isApplierOpen?: true;
+  /** Set if the applier is undecided: the snapshot of each candidate, of which `snapshot` is one. */
+  readonly possibleSnapshots?: readonly Snapshot[];
   /**
    * `conflict`: the apply fails. `overwrite`: the apply silently replaces the other manager's value. `extra`: the live
    * object has fields that the file lacks. `lost-item`: a client-side apply drops a list item that the file has.

@@ -97,7 +97,7 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
       return { proposals: intent === "take-theirs" ? [{ intent, options: [{ kind: "post-renderer" }] }] : [] };
     const proposals = (proposersByKind[kind][intent]?.(dispute) ?? [])
       .map((steps) => ({ ...steps, intent }))
-      .filter((proposal) => !dispute.isApplierOpen || isSameForEveryTool(proposal));
+      .filter((proposal) => dispute.possibleSnapshots === undefined || isSameForEveryTool(dispute, proposal));
     if (snapshot.renderFacts?.unpassedPatches && proposals.some(({ options }) => options?.includes(force)))
       return {
         proposals: [],
@@ -118,9 +118,12 @@ function isProgramHabit(habit: WriterHabit): boolean {
   return habit === "rewrites" || habit === "unknown";
 }
 
-/** Whether a proposal only writes values. What a removal, a command or an option does depends on the tool. */
-function isSameForEveryTool({ writes, leaving, liveChange, options }: Proposal): boolean {
-  return writes !== undefined && (leaving ?? liveChange ?? options) === undefined;
+/** Whether a proposal only writes values, or is a removal that works with each tool. Any other step depends on the tool. */
+function isSameForEveryTool(dispute: Dispute, { writes, leaving, liveChange, options }: Proposal): boolean {
+  if ((liveChange ?? options) !== undefined) return false;
+  return leaving === undefined
+    ? writes !== undefined
+    : leaving === "removal" && findRemovalObstacle(dispute) === undefined;
 }
 
 function editsChartValue(intent: Intent): boolean {

@@ -65,7 +65,7 @@ const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
  */
 export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) => boolean): Intent | undefined {
   const { snapshot, field } = dispute;
-  if (dispute.isApplierOpen || findAdoption(dispute)?.certainAdopter || hasUntestedPatch(snapshot, field.path))
+  if (dispute.possibleSnapshots || findAdoption(dispute)?.certainAdopter || hasUntestedPatch(snapshot, field.path))
     return undefined;
   if (hasUnpassedPatch(snapshot, field.path)) return isAvailable("take-theirs") ? "take-theirs" : undefined;
   return listDecidedIntents(dispute).find(

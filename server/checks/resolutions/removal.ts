@@ -54,9 +54,10 @@ export function concernsRemoval({ kind, field }: Dispute): boolean {
 }
 
 /** Why removing the disputed field does not work, phrased to follow "Remove image: ". Undefined if it works. */
-export function findRemovalObstacle({ snapshot, field, isApplierOpen }: Dispute): string | undefined {
+export function findRemovalObstacle({ snapshot, field, possibleSnapshots = [] }: Dispute): string | undefined {
   const { applier, kind, policy } = snapshot;
-  if (!applier.decided || isApplierOpen) return "it is not known who applies this file";
+  if (!applier.decided || !possibleSnapshots.every((candidate) => keepsLiveValueWithout(candidate, field)))
+    return "it is not known who applies this file";
   if (isHelmReleaseMetadata(snapshot, field.path)) return "Helm always sets it";
   if (!isSuppliedByCluster(snapshot, field) && isNeededForCreation(snapshot, toWrittenPath(snapshot, field.path)))
     return describeNeed(snapshot, field.path);

@@ -11,7 +11,11 @@ import { findAppliersManagedFieldsEntry } from "../../../shared/ownership/owners
 import { hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { findBase } from "../../../shared/ownership/prediction/history/base.ts";
 import { readStoredValue } from "../../../shared/ownership/prediction/history/earlierVersions.ts";
-import { findUnappliedBase, wasInFiles } from "../../../shared/ownership/prediction/history/fieldBase.ts";
+import {
+  findUnappliedBase,
+  listUnreadSinceHotfix,
+  wasInFiles,
+} from "../../../shared/ownership/prediction/history/fieldBase.ts";
 import { hasLookedUpPart } from "../../../shared/ownership/prediction/history/ignoredEdits.ts";
 import { isRowInDoubt } from "../../../shared/ownership/prediction/ledger/doubt.ts";
 import { judgeRow } from "../../../shared/ownership/prediction/ledger/outcome.ts";
@@ -134,6 +138,8 @@ function requestObjectHistory(snapshot: Snapshot): HistoryRequest {
   if (rows.some((row) => needsRecentCommits(snapshot, row)) && files.unreadRecent.length > 0)
     return { ...request, versions: files.unreadRecent };
   // Each commit of a chart costs a rendering, so they are read one by one, until one explains the recorded values.
+  const unreadSinceHotfix = rows.flatMap(({ path }) => listUnreadSinceHotfix(snapshot, path));
+  if (unreadSinceHotfix.length > 0) return { ...request, versions: unreadSinceHotfix.slice(0, 1) };
   const hasUnexplainedRecord =
     record !== undefined &&
     rows.some(({ path, isChanged, theirs = null }) => isChanged && !wasInFiles(snapshot, path, theirs));

@@ -8,7 +8,7 @@ import { printPath } from "../../fieldpath/printPath.ts";
 import { isList, isMap, type Value, valueAt } from "../../fieldpath/value.ts";
 import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
-import { findNotationDifferences } from "../model/compareValues.ts";
+import { differsOnlyInNotation, findNotationDifferences } from "../model/compareValues.ts";
 import type { Snapshot } from "../model/snapshot.ts";
 import { getManagerDisplayName } from "../owners/managers.ts";
 import { argoDefaultManager, argoManager } from "../owners/managerTable.ts";
@@ -52,6 +52,12 @@ export function listOtherHolders(
       ? applier.manager === argoManager && entry.manager === argoDefaultManager
       : entry.subresource === "" && getManagerDisplayName(entry, names) === getClientSideToolName(applier, names);
   return holders.filter((entry) => !isEntryOfApplier(snapshot, entry) && !isSameTool(entry));
+}
+
+/** Whether the field's managers are not this applier, and have a value that means something else than the file's. */
+export function differsFromOthers(snapshot: Snapshot, conflict: FieldConflict): boolean {
+  const others = listOtherHolders(snapshot, { holders: conflict.managers });
+  return others.length === conflict.managers.length && !differsOnlyInNotation(snapshot, conflict);
 }
 
 /** Selects the rows that a patch overwrites. A replaced list is reported as a whole if other managers lose items. */

@@ -35,8 +35,8 @@ test.each([
   expect(await check(committedSpec, liveSteps)).toContain("no findings");
 });
 
-test("a removed list that the controller has changed is handed over, with no command", async () => {
+test("a removed list that the controller has changed is reported without a command", async () => {
   const stdout = await check({ size: 1, steps: [step] }, [{ ...step, image: "tools:2" }]);
-  expect(stdout).toContain("no findings");
+  expect(stdout).toMatch(/information: Apply won't delete steps.*Your prepare stays too \[keeps-field\]/);
   expect(stdout).not.toContain("kubectl patch");
 });

@@ -20,9 +20,11 @@ import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/r
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { admissionDoubt } from "../../../../shared/ownership/wording/admissionText.ts";
+import { compareCollections } from "../../../../shared/ownership/wording/changeText.ts";
+import { formatList, pluralize } from "../../../../shared/util/text.ts";
 import { nameFormerDeployer } from "../retirement/retirementText.ts";
 import type { RowFinding } from "../rule.ts";
-import { isAdmissionInDoubt } from "./severity.ts";
+import { isAdmissionInDoubt, leavesOwnItems, listOwnValues } from "./severity.ts";
 
 export function addRowRemarks(
   snapshot: Snapshot,
@@ -33,7 +35,23 @@ export function addRowRemarks(
     remarks.push("That restarts the pods again");
   if (verdictsOfChanges.includes(verdict) && rows.some((row) => isAdmissionInDoubt(snapshot, row)))
     remarks.push(admissionDoubt);
+  if (verdict === "keeps") remarks.push(...describeOwnItems(snapshot, rows));
   return remarks.reduce(extendDetail, { detail, briefDetail, holdsValues });
+}
+
+/** Names the user's items that stay in a removed list or map, since another manager owns it as a whole. */
+function describeOwnItems(snapshot: Snapshot, rows: readonly LedgerRow[]): string[] {
+  const keptRows = rows.filter((row) => leavesOwnItems(snapshot, row));
+  if (keptRows.length === 0) return [];
+  const names = keptRows.flatMap(({ path, theirs }) =>
+    listOwnValues(snapshot, path).flatMap((base) => {
+      const removedNames = new Set(compareCollections(base, theirs)?.lacks);
+      return (compareCollections(base, null)?.lacks ?? []).filter((name) => !removedNames.has(name));
+    }),
+  );
+  const ownNames = [...new Set(names)];
+  if (ownNames.length === 0) return ["Your own values stay too"];
+  return [`Your ${formatList(ownNames, 2)} ${pluralize(ownNames.length, "stays", "stay")} too`];
 }
 
 /** Names the holders that have applied their own version of the manifest since this deployer last did. */

@@ -1,8 +1,9 @@
 /** The table that says how much a row of the ledger matters. A rule may report a row as graver, and never as milder. */
 
 import type { ManagedFieldsEntry } from "../../../../shared/apply/model.ts";
-import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { isCollection, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { listLeaves } from "../../../../shared/hunks/pairItems.ts";
 import { isAutoscaled } from "../../../../shared/ownership/consequences/controllers.ts";
 import {
   compareLiveValueWithDefault,
@@ -65,6 +66,7 @@ const severityTable: readonly SeverityLine[] = [
   { outcomes: ["not-arriving"], when: isAppliedRemoval, severity: "hint" },
   { outcomes: ["not-arriving"], when: isLeftToServer, severity: "information" },
   { outcomes: ["not-arriving"], when: isPendingRevocation, severity: "warning" },
+  { outcomes: ["not-arriving"], when: leavesOwnItems, severity: "information" },
   { outcomes: ["not-arriving"], when: isHandedOver, severity: "hint" },
   { outcomes: ["not-arriving"], when: mayBeAppliedRemoval, severity: "information" },
   { outcomes: ["not-arriving"], severity: "warning" },
@@ -153,15 +155,25 @@ function isPendingRevocation(snapshot: Snapshot, { path, written }: LedgerRow): 
   return base.kind !== "proven" || base.value === null || !isEmptySecretValue(base.value);
 }
 
-/**
- * Whether the user has removed a field that another manager has changed, as the choice Remove does. An atomic list or map
- * is that manager's as a whole, also if it still has items of the files'.
- */
+/** Whether a list or map that the user has handed over still has items of the files', which the user may want gone. */
+export function leavesOwnItems(snapshot: Snapshot, row: LedgerRow): boolean {
+  const { path, theirs, isChanged } = row;
+  if (!isCollection(theirs) || isChanged || !isHandedOver(snapshot, row)) return false;
+  const ownLeaves = new Set(listOwnValues(snapshot, path).flatMap((value) => listLeaves(value)));
+  return listLeaves(theirs).some((leaf) => ownLeaves.has(leaf));
+}
+
+/** The field's base, or else each value that the files are known to have had. */
+export function listOwnValues(snapshot: Snapshot, path: FieldPath): readonly Value[] {
+  const base = findFieldBase(snapshot, path);
+  return base.kind === "proven" ? [base.value] : listKnownValues(snapshot, path);
+}
+
+/** Whether the user has removed a field that another manager has changed, as the choice Remove does. */
 function isHandedOver(snapshot: Snapshot, row: LedgerRow): boolean {
   const { path, written, result = null } = row;
   if (written !== undefined || listOtherHolders(snapshot, row).length === 0) return false;
-  const base = findFieldBase(snapshot, path);
-  const ownValues = base.kind === "proven" ? [base.value] : listKnownValues(snapshot, path);
+  const ownValues = listOwnValues(snapshot, path);
   const stays = (value: Value): boolean => isSameValue(snapshot, path, value, result);
   return ownValues.some((value) => value !== null) && !ownValues.some(stays);
 }

@@ -2,7 +2,7 @@ import { type FieldSet, fieldSetFromPaths, has, hasAtOrBelow } from "../../../..
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listSnapshotsPerApplier } from "../../../../shared/ownership/owners/appliers/inferApplier.ts";
 import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
-import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { differsFromOthers, listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { type FieldConflict, predict } from "../../../../shared/ownership/prediction/predict.ts";
 import { describeValueChange } from "../../../../shared/ownership/wording/changeText.ts";
@@ -17,8 +17,8 @@ import { describeConflict } from "./conflictMessages.ts";
  * Reported only where the manifest is applied server-side and without force: plain `kubectl apply` and Flux don't fail
  * on this. An atomic list or map counts as one field: a change of one item replaces all of it.
  *
- * If it is [not known who applies the file](../configure.md#say-who-applies-a-file), and each likely tool would either
- * fail on the field or overwrite it, this is a warning.
+ * If it is [not known who applies the file](../configure.md#say-who-applies-a-file), and another manager owns the
+ * field whichever likely tool does, this is a warning.
  *
  * If the other manager is a tool that used to deploy this object, [remove that
  * manager](../field-still-there.md#2-remove-the-old-manager) with the finding's command. That ends all conflicts with
@@ -60,8 +60,8 @@ export const applyConflict: Rule = {
 };
 
 /**
- * If the applier is unknown, reports the fields that cause a problem with every likely tool: some tools fail with a
- * conflict, and the rest overwrite the other manager's value. If all tools fail on a field,
+ * If the applier is unknown, reports the conflicts over fields that are another manager's for every likely tool. The
+ * tools that pass overwrite that value, or leave one that is not the file's. If all tools fail on a field,
  * `findFindingsForEveryManager` reports that field instead.
  */
 function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFinding) => void): void {
@@ -70,22 +70,22 @@ function reportUnavoidableConflicts(snapshot: Snapshot, report: (finding: RuleFi
   if (failingSnapshot === undefined) return;
   const toPaths = (fields: readonly FieldConflict[]): FieldSet => fieldSetFromPaths(fields.map(({ path }) => path));
   const effects = snapshots.map((candidate) => ({
+    candidate,
     refused: toPaths(listForeignConflicts(candidate)),
     overwritten: toPaths(listOverwrittenFields(candidate)),
   }));
   for (const conflict of listForeignConflicts(failingSnapshot)) {
     const passingEffects = effects.filter(({ refused }) => !has(refused, conflict.path));
-    if (
-      passingEffects.length === 0 ||
-      !passingEffects.every(({ overwritten }) => hasAtOrBelow(overwritten, conflict.path))
-    )
+    const sparingEffects = passingEffects.filter(({ overwritten }) => !hasAtOrBelow(overwritten, conflict.path));
+    if (passingEffects.length === 0 || !sparingEffects.every(({ candidate }) => differsFromOthers(candidate, conflict)))
       continue;
+    const alternative = sparingEffects.length === 0 ? ", or else overwrite another manager's value" : "";
     const { detail, holdsValues } = describeConflict(failingSnapshot, conflict);
     report({
       ...locateConflict(snapshot, conflict),
       severity: "warning",
       verdict: "failsIf",
-      detail: `with --server-side, or else overwrite another manager's value: ${detail}`,
+      detail: `with --server-side${alternative}: ${detail}`,
       holdsValues,
       missingInput: "applier" as const,
     });

@@ -38,8 +38,10 @@ import { describeFieldOverwrite } from "./overwriteMessages.ts";
  * tells it not to. Scaling is reported only where the file sets `replicas`.
  *
  * It is a warning if the apply undoes the change, and information if an addition stays. A field that you have left to
- * its editor, by removing it from the file, is a hint. Flux leaves what kubectl adds with
- * `--field-manager=flux-client-side-apply`.
+ * its editor, by removing it from the file, is a hint, or information while items of yours stay in it. Flux
+ * leaves what kubectl adds with `--field-manager=flux-client-side-apply`.
+ *
+ * An edit that was kept and applied from another branch is still reported on a branch that never had its value.
  *
  * A `caBundle` that the file lacks is not reported, nor is a certificate that `kubectl patch`, `kubectl replace` or
  * curl added to a Secret or ConfigMap: install Jobs inject them that way. No command removes an injected certificate.

@@ -51,7 +51,8 @@ import { conjugateSetForManagers } from "./conflictMessages.ts";
  *
  * The server also keeps some values by itself. A Service keeps its `clusterIP`, even `None`, until you delete the
  * Service and create it again. That is information. An edit that does not arrive is otherwise a warning, and a field
- * that you have handed over to another manager is a hint, unless keeping it does harm.
+ * that you have handed over to another manager is a hint, unless keeping it does harm. It is information if it is a
+ * list or map that still has items of yours.
  *
  * What to do: nothing, if the other manager should set the field. To get rid of it, remove it from that manager's files
  * too. An item without a recorded manager has to be removed in the cluster. An addition by a person is either written

@@ -13,6 +13,7 @@ import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.
 import { isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findAppliersManagedFieldsEntry, isApplyEntryOf } from "../../../../shared/ownership/owners/owners.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
+import { isHotfixOfOtherBranch } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
 import { buildPatchCommand, toKubectlObjectTarget } from "../../../../shared/ownership/wording/kubectlCommands.ts";
 import { pluralize } from "../../../../shared/util/text.ts";
@@ -77,11 +78,12 @@ function removeFields(before: ManagedFieldsEntry, paths: readonly FieldPath[]): 
   return isEmpty(fields) ? { kind: "remove", before } : { kind: "replace", before, after: { ...before, fields } };
 }
 
-/** Whether the applier has applied the live value too, and otherwise only edits by hand own it. */
+/** Whether the applier has applied the live value from these files too, and otherwise only edits by hand own it. */
 export function isKeptHotfix(
   snapshot: Snapshot,
   { path, managers }: Pick<FieldConflict, "path" | "managers">,
 ): boolean {
   const entry = findAppliersManagedFieldsEntry(snapshot);
-  return entry?.operation === "Apply" && has(entry.fields, path) && isManualEdit(snapshot, managers);
+  const isShared = entry?.operation === "Apply" && has(entry.fields, path) && isManualEdit(snapshot, managers);
+  return isShared && !isHotfixOfOtherBranch(snapshot, path);
 }

@@ -239,7 +239,7 @@ function withApplierAfterEdit(edited: EditedSnapshot, dispute: Dispute | undefin
   if (dispute === undefined || typeof edited === "string") return edited;
   const { applier, object, live } = edited;
   if (!applier.decided)
-    return dispute.isApplierOpen
+    return dispute.possibleSnapshots
       ? { ...edited, applier: dispute.snapshot.applier, policy: dispute.snapshot.policy }
       : edited;
   const request = { controller: undefined, manifest: object.value, live: "live" in live ? live.live : undefined };

@@ -56,6 +56,16 @@ export interface AppliedVersions {
   readonly listUnreadBefore: (entry: ManagedFieldsEntry) => readonly string[];
   /** The version of that commit, once it has been read. */
   readonly findVersionBefore: (entry: ManagedFieldsEntry) => Value | undefined;
+  /** What the checked-out branch has had since before an entry's write. Undefined if Git does not reach back so far. */
+  readonly findBranchSince: (entry: ManagedFieldsEntry) => BranchVersions | undefined;
+}
+
+export interface BranchVersions {
+  /** Newest first. Undefined unless all have been read, with all their inputs. */
+  readonly manifests: readonly Value[] | undefined;
+  /** Names the oldest version's commit if the default branch has it, so that other branches start from it too. */
+  readonly evidence: string | undefined;
+  readonly unreadCommits: readonly string[];
 }
 
 /** The state of a search through one object's Git history. It collects the commits that are needed but not read yet. */
@@ -81,6 +91,7 @@ export const nothingFound: Omit<AppliedVersions, "request"> = {
   unreadRecent: [],
   listUnreadBefore: () => [],
   findVersionBefore: () => undefined,
+  findBranchSince: () => undefined,
 };
 
 const recentCommitCount = 4;
@@ -108,6 +119,22 @@ export function findAppliedCommits(snapshot: Snapshot, history: CommitHistory): 
     unreadRecent: listUnread(recentCommits),
     listUnreadBefore: (entry) => listUnread(selectLastBefore(history, entry)),
     findVersionBefore: (entry) => listManifests(history, selectLastBefore(history, entry))[0],
+    findBranchSince: (entry) => findBranchSince(history, entry),
+  };
+}
+
+function findBranchSince(history: CommitHistory, entry: ManagedFieldsEntry): BranchVersions | undefined {
+  // Both times have whole seconds.
+  const earlierCommits = history.commits.filter((commit) => getCreationTime(commit) <= (readEntryTime(entry) ?? -1));
+  const oldest = earlierCommits.find(({ isMerged }) => isMerged) ?? earlierCommits[0];
+  if (oldest === undefined || history.isPinned) return undefined;
+  const commitIds = history.commits.slice(0, history.commits.indexOf(oldest) + 1).map(({ id }) => id);
+  const versions = commitIds.map((id) => history.findVersion(id));
+  const manifests = versions.map((version) => (version?.isExact ? version.manifest : undefined));
+  return {
+    manifests: manifests.every(isManifest) ? manifests : undefined,
+    evidence: oldest.isMerged ? nameCommit(oldest.id) : undefined,
+    unreadCommits: commitIds.filter((_, index) => versions[index] === undefined),
   };
 }
 

@@ -20,6 +20,8 @@ export interface Base {
   readonly files: AppliedVersions;
   /** All known earlier versions of the user's files, applied or not: the editor's, then Git's, each newest first. */
   readonly knownVersions: readonly Value[];
+  /** Only the commits of the checked-out branch. The editor's texts and a tool's revisions may be of another. */
+  readonly branchVersions: readonly Value[];
 }
 
 /** Memoized. The parts that come from Git are lazy, and follow the history as more of it is read. */
@@ -30,6 +32,10 @@ export const findBase: (snapshot: Snapshot) => Base = memoize((snapshot) => ({
   },
   get knownVersions() {
     return listKnownVersions(snapshot);
+  },
+  get branchVersions() {
+    const history = snapshot.committed?.();
+    return history?.commits.map(({ id }) => history.findVersion(id)?.manifest).filter(isMap) ?? [];
   },
 }));
 

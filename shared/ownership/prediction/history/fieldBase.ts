@@ -1,6 +1,7 @@
 /**
  * Reads one field of `findBase`'s result, and holds it against the field's owners. A value that the deployer still
- * shares, or still owns as the file had it, was applied whatever the commits say.
+ * shares, or still owns as the file had it, was applied whatever the commits say. It is no base of these files if
+ * another branch has kept it from a hotfix.
  *
  * Invariant: a field's base is proven only if every version that may have been applied agrees on it.
  */
@@ -28,6 +29,8 @@ import {
   isAppliersSecondaryEntry,
   isAtomicCollection,
 } from "../../owners/owners.ts";
+import { listOtherHolders } from "../contestedFields.ts";
+import type { BranchVersions } from "./appliedCommits.ts";
 import { findBase } from "./base.ts";
 import { listKnownValues, listReplacedValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
@@ -53,6 +56,11 @@ export type FieldBase =
   | { readonly kind: "unproven"; readonly candidates: readonly Value[] };
 
 export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase = memoizeByHistory((snapshot, path) => {
+  const applied = findAppliedBase(snapshot, path);
+  return findBaseBeforeHotfix(snapshot, path, applied) ?? applied;
+});
+
+function findAppliedBase(snapshot: Snapshot, path: FieldPath): FieldBase {
   const recorded = findRecordedBase(snapshot, path);
   // A value that the applier co-owns is certainly the one that it applied. It overrides the recorded manifest, which is
   // out of date after a failed upgrade.
@@ -65,7 +73,49 @@ export const findFieldBase: (snapshot: Snapshot, path: FieldPath) => FieldBase =
   if (findFailedRevision(snapshot) !== undefined && isOnlyAppliers(snapshot, path))
     return findOwnedBase(snapshot, path) ?? { kind: "unproven", candidates: [proven.value] };
   return proven;
-});
+}
+
+/**
+ * The base of a field whose last applied value another manager set, and which this branch has never had. That value was
+ * kept and applied from other files, so these still differ from it by the other manager's change, and not by an edit.
+ */
+function findBaseBeforeHotfix(snapshot: Snapshot, path: FieldPath, applied: FieldBase): FieldBase | undefined {
+  const { manifests, evidence } = findBranchSinceHotfix(snapshot, path, applied) ?? {};
+  const manifest = manifests?.at(-1);
+  if (manifest === undefined) return undefined;
+  const value = readStoredValue(snapshot, manifest, path);
+  return evidence === undefined
+    ? { kind: "unproven", candidates: [value] }
+    : { kind: "proven", value, manifest, evidence };
+}
+
+/** Undefined unless another manager set the last applied value, and no version of this branch at hand has it. */
+function findBranchSinceHotfix(snapshot: Snapshot, path: FieldPath, applied: FieldBase): BranchVersions | undefined {
+  const { live, object } = snapshot;
+  if (applied.kind !== "proven" || applied.value === null || live.state !== "live") return undefined;
+  const hasValue = (manifest: Value): boolean =>
+    isSameValue(snapshot, path, readStoredValue(snapshot, manifest, path), applied.value);
+  if (hasValue(object.value) || !hasValue(live.live.object) || !isSentAsWritten(snapshot, path)) return undefined;
+  const holders =
+    readStoredValue(snapshot, object.value, path) === null
+      ? live.live.managedFields.filter(({ fields }) => hasAtOrBelow(fields, path))
+      : listValueOwners(snapshot, path);
+  // An entry without a time has never changed a value.
+  const [setter] = listOtherHolders(snapshot, { holders }).filter(({ time }) => time !== undefined);
+  if (setter === undefined) return undefined;
+  const { branchVersions, files } = findBase(snapshot);
+  return branchVersions.some(hasValue) ? undefined : files.findBranchSince(setter);
+}
+
+/** Whether a field's last applied value is another manager's change that only another branch has kept. */
+export function isHotfixOfOtherBranch(snapshot: Snapshot, path: FieldPath): boolean {
+  return findBaseBeforeHotfix(snapshot, path, findAppliedBase(snapshot, path)) !== undefined;
+}
+
+/** The commits that must still be read to tell whether a field's last applied value is a hotfix of another branch. */
+export function listUnreadSinceHotfix(snapshot: Snapshot, path: FieldPath): readonly string[] {
+  return findBranchSinceHotfix(snapshot, path, findAppliedBase(snapshot, path))?.unreadCommits ?? [];
+}
 
 /** The field's base, or else its values in the files at the last write. Empty if neither is known. */
 export function listPossibleBases(snapshot: Snapshot, path: FieldPath): readonly Value[] {
@@ -90,6 +140,8 @@ export function findRemoval(snapshot: Snapshot, path: FieldPath): Removal | unde
 type Removal = "pending" | "unknown" | "applied";
 
 function findRemovalAtPath(snapshot: Snapshot, path: FieldPath): Removal | undefined {
+  if (isHotfixOfOtherBranch(snapshot, path))
+    return listPossibleBases(snapshot, path).some((value) => isSet(snapshot, path, value)) ? "pending" : undefined;
   if (hasAtOrBelow(getLastAppliedFields(snapshot), path) && !wasSentEmpty(snapshot, path)) return "pending";
   const recorded = findRecordedBase(snapshot, path);
   if (recorded !== undefined && isSet(snapshot, path, recorded.value)) return "pending";

@@ -219,3 +219,24 @@ test("a reset of replicas names the new count, and is not to be cured in the fil
   expect(findReset()?.message).toMatch(/reset replicas \(live 3\).*It becomes 1.*add it to the file/);
   expect(findReset("HorizontalPodAutoscaler web")?.message).toMatch(/It becomes 1(?!.*add it to the file)/);
 });
+
+describe("a removed list or map that another manager has changed", () => {
+  const toService = (lines: string): string => `kind: Service\nspec:\n  type: ClusterIP\n${lines}`;
+  const remove = (committed: string, live: string, owner: string) =>
+    withCommits(
+      read("", toService(""), `spec:\n  type: ClusterIP # @ci\n  externalIPs: ${live} # @${owner}`),
+      toService(`  externalIPs: ${committed}`),
+    );
+
+  test.each([
+    ["kubectl-patch=Update", "edited-by-hand"],
+    ["ip-operator", "keeps-field"],
+  ])("is a note if %s has kept the user's item in it", (owner, code) => {
+    const snapshot = remove("[10.0.0.1, 10.0.0.2]", "[10.0.0.1, 10.0.0.3]", owner);
+    expect(check(snapshot)).toEqual([`information ${code} .spec.externalIPs`]);
+    expect(checkSnapshot(snapshot)[0]?.message).toContain("Your 10.0.0.1 stays too");
+  });
+
+  test("is a hint if nothing of the user's is left in it", () =>
+    expect(check(remove("[10.0.0.1]", "[10.0.0.3]", "ip-operator"))).toEqual(["hint keeps-field .spec.externalIPs"]));
+});

@@ -1,5 +1,7 @@
-import { test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { checkDiagnostics } from "../../../support/check.ts";
+import { check, read, record, settings } from "./ledgerFixtures.ts";
 
 test("asks for the applier of an object created by an unknown program", () =>
   checkDiagnostics(`
@@ -187,3 +189,36 @@ data:
   a: one # @kubectl-client-side-apply=Update
 `),
 );
+
+describe("once another manager has taken all of the applier's fields", () => {
+  const readSelector = (live: string) =>
+    read(
+      "manager=auto",
+      "kind: Service\nspec:\n  selector: {app: db, zone: a}",
+      `spec:\n  selector: ${live} # @kubectl-patch=Update`,
+    );
+
+  test.each([
+    ["an added key", "{app: db, zone: a, tier: main}", "with --server-side: kubectl patch"],
+    ["a removed key", "{app: db}", "with --server-side: kubectl patch"],
+    ["a changed key", "{app: db, zone: b}", "with --server-side, or else overwrite"],
+  ])("%s is a warning with Take theirs and Remove", (_, live, words) => {
+    const snapshot = readSelector(live);
+    expect(check(snapshot)).toEqual(["information who-applies .kind", "warning apply-conflict .spec.selector"]);
+    const { message, contested } = checkSnapshot(snapshot)[1] ?? {};
+    expect(message).toContain(words);
+    expect(contested?.offers.map(({ intent }) => intent)).toEqual(expect.arrayContaining(["take-theirs", "leave"]));
+    expect(contested?.offers.some(({ isRecommended }) => isRecommended)).toBe(false);
+  });
+});
+
+test("Remove is not offered if one of the likely tools would delete the live value", () => {
+  const live = `${record({ data: { a: "old", x: "1", y: "1", z: "1" } })}data:
+  a: fix # @kubectl-edit=Update
+  other: x # @second`;
+  const snapshot = read("manager=auto", settings("a: old, b: new, c: new"), live);
+  const { contested } = checkSnapshot(snapshot).find(({ code }) => code === "apply-conflict") ?? {};
+  expect(snapshot.applier.decided).toBe(false);
+  expect(contested?.offers.map(({ intent }) => intent)).toEqual(["take-theirs"]);
+  expect(contested?.removalObstacle).toBeDefined();
+});

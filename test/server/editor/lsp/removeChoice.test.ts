@@ -124,11 +124,11 @@ describe("an atomic list with an item of the user's", () => {
     ]);
   });
 
-  test("raises no warning once it is removed", async () => {
+  test("is a note and no warning once it is removed, since the item stays", async () => {
     const { editor, uri } = await openFile(files);
     await editor.change(uri, manifest.replace(tolerationLines, ""));
     const diagnostics = (await editor.diagnostics(uri)).filter(({ code }) => code !== "apply-conflict");
-    expect(diagnostics).toMatchObject([{ code: "keeps-field", severity: DiagnosticSeverity.Hint }]);
+    expect(diagnostics).toMatchObject([{ code: "keeps-field", severity: DiagnosticSeverity.Information }]);
   });
 
   test.each([
