@@ -1,17 +1,14 @@
 /** Decides which values of a deploy command may be printed. */
 
 import { encodeUtf8 } from "../util/encoding.ts";
+import { judgeName, namesSecret, type Secrecy } from "./secretNames.ts";
+import { isHarmless, isSetting } from "./settingValues.ts";
 import { minSecretLength } from "./storedValues.ts";
 import { describeHiddenValue } from "./tokens.ts";
 
-/** These are no secret under any name. */
-export const harmlessTexts: readonly string[] = ["", "true", "false", "null"];
-
-export const secretNamePattern: RegExp = /pass|pwd|secret|token|credential|key|cert|salt|auth|licen[cs]e|dsn|private/i;
-
-/** Whether the name of a chart value, such as `auth.rootPassword`, suggests a secret. */
-export function isSecretValueName(name: string): boolean {
-  return secretNamePattern.test(name);
+/** Judges the name of a chart value, such as `auth.rootPassword`, key by key. */
+function judgeValueName(name: string): Secrecy {
+  return name.split(/(?<!\\)\./).reduce(judgeName, "plain");
 }
 
 /**
@@ -19,19 +16,20 @@ export function isSecretValueName(name: string): boolean {
  * secret, or if the release has it outside a Secret anyway. `publicTexts` are the scalars of those objects.
  */
 export function mustHideSetValue(name: string, text: string, publicTexts: readonly string[]): boolean {
-  if (harmlessTexts.includes(text)) return false;
-  if (isSecretValueName(name) || hideLogin(text) !== text) return true;
+  if (isHarmless(text)) return false;
+  if (!isSetting(judgeValueName(name), text) || hideLogin(text) !== text) return true;
   return text.length >= minSecretLength && !publicTexts.some((publicText) => publicText.includes(text));
 }
 
 /** Whether the value of a `--set` flag must not be stored in a file: by its name, the keys inside it, or its looks. */
 export function looksSecret(name: string, text: string): boolean {
-  if (harmlessTexts.includes(text)) return false;
+  if (isHarmless(text)) return false;
   // JSON has keys of its own, and a list's item may be named by a value, as in `env[0].name=DB_PASSWORD`.
   const hasKeys = /[{=]/.test(text) || name.includes("[");
   const isRandom = (word: string): boolean => word.length >= minTokenLength && /\d/.test(word) && /[a-z]/i.test(word);
   const hasLogin = hideLogin(text) !== text || /:[^:@/]{1,200}@/.test(text);
-  return isSecretValueName(hasKeys ? name + text : name) || hasLogin || text.split(/[^\w+]/).some(isRandom);
+  const hasSecretKey = hasKeys && text.split(/[^\w.-]+/).some((word) => namesSecret(judgeName("plain", word)));
+  return !isSetting(judgeValueName(name), text) || hasSecretKey || hasLogin || text.split(/[^\w+]/).some(isRandom);
 }
 
 const minTokenLength = 16;

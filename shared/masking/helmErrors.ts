@@ -5,9 +5,8 @@
 
 import { parseJson } from "../fieldpath/json.ts";
 import { isList, isMap, stringAt, type Value } from "../fieldpath/value.ts";
+import { judgeName, suggestsSecret } from "./secretNames.ts";
 import { maskSecretsInError } from "./toolErrors.ts";
-
-const secretNamePattern = /pass|secret|token|key|credential|auth|cert|dsn/i;
 
 interface ChartInputs {
   /** The texts of the templates, by name. */
@@ -32,7 +31,9 @@ function listSecretValues({ templates, layers, flags }: ChartInputs): readonly s
   const secretTemplates = [...templates.values()].filter((text) => /\bkind: *["']?Secret\b/.test(text));
   // Only the last key of a reference counts, so that `.Values.db.password` does not make `db.host` secret.
   const keysInSecretTemplates = new Set(secretTemplates.flatMap((text) => text.match(/(?<=\.)\w+(?![\w.])/g) ?? []));
-  const isSecretName = (name: string): boolean => secretNamePattern.test(name) || keysInSecretTemplates.has(name);
+  // An error is no place to read settings, so the value is not judged.
+  const isSecretName = (name: string): boolean =>
+    suggestsSecret(judgeName("plain", name)) || keysInSecretTemplates.has(name);
 
   function collectSecretScalars(value: Value, isSecret: boolean): readonly string[] {
     if (isMap(value))

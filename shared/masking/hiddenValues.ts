@@ -21,10 +21,11 @@ import {
   valueAt,
 } from "../fieldpath/value.ts";
 import { encodeBase64 } from "../util/encoding.ts";
-import { isPlainText, judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
+import { judgePath, mapTexts, maskLikelySecrets } from "./likelySecrets.ts";
 import { hasSecretKind } from "./maskSecret.ts";
 import { joinRanges } from "./ranges.ts";
 import { createTextSearch, createTokenSearch, type SecretSearch, withUrlDecoding } from "./secretSearch.ts";
+import { isPlainText } from "./settingValues.ts";
 import { type KeyedHashFunction, readMaskedByteLength } from "./tokens.ts";
 
 /** The secrets of some objects: texts whose names suggest one, and the tokens of Secrets' values. Not for output. */

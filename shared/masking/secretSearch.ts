@@ -4,7 +4,7 @@ import type { Range } from "../manifest/model.ts";
 import { getOrCompute, groupBy } from "../util/collections.ts";
 import { encodeUtf8 } from "../util/encoding.ts";
 import { decodeBase64Bytes } from "../yaml/resolveScalar.ts";
-import { isPlainText } from "./likelySecrets.ts";
+import { isPlainText } from "./settingValues.ts";
 import { minSecretLength } from "./storedValues.ts";
 import { createMaskToken, hashPrefixAt, type KeyedHashFunction, prefixLength, readTokenPrefix } from "./tokens.ts";
 

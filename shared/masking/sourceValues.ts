@@ -6,10 +6,12 @@
 import { parseDocumentTrees, splitDocuments } from "../manifest/documents.ts";
 import { type Range, shiftRange } from "../manifest/model.ts";
 import { resolveAlias, type ScalarNode, type YamlNode } from "../yaml/node.ts";
-import { findLikelySecrets, isPlainText, judgeItem, judgeName, type Secrecy } from "./likelySecrets.ts";
+import { findLikelySecrets } from "./likelySecrets.ts";
 import { createQuoteSearch } from "./quotedValues.ts";
 import { replaceWithDots } from "./ranges.ts";
+import { judgeEntry, judgeItem, type Secrecy } from "./secretNames.ts";
 import type { SecretSearch } from "./secretSearch.ts";
+import { isPlainText } from "./settingValues.ts";
 
 /** Gives a file's text with dots for what is hidden. `formerText` is the text before the edits that led to it. */
 export type SourceRedactor = (text: string, formerText?: string) => string;
@@ -60,18 +62,15 @@ function findInNode(text: string, node: YamlNode, secrecy: Secrecy, report: (ran
   const target = resolveAlias(node);
   if (target.kind === "scalar") {
     const { start, end } = findContent(text, target);
-    const isNumber = target.style === "plain" && /^[\d.]+$/.test(target.text);
     if (node === target || secrecy !== "plain")
-      for (const range of findLikelySecrets(text.slice(start, end), secrecy, isNumber))
-        report(shiftRange(range, start));
+      for (const range of findLikelySecrets(text.slice(start, end), secrecy)) report(shiftRange(range, start));
   } else if (node.kind === "list")
     for (const [index, { value }] of node.entries.entries())
       findInNode(text, value, judgeItem(secrecy, getText(node.entries[index - 1]?.value)), report);
   else if (node.kind === "map") {
-    const itemName = findText(node, "name");
     for (const { key, value } of node.entries) {
-      const name = getText(key) ?? "";
-      findInNode(text, value, judgeName(secrecy, name === "value" ? (itemName ?? name) : name), report);
+      const own = judgeEntry(secrecy, getText(key) ?? "", (other) => findText(node, other));
+      findInNode(text, value, own, report);
     }
   }
 }
