@@ -53,7 +53,7 @@ export interface HunkOptions {
 const maxTextLength = mebibyte;
 const maxItems = 5_000;
 
-function isTooLargeToSplit(value: Value | undefined): boolean {
+export function isTooLargeToSplit(value: Value | undefined): boolean {
   if (typeof value === "string") return value.length >= maxTextLength;
   return isList(value) && value.length >= maxItems;
 }

@@ -13,11 +13,12 @@ export { escapeMarkdown, formatBold, formatCode, formatLink } from "./markdown.t
 export { buildMigrationDiff, describeMigrationEffects } from "./migration.ts";
 export { toChangedObject } from "./rows/consequenceRows.ts";
 export { foldRows, type RowSection } from "./rows/foldRows.ts";
-export { type NamedObject, nameObjects } from "./rows/objectNames.ts";
+export { countUnnamedObjects, maxListedObjects, type NamedObject, nameObjects } from "./rows/objectNames.ts";
 export { listPlainRows } from "./rows/plainRows.ts";
+export { formatOmittedLines, type RowDiff } from "./rows/rowDiff.ts";
 export { type ChangedObject, type NamedRow, nameRows, type RankedRow, ranks } from "./rows/rowEntries.ts";
-export { isLong } from "./rows/rowKinds.ts";
-export { describeEffect, describeValues, getRowSign } from "./rows/rowText.ts";
+export { isChartLabel, isLong } from "./rows/rowKinds.ts";
+export { describeEffect, describeValues, type RowDetail } from "./rows/rowText.ts";
 export { type ObjectBeforeAndAfter, type PrintedObjectYaml, printBeforeAndAfter } from "./stateDiff.ts";
 export { describeDryRunVerification } from "./verificationText.ts";
 export { describeWriteSequel } from "./writeEffectText.ts";

@@ -1,7 +1,16 @@
 /** Prints what the plans do to their objects, gravest first: rows, findings without a row, and whole objects. */
 
-import { groupBy } from "../../../shared/util/collections.ts";
-import { type ChangedObject, foldRows, type NamedObject, nameObjects, ranks } from "../../checks/printers/public.ts";
+import { groupBy, memoize } from "../../../shared/util/collections.ts";
+import {
+  type ChangedObject,
+  countUnnamedObjects,
+  foldRows,
+  isChartLabel,
+  maxListedObjects,
+  type NamedObject,
+  nameObjects,
+  ranks,
+} from "../../checks/printers/public.ts";
 import { removesObject, staysAsLive } from "../../checks/rules/public.ts";
 import {
   describeUnit,
@@ -42,17 +51,17 @@ interface Subject extends NamedObject {
 interface Block {
   readonly rank: number;
   readonly lines: readonly string[];
+  /** How many objects the lines count without naming them. */
+  readonly foldedCount?: number;
 }
 
 interface RowWithFinding extends ShownRow {
   readonly finding?: PlanFinding | undefined;
 }
 
-const maxNamedDeletions = 40;
-
 interface ChangeLines {
   readonly lines: readonly string[];
-  /** How many rows are only counted. */
+  /** How many rows, lines and objects are only counted. */
   readonly foldedCount: number;
 }
 
@@ -63,8 +72,8 @@ export function formatChanges(plans: readonly Plan[], part: PlanPart, options: F
     .filter(({ planned }) => planned.action !== "unchanged" || planned.findings.length > 0 || layout.isVerbose)
     .map(({ plan, planned }) => ({ ...nameObject(plan, planned), plan, planned }));
   const objects = subjects.map((subject) => toChangedObject(subject, part, layout));
-  const { sections, counts, foldedCount } = foldRows(objects, layout.isVerbose === true);
   const rowLayout = { ...layout, hidesValues: part === "beside-findings" };
+  const { sections, counts, foldedCount } = foldRows(objects, rowLayout);
   const findingsWithRows = new Set(objects.flatMap(({ rows }) => rows.flatMap(({ finding }) => finding ?? [])));
   const blocks: readonly Block[] = [
     ...sections.map((section) => ({ rank: section.rank, lines: formatSection(section, rowLayout) })),
@@ -75,7 +84,7 @@ export function formatChanges(plans: readonly Plan[], part: PlanPart, options: F
     ...blocks.toSorted((a, b) => a.rank - b.rank).flatMap((block) => block.lines),
     ...counts.flatMap((text) => formatProse("~ ", text, layout)),
   ];
-  return { lines, foldedCount };
+  return { lines, foldedCount: blocks.reduce((sum, block) => sum + (block.foldedCount ?? 0), foldedCount) };
 }
 
 function toChangedObject(
@@ -116,8 +125,15 @@ function toChangedObject(
   const remark = describeFate(planned);
   const isApplied = planned.action === "update" || (planned.action === "fail" && part === "whole");
   const restartsPods = planned.restartsPods === true && isApplied && remark === undefined;
-  return { kind, name, remark, restartsPods, rows: [...reportedRows, ...otherRows] };
+  const hasOnlyOwnChanges = keepsChartVersion(plan);
+  return { kind, name, remark, restartsPods, hasOnlyOwnChanges, rows: [...reportedRows, ...otherRows] };
 }
+
+/** The labels also tell of a subchart, and of a release whose last revision was not read. */
+const keepsChartVersion = memoize(({ chart, objects }: Plan): boolean => {
+  if (chart === undefined || (chart.lastVersion ?? chart.version) !== chart.version) return false;
+  return !objects.some((planned) => listRows(planned).some((row) => isChartLabel(row) && !staysAsLive(row)));
+});
 
 function describeFate(planned: PlannedObject): string | undefined {
   if (isDeferred(planned)) return "waits for a later apply";
@@ -176,11 +192,11 @@ function listActionBlocks(subjects: readonly Subject[], layout: FindingLayout): 
       [text, action === "update" && planned.rows !== undefined && "with the same values", describeFate(planned)]
         .filter(Boolean)
         .join(", ");
-    const maxCount = rank === ranks.deletion ? maxNamedDeletions : undefined;
     return [...groupBy(subjectsByAction.get(action) ?? [], describe)].map(([description, group]) => ({
       rank,
+      foldedCount: layout.isVerbose ? 0 : countUnnamedObjects(group),
       lines: (layout.isVerbose ? group.map((subject) => [subject]) : [group]).flatMap((named) =>
-        formatProse(`${sign} `, `${nameObjects(named, maxCount)}: ${description}`, layout),
+        formatProse(`${sign} `, `${nameObjects(named, maxListedObjects)}: ${description}`, layout),
       ),
     }));
   });

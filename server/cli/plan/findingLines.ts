@@ -1,4 +1,8 @@
-import { composeFindingHeadline, type FindingVerdict } from "../../../shared/ownership/model/finding.ts";
+import {
+  composeFindingHeadline,
+  type FindingVerdict,
+  verdictsOfFailures,
+} from "../../../shared/ownership/model/finding.ts";
 import { capitalize } from "../../../shared/util/text.ts";
 import { ranks } from "../../checks/printers/public.ts";
 import type { PlanRow } from "../../checks/rules/public.ts";
@@ -37,8 +41,10 @@ export function locateFinding(
 
 const verdictsOfRows: readonly FindingVerdict[] = ["fails", "failsServerSide", "changes", "keeps", "note"];
 
-/** Whether the rows say what the finding says, and `resolve` has its advice. */
+/** Whether the rows say what the finding says, and `resolve` has its advice. Only a conflict explains a failure. */
 export function isSaidByRows(finding: PlanFinding, rows: readonly PlanRow[]): boolean {
+  const mayFail = verdictsOfFailures.includes(finding.verdict);
+  if (mayFail && !rows.some(({ effect }) => effect === "conflicts")) return false;
   return (
     finding.isDisputed === true &&
     !finding.dataLoss &&

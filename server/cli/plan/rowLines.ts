@@ -1,18 +1,18 @@
-/** Prints rows as a table: sign, field, values, whose change it is, and the line that sets it. */
+/** Prints rows as a table: sign, field, values, whose change it is, and the line that sets it. A diff follows its row. */
 
 import { sep } from "node:path";
-import type { FieldDiff } from "../../../shared/fieldDiff.ts";
-import { formatCount, truncate, truncateStart } from "../../../shared/util/text.ts";
+import { formatCount } from "../../../shared/util/text.ts";
 import {
   describeEffect,
   describeValues,
-  getRowSign,
+  formatOmittedLines,
   type NamedRow,
   type RankedRow,
+  type RowDetail,
+  type RowDiff,
   type RowSection,
   ranks,
 } from "../../checks/printers/public.ts";
-import { formatDiffLines, sideWidth } from "../terminal/diffLines.ts";
 import { countColumns } from "../terminal/printable.ts";
 import { formatProse, type Layout, paint, stylesBySign, toCharacterSet, toPrintable } from "./layout.ts";
 
@@ -23,14 +23,12 @@ export interface ShownRow extends RankedRow {
   readonly formatNotes?: (() => readonly string[]) | undefined;
 }
 
-export interface RowLayout extends Layout {
-  readonly hidesValues?: boolean;
-}
+type RowLayout = Layout & RowDetail;
 
 interface TableLine {
   readonly sign: string;
   readonly cells: readonly string[];
-  readonly diff: FieldDiff | undefined;
+  readonly diff: RowDiff;
   readonly notes: readonly string[];
 }
 
@@ -38,17 +36,11 @@ export const noteIndentation = "      ";
 const verbsBySign = { "+": "added", "-": "removed", "~": "", "=": "" } as const;
 const gap = "  ";
 const leadWidth = "  ~ ".length;
-const maxNameLength = 60;
 /** A wider cell does not widen its column. */
 const maxAlignedWidth = 32;
 
-export function formatSection({ heading, rows, rest }: RowSection<ShownRow>, layout: RowLayout): readonly string[] {
-  const restWidth = (layout.columns ?? Number.POSITIVE_INFINITY) - leadWidth - "...".length;
-  return [
-    ...formatProse("", heading, layout, "bold"),
-    ...formatRows(rows, layout),
-    ...(rest === undefined ? [] : [toPrintable(`  ~ ${truncate(rest, restWidth)}`, layout)]),
-  ];
+export function formatSection({ heading, rows }: RowSection<ShownRow>, layout: RowLayout): readonly string[] {
+  return [...formatProse("", heading, layout, "bold"), ...formatRows(rows, layout)];
 }
 
 export function pointToVerbose(foldedCount: number): readonly string[] {
@@ -56,7 +48,7 @@ export function pointToVerbose(foldedCount: number): readonly string[] {
 }
 
 export function formatRows(rows: readonly NamedRow<ShownRow>[], layout: RowLayout): readonly string[] {
-  const wholeLines = rows.flatMap((row) => toTableLines(row, layout));
+  const wholeLines = rows.map((row) => toTableLine(row, layout));
   const wholeWidth = measureColumns(wholeLines).reduce(
     (sum, width) => sum + gap.length + width,
     leadWidth - gap.length,
@@ -66,7 +58,7 @@ export function formatRows(rows: readonly NamedRow<ShownRow>[], layout: RowLayou
   const widths = measureColumns(lines, maxAlignedWidth);
   return lines.flatMap((line) => [
     ...formatTableLine(line, widths, layout).map((text) => paint(stylesBySign[line.sign], text, layout)),
-    ...formatSides(line.diff, layout),
+    ...formatDiff(line.diff, layout),
     ...line.notes,
   ]);
 }
@@ -79,12 +71,15 @@ function measureColumns(lines: readonly TableLine[], maxWidth = Number.POSITIVE_
   return widths;
 }
 
-function formatSides(diff: FieldDiff | undefined, layout: Layout): readonly string[] {
-  const textStart = noteIndentation.length + sideWidth;
-  return formatDiffLines(diff, { useColor: false, indent: noteIndentation }).flatMap((line) => {
-    const text = line.slice(textStart).trimStart();
-    return formatProse(line.slice(0, line.length - text.length), text, layout);
-  });
+/** The lines are not wrapped, since a line's second half would read as another line. */
+function formatDiff({ lines, omittedCount }: RowDiff, layout: Layout): readonly string[] {
+  return [
+    ...lines.map(({ sign, text, remark }) => {
+      const line = `    ${sign} ${text}`.trimEnd() + (remark === undefined ? "" : `    ${remark}`);
+      return paint(stylesBySign[sign], toPrintable(line, layout), layout);
+    }),
+    ...formatOmittedLines(omittedCount).map((text) => toPrintable(`    ${text}`, layout)),
+  ];
 }
 
 /** Keeps the last folder, since many have a kustomization.yaml or a values.yaml. */
@@ -97,29 +92,18 @@ export function getSignOfRank(rank: number | undefined): string | undefined {
   return rank === ranks.loss || rank === ranks.warning ? "!" : undefined;
 }
 
-function toTableLines({ name, row }: NamedRow<ShownRow>, layout: RowLayout): readonly TableLine[] {
-  const values: ReturnType<typeof describeValues> = layout.hidesValues
-    ? [{ sign: getRowSign(row), text: "" }]
-    : describeValues(row, layout.isVerbose === true);
+function toTableLine({ name, row }: NamedRow<ShownRow>, layout: RowLayout): TableLine {
+  const { sign, text, ...diff } = describeValues(row, layout);
   const gravity = getSignOfRank(row.rank);
-  const effect = describeEffect(row);
-  return values.map(({ sign, text, diff }, index) => {
-    const isLast = index === values.length - 1;
-    // A warning's sign takes the place of the one that says "added" or "removed".
-    const verb = gravity === undefined ? "" : verbsBySign[sign];
-    const cells = [
-      layout.isVerbose ? name : truncateStart(name, maxNameLength),
-      text,
-      effect || verb,
-      (isLast && row.place) || "",
-    ];
-    return {
-      sign: gravity ?? sign,
-      cells: cells.map((cell) => toPrintable(cell, layout)),
-      diff,
-      notes: (isLast && row.formatNotes?.()) || [],
-    };
-  });
+  // A warning's sign takes the place of the one that says "added" or "removed".
+  const verb = gravity === undefined ? "" : verbsBySign[sign];
+  const cells = [name, text, describeEffect(row) || verb, row.place ?? ""];
+  return {
+    sign: gravity ?? sign,
+    cells: cells.map((cell) => toPrintable(cell, layout)),
+    diff,
+    notes: row.formatNotes?.() ?? [],
+  };
 }
 
 /** A line that is too wide gives up its alignment first, and then continues on the next. */

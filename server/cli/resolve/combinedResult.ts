@@ -150,7 +150,7 @@ export function printCombinedResult(
 
 function formatEffects({ effects }: Preview, layout: ResolveTextOptions): readonly string[] {
   const objects = effects.map(({ object, consequences }) => toChangedObject(object, consequences));
-  const { sections, counts, foldedCount } = foldRows(objects, layout.isVerbose === true);
+  const { sections, counts, foldedCount } = foldRows(objects, layout);
   return [
     ...sections.flatMap((section) => formatSection(section, layout)),
     ...counts.flatMap((text) => formatProse("~ ", text, layout)),

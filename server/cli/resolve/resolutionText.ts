@@ -2,7 +2,7 @@
 
 import { printFlowStyleEntry } from "../../../shared/manifest/printYaml.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
-import { nameRows } from "../../checks/printers/public.ts";
+import { describeValues, nameRows } from "../../checks/printers/public.ts";
 import { isAboutField, listRows } from "../../unit/plan/public.ts";
 import { composeResolutionTitle, describeAuthor, listRemarks } from "../../unit/queries/public.ts";
 import type { Plan, PlanFinding, Resolution } from "../../unit/types/public.ts";
@@ -14,7 +14,7 @@ import {
   rankFinding,
 } from "../plan/findingLines.ts";
 import { formatProse } from "../plan/layout.ts";
-import { formatRows, noteIndentation } from "../plan/rowLines.ts";
+import { formatRows, noteIndentation, pointToVerbose } from "../plan/rowLines.ts";
 import { sanitizeLine } from "../terminal/printable.ts";
 import type { DisputedField } from "./choices.ts";
 import type { LeftOutField } from "./verdict.ts";
@@ -92,6 +92,7 @@ function formatFieldRows(field: LeftOutField, options: ResolveTextOptions): read
   return [
     ...formatRows(nameRows(rows.map((row) => ({ ...row, place, rank: rankFinding(finding) }))), options),
     ...(isSaidByRows(finding, rows) ? [] : formatProse("  ", sentence, options)),
+    ...pointToVerbose(rows.reduce((sum, row) => sum + describeValues(row, options).foldedCount, 0)),
   ];
 }
 

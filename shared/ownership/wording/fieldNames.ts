@@ -1,6 +1,6 @@
 /** The shortest names of fields, for a plan's row and for a message whose squiggle stands on the field. */
 
-import type { FieldPath } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, getFieldName } from "../../fieldpath/pathElement.ts";
 import { formatShortFieldPath, formatShortPathElement, shortenFieldPath } from "./words.ts";
 
 export const containerListNames: readonly string[] = ["containers", "initContainers"];
@@ -14,14 +14,20 @@ export function nameFieldBriefly(path: FieldPath, namesContainer = false): strin
     const container = path.slice(containerIndex, containerIndex + 1).map(formatShortPathElement);
     return namesContainer ? `${container.join("")} ${name}` : name;
   }
-  const isOfTemplate = path.some((step, index) => index > 0 && step.kind === "field" && step.name === "metadata");
-  return isOfTemplate ? `template.${name}` : name;
+  return nameNestedMetadata(path) + name;
+}
+
+/** What tells the metadata of a template or another part from the object's own, such as "template.". */
+function nameNestedMetadata(path: FieldPath): string {
+  const [parent, step] = path.slice(0, -shortenFieldPath(path).length).slice(-2).map(getFieldName);
+  if (step !== "metadata" || parent === undefined) return "";
+  return /template$/i.test(parent) ? `${parent}.` : `${parent}.metadata.`;
 }
 
 /** The position of the container that a field is in, or -1. */
 export function findContainerIndex(path: FieldPath): number {
   const index = path.findIndex((step) => step.kind === "field" && containerListNames.includes(step.name));
-  return index < 0 || index + 2 >= path.length ? -1 : index + 1;
+  return index < 0 || index + 2 >= path.length || path[index + 1]?.kind === "field" ? -1 : index + 1;
 }
 
 /** Leaves out `data.` and `resources.`, the `.value` of a named item, and a set's item, which is its own value. */

@@ -1,8 +1,8 @@
 /** Words a value that a field had or will get, for a sentence beside its live value. */
 
-import { type FieldPath, getFieldName } from "../../fieldpath/pathElement.ts";
+import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { isCollection, type Value } from "../../fieldpath/value.ts";
-import { parseImageReference } from "../../manifest/imageReference.ts";
+import { findDifferingTags } from "../../manifest/imageReference.ts";
 import { maskLikelySecrets } from "../../masking/likelySecrets.ts";
 import { containsMaskToken } from "../../masking/tokens.ts";
 import { shortenDifferingValues } from "./differingText.ts";
@@ -19,16 +19,8 @@ export function formatOtherValue(path: FieldPath, value: Value, live: Value): st
   }
   if (typeof value !== "string") return formatShortValue(value);
   if (value.includes("\n")) return undefined;
-  const text = findImageTag(path, value, live) ?? value;
+  const text = findDifferingTags(path, value, live)?.[0] ?? value;
   if (text.length > maxLength) return shortenDifferingValues(value, live, maxLength)[0];
   // A plain word needs its quotes, or it reads as part of the sentence.
   return /^\S+$/.test(text) && /\d/.test(text) ? text : formatShortValue(text);
-}
-
-/** The tag alone, if the live image is another tag of the same repository. */
-function findImageTag(path: FieldPath, image: string, live: Value): string | undefined {
-  if (path.map(getFieldName).at(-1) !== "image" || typeof live !== "string") return undefined;
-  const { name, tag } = parseImageReference(image);
-  const liveReference = parseImageReference(live);
-  return name === liveReference.name && tag !== liveReference.tag ? tag : undefined;
 }

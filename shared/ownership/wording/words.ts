@@ -163,12 +163,12 @@ export function formatShortFieldPath(path: FieldPath): string {
   return shortenFieldPath(path).map(formatShortPathElement).join("").replace(/^\./, "");
 }
 
-/** The steps that a field's short name has. */
+/** The steps that a field's short name has. A last step named `spec` or `metadata` may be any key, as of a ConfigMap. */
 export function shortenFieldPath(path: FieldPath): FieldPath {
   const lastItemIndex = path.findLastIndex(({ kind }) => kind !== "field");
   const start =
     lastItemIndex < 1
-      ? path.findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1
+      ? path.slice(0, -1).findLastIndex((step) => step.kind === "field" && /^(spec|metadata)$/.test(step.name)) + 1
       : lastItemIndex - 1;
   return path.slice(Math.min(start, path.length - 1));
 }
@@ -192,8 +192,8 @@ export function formatItemName(step: Exclude<PathElement, { readonly kind: "fiel
   return truncate(name, maxItemNameLength);
 }
 
-/** The length of a DNS label. The names of webhooks often differ only at their ends. */
-const maxItemNameLength = 63;
+/** The length of the longest qualified name, so that only an item that is no name is cut. */
+const maxItemNameLength = 317;
 
 /** A value in one short line, as compact JSON. Secret values print as their length. */
 export function formatShortValue(value: Value, maxLength = 60): string {

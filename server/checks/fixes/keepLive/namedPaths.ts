@@ -30,9 +30,11 @@ export function findNamedPaths(text: string, objects: readonly Value[], type: Sc
  */
 export function isPathNamed(text: string, path: FieldPath): boolean {
   const wanted = normalize(text);
-  const spellings = [printPath(path), path.map(spellElement).join(""), path.map(spellCutElement).join("")].map(
-    normalize,
-  );
+  const spellings = [
+    printPath(path),
+    path.map(spellElement).join(""),
+    ...formerNameLengths.map((length) => path.map((element) => spellCutElement(element, length)).join("")),
+  ].map(normalize);
   return spellings.some((spelling) => spelling === wanted || (!text.startsWith(".") && spelling.endsWith(wanted)));
 }
 
@@ -40,9 +42,11 @@ function spellElement(element: PathElement): string {
   return `${element.kind === "field" ? "." : ""}${formatShortFieldPath([element])}`;
 }
 
-/** Earlier versions printed `--choose` with item names that were cut at 30 characters, and scripts may have those. */
-function spellCutElement(element: PathElement): string {
-  return element.kind === "field" ? spellElement(element) : `[${truncate(formatItemName(element), 30)}]`;
+/** Earlier versions printed `--choose` with item names that were cut at these lengths, and scripts may have those. */
+const formerNameLengths: readonly number[] = [30, 63];
+
+function spellCutElement(element: PathElement, length: number): string {
+  return element.kind === "field" ? spellElement(element) : `[${truncate(formatItemName(element), length)}]`;
 }
 
 interface SpelledField {

@@ -23,7 +23,8 @@ export function toChangedObject(
   };
 }
 
-function toRow({ category, path, change, text, isDestructive, isUncertain }: Consequence): RankedRow {
+function toRow(consequence: Consequence): RankedRow {
+  const { category, path, change, text, isDestructive, isUncertain, hasOtherContainers } = consequence;
   // The last-applied annotation is a whole manifest.
   if (equalPaths(path, lastAppliedPath)) return createSummaryRow(path, "deleted");
   if (change === undefined || (change.before ?? change.after) === undefined)
@@ -31,5 +32,11 @@ function toRow({ category, path, change, text, isDestructive, isUncertain }: Con
   // A command may delete a field that no file has, so a deletion is never only counted.
   const isSensitive = category !== "bookkeeping" && (category !== "value" || change.after === undefined);
   const rank = isSensitive ? ranks.note : undefined;
-  return { path, ...change, effect: isUncertain ? "may-change" : "changes", rank: isDestructive ? ranks.loss : rank };
+  return {
+    path,
+    ...change,
+    hasOtherContainers,
+    effect: isUncertain ? "may-change" : "changes",
+    rank: isDestructive ? ranks.loss : rank,
+  };
 }

@@ -9,6 +9,13 @@ export interface NamedObject {
 }
 
 const maxNamedObjects = 8;
+/** The limit for the objects that change, whose names are the news. */
+export const maxListedObjects = 40;
+
+/** How many names `nameObjects` leaves out with that limit. */
+export function countUnnamedObjects({ length }: readonly NamedObject[]): number {
+  return length > maxListedObjects ? length - 1 : 0;
+}
 
 /** Such as "Deployment web, api; Service web". More than `maxCount` are counted by kind, after the first. */
 export function nameObjects(objects: readonly NamedObject[], maxCount: number = maxNamedObjects): string {

@@ -3,12 +3,13 @@
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { findContainerIndex, nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
+import { formatItemName } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 import type { NamedObject } from "./objectNames.ts";
-import { changesWorkload, isImage, isLong, isOnlyAddition, isSetting } from "./rowKinds.ts";
-import { describeValues } from "./rowText.ts";
+import { changesWorkload, isLong, isOnlyAddition, isSetting } from "./rowKinds.ts";
+import { describeTags } from "./rowText.ts";
 
 /** The order of a plan. */
 export const ranks = {
@@ -34,6 +35,8 @@ export interface ChangedObject<Row extends RankedRow = RankedRow> extends NamedO
   readonly restartsPods: boolean;
   /** Such as "waits for a later apply". */
   readonly remark?: string | undefined;
+  /** Set if the object's chart keeps its version, so that even a label or a checksum follows from the user's edit. */
+  readonly hasOnlyOwnChanges?: boolean | undefined;
   readonly rows: readonly Row[];
 }
 
@@ -46,6 +49,8 @@ export interface RowEntry<Row extends RankedRow> extends NamedRow<Row> {
   readonly object: ChangedObject<Row>;
   readonly position: number;
   readonly rank: number;
+  /** How many rows the entry stands for without showing their values. */
+  readonly foldedCount?: number;
 }
 
 export function listRowEntries<Row extends RankedRow>(
@@ -70,19 +75,21 @@ function rankRow(row: PlanRow, kind: string): number {
   return isOnlyAddition(row) ? ranks.addedSetting : ranks.setting;
 }
 
-/** Names the rows of one object. A container is named only if that tells two rows apart. */
+/** Names the rows of one object. A container is named if its pod has several, or if that tells two rows apart. */
 export function nameRows<Row extends PlanRow>(rows: readonly Row[]): readonly NamedRow<Row>[] {
   const containers = new Set(rows.map(({ path }) => printPath(path.slice(0, findContainerIndex(path) + 1))));
   containers.delete(printPath([]));
-  return rows.map((row) => ({ row, name: nameFieldBriefly(row.path, containers.size > 1) }));
+  return rows.map((row) => ({ row, name: nameFieldBriefly(row.path, row.hasOtherContainers || containers.size > 1) }));
 }
 
 /** Equal for rows that show the same values and effect, whatever their fields are. */
 export function identifyEffect(row: RankedRow): string {
   // The images of one product often share their tags.
-  const values = isImage(row)
-    ? describeValues(row, false)[0]?.text
-    : printContent([row.before ?? null, row.after ?? null]);
+  const tags = describeTags(row);
+  const values =
+    tags === undefined
+      ? printContent([row.before ?? null, row.after ?? null, row.base ?? null])
+      : [tags.text, tags.foldedCount].join();
   return [row.effect, row.author, row.summary, row.identity, values].join("\n");
 }
 
@@ -91,14 +98,18 @@ function joinContainers<Row extends RankedRow>(entries: readonly RowEntry<Row>[]
   const equalEntries = groupBy(entries, (entry) => {
     const { row } = entry;
     const containerIndex = findContainerIndex(row.path);
-    if (row.rank !== undefined || containerIndex < 0 || isLong(row)) return entry;
+    if (row.rank !== undefined || containerIndex < 0) return entry;
     return `${printPath(row.path.slice(containerIndex + 1))}\n${identifyEffect(row)}`;
   });
-  return [...equalEntries.values()].map(([first, ...others]) =>
-    others.length === 0
-      ? first
-      : { ...first, name: `${nameFieldBriefly(first.row.path)} in ${others.length + 1} containers` },
-  );
+  return [...equalEntries.values()].map((equal) => {
+    const [first] = equal;
+    if (equal.length === 1) return first;
+    const names = equal.flatMap(({ row: { path } }) => {
+      const container = path[findContainerIndex(path)];
+      return container === undefined || container.kind === "field" ? [] : formatItemName(container);
+    });
+    return { ...first, name: `[${names.join(", ")}] ${nameFieldBriefly(first.row.path)}` };
+  });
 }
 
 /** A CRD is kept or replaced as a whole, so the values of its conflicts decide nothing. */
@@ -110,11 +121,18 @@ function joinConflicts<Row extends RankedRow>(entries: readonly RowEntry<Row>[])
     // The last row of a finding has its notes.
     const last = equal.at(-1) ?? equal[0];
     if (last.row.effect !== "conflicts" || (equal.length === 1 && !isLong(last.row))) return last;
-    const summary = equal.length === 1 ? "" : formatList(equal.map(({ name }) => name));
+    const summary =
+      equal.length === 1
+        ? ""
+        : formatList(
+            equal.map(({ name }) => name),
+            equal.length,
+          );
     return {
       ...last,
       name: equal.length === 1 ? last.name : `${equal.length} fields`,
       row: { ...last.row, before: undefined, after: undefined, summary },
+      foldedCount: equal.length,
     };
   });
 }

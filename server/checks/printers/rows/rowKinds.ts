@@ -1,15 +1,25 @@
 /** The kinds of row that a plan puts first or folds. They go by Kubernetes' conventions, and never by a chart. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
-import { isCollection, isList, type Value } from "../../../../shared/fieldpath/value.ts";
+import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import {
+  asMap,
+  isCollection,
+  isList,
+  type Value,
+  type ValueList,
+  valueAt,
+  withEntry,
+} from "../../../../shared/fieldpath/value.ts";
+import { isImageField } from "../../../../shared/manifest/imageReference.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import { podTemplatePath } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 
-const versionLabels: readonly string[] = ["helm.sh/chart", "app.kubernetes.io/version", "chart"];
+const chartLabels: readonly string[] = ["helm.sh/chart", "chart"];
+const crdVersionsPath = fieldPath("spec", "versions");
 const podAnnotationsPath = [...podTemplatePath, ...fieldPath("metadata", "annotations")];
 const minLongLength = 1_000;
 
@@ -18,9 +28,9 @@ function getFieldName({ path }: PlanRow, index: number): string {
   return step?.kind === "field" ? step.name : "";
 }
 
-export function isImage(row: PlanRow): boolean {
+function isImage(row: PlanRow): boolean {
   return (
-    ["image", "imageName"].includes(getFieldName(row, -1)) &&
+    isImageField(row.path) &&
     typeof row.after === "string" &&
     !isCollection(row.before) &&
     !containsMaskToken(row.after)
@@ -33,11 +43,12 @@ export function changesWorkload(row: PlanRow): boolean {
 }
 
 const containerSettingNames: readonly string[] = ["args", "command", "env", "envFrom"];
+const accessKinds: readonly string[] = ["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
 
-/** Whether a row configures a program: a ConfigMap's key, or a container's arguments or variables. */
+/** Whether a row configures a program: a ConfigMap's key, a container's arguments or variables, or its access. */
 export function isSetting(row: PlanRow, kind: string): boolean {
-  if (isLong(row)) return false;
   if (kind === "ConfigMap") return getFieldName(row, 0) === "data";
+  if (accessKinds.includes(kind)) return getFieldName(row, 0) !== "metadata";
   const containerIndex = findContainerIndex(row.path);
   return containerIndex >= 0 && containerSettingNames.includes(getFieldName(row, containerIndex + 1));
 }
@@ -48,18 +59,42 @@ export function isOnlyAddition({ before, after, summary }: PlanRow): boolean {
   return before === undefined && summary === undefined;
 }
 
-/** Whether a row turns something on or off. */
-export function isSwitch({ before, after }: PlanRow): boolean {
-  return [before, after].every((value) => value === "true" || value === "false");
-}
-
 export function isVersionLabel(row: PlanRow): boolean {
-  return getFieldName(row, -2) === "labels" && versionLabels.includes(getFieldName(row, -1));
+  return getFieldName(row, -1) === "app.kubernetes.io/version" ? isLabel(row) : isChartLabel(row);
 }
 
-/** Whether the row is a pod annotation whose only purpose is a restart. */
+/** Whether the row is a label with the name and version of a chart. */
+export function isChartLabel(row: PlanRow): boolean {
+  return isLabel(row) && chartLabels.includes(getFieldName(row, -1));
+}
+
+function isLabel(row: PlanRow): boolean {
+  return getFieldName(row, -2) === "labels";
+}
+
+/** Whether the row is a pod annotation whose only purpose is a restart. A `hash-policy: maglev` is a setting. */
 export function isChecksum(row: PlanRow): boolean {
-  return isAtOrBelow(row.path, podAnnotationsPath) && /checksum|(?<![a-z])hash(?![a-z])/i.test(getFieldName(row, -1));
+  const isDigest = (value: Value | undefined): boolean =>
+    value === undefined || containsMaskToken(value) || (/^\S{6,}$/.test(String(value)) && /\d/.test(String(value)));
+  return (
+    isAtOrBelow(row.path, podAnnotationsPath) &&
+    /checksum|(?<![a-z])hash(?![a-z])/i.test(getFieldName(row, -1)) &&
+    [row.before, row.after].every(isDigest)
+  );
+}
+
+/** Undefined unless the row changes a CRD's schema. `rest` has the versions without schemas, if those differ too. */
+export function splitSchemaChange(
+  { path, before, after }: PlanRow,
+  kind: string,
+): { readonly rest: Pick<PlanRow, "before" | "after"> | undefined } | undefined {
+  if (kind !== "CustomResourceDefinition" || !equalPaths(path, crdVersionsPath)) return undefined;
+  if (!isList(before) || !isList(after)) return undefined;
+  const listSchemas = (versions: ValueList): Value => versions.map((version) => valueAt(version, "schema") ?? null);
+  if (equalValues(listSchemas(before), listSchemas(after))) return undefined;
+  const dropSchemas = (versions: ValueList): Value => versions.map((one) => withEntry(asMap(one), "schema", undefined));
+  const rest = { before: dropSchemas(before), after: dropSchemas(after) };
+  return { rest: equalValues(rest.before, rest.after) ? undefined : rest };
 }
 
 /** Whether a value is a long text or a large structure, such as a CRD's schema. */

@@ -1,31 +1,31 @@
-/** Words one row of a plan. Its hidden values must be tokens already. */
+/** Words one row of a plan: on its own line if the values fit, and otherwise as a diff. Hidden values must be tokens. */
 
-import type { FieldDiff } from "../../../../shared/fieldDiff.ts";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { isCollection, isList, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
-import { type Hunk, listHunks } from "../../../../shared/hunks/hunks.ts";
-import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
-import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
-import { buildFieldDiff } from "../../../../shared/ownership/wording/buildFieldDiff.ts";
-import { shortenDifferingValues } from "../../../../shared/ownership/wording/differingText.ts";
-import { printFlowValue, splitTextLines } from "../../../../shared/ownership/wording/diffText.ts";
-import { formatHunkPlace } from "../../../../shared/ownership/wording/hunkText.ts";
-import { formatCount, truncate, truncateStart } from "../../../../shared/util/text.ts";
+import { isCollection, isMap, type Value } from "../../../../shared/fieldpath/value.ts";
+import { findDifferingTags, parseImageReference } from "../../../../shared/manifest/imageReference.ts";
+import { containsMaskToken, describeMaskedSecrets } from "../../../../shared/masking/tokens.ts";
+import { memoize } from "../../../../shared/util/collections.ts";
 import { isContestedRow, type PlanRow, staysAsLive } from "../../rules/ledger/planRows.ts";
-import { isImage, isLong } from "./rowKinds.ts";
+import { type DiffDraft, finishDiff, noDiff, type RowDiff } from "./rowDiff.ts";
+import { draftDiff } from "./valueDiff.ts";
+import { printFlow } from "./valueYaml.ts";
 
-export interface ValueText {
+/** It has a text or lines, never both. */
+export interface RowText extends RowDiff {
   readonly sign: "+" | "-" | "~" | "=";
   /** Such as "6 → 2". */
   readonly text: string;
-  /** Set in place of a text, for a list or text that somebody else has changed. */
-  readonly diff?: FieldDiff;
 }
 
+/** How much of a plan is printed. */
+export interface RowDetail {
+  readonly isVerbose?: boolean | undefined;
+  /** Set for an output that names only the fields. */
+  readonly hidesValues?: boolean | undefined;
+}
+
+/** How many characters of values a row holds. */
 const maxValueLength = 56;
-const maxTagLength = 22;
-const maxPlaceLength = 28;
-const maxListedHunks = 3;
 
 /** Says whose change a row is. Empty for the user's own. */
 export function describeEffect({ effect, author }: PlanRow): string {
@@ -47,52 +47,80 @@ export function describeEffect({ effect, author }: PlanRow): string {
   }
 }
 
-export function getRowSign(row: PlanRow): ValueText["sign"] {
-  return staysAsLive(row) ? "=" : getSign(row.before, row.after);
+function getRowSign(row: PlanRow): RowText["sign"] {
+  if (staysAsLive(row)) return "=";
+  if ((row.before === undefined) === (row.after === undefined)) return "~";
+  return row.before === undefined ? "+" : "-";
 }
 
-function getSign(before: Value | undefined, after: Value | undefined): ValueText["sign"] {
-  if ((before === undefined) === (after === undefined)) return "~";
-  return before === undefined ? "+" : "-";
-}
-
-/** One text for a scalar, and one for each of the few places in which a list or a text differs. */
-export function describeValues(row: PlanRow, isVerbose: boolean): readonly ValueText[] {
+export function describeValues(row: PlanRow, { isVerbose = false, hidesValues }: RowDetail = {}): RowText {
   const sign = getRowSign(row);
-  const isContested = isContestedRow(row);
-  if (row.summary !== undefined) return [{ sign, text: row.summary }];
-  const { path, before, after, base } = row;
-  const print = (value: Value | undefined): string =>
-    value === undefined ? "(none)" : printValue(withoutItemKeys(value, path), isVerbose);
-  if (isImage(row) && before === undefined && !isContested && !isVerbose)
-    return [{ sign, text: shortenImage(String(after).split("@", 1)[0] ?? "") }];
-  if (sign === "=") return [{ sign, text: print(before) }];
-  if (before === undefined || after === undefined)
-    return [{ sign, text: isContested ? `${print(before)} → ${print(after)}` : print(before ?? after) }];
-  if (isImage(row) && !isVerbose) return [{ sign, text: describeImages(String(before), String(after)) }];
-  const isCompound = [before, after].some((value) => isCollection(value) || isMultiLineText(value));
-  const hunks = isCompound ? listHunks({ base, live: before, file: after }) : [];
-  if (hunks.length === 0)
-    return [{ sign, text: describeReplacement(before, after, isVerbose) + (row.isSameValue ? " (equal)" : "") }];
-  if (isContested)
-    return [{ sign, text: "", diff: buildFieldDiff(hunks, [], isVerbose ? Number.POSITIVE_INFINITY : undefined) }];
-  if (hunks.length > (isLong(row) ? 1 : maxListedHunks) && !isVerbose)
-    return [{ sign, text: `changes in ${hunks.length} places` }];
-  return hunks.map((hunk) => describeHunk(hunk, isVerbose));
+  if (hidesValues) return { ...noDiff, sign, text: "" };
+  if (row.summary !== undefined) return { ...noDiff, sign, text: row.summary };
+  const tags = isVerbose || sign === "=" ? undefined : describeTags(row);
+  if (tags !== undefined) return { ...noDiff, sign, ...tags };
+  const text = describeInRow(row);
+  if (text !== undefined) return { ...noDiff, sign, text };
+  const diff = finishDiff(getDraft(row), isVerbose);
+  const lines = sign === "=" ? diff.lines.map((line) => ({ ...line, sign: " " as const })) : diff.lines;
+  return { ...diff, lines, sign, text: "" };
 }
 
-function describeHunk(hunk: Hunk, isVerbose: boolean): ValueText {
-  const { kind, path, items, live: before, file: after } = hunk;
-  const isItem = path.at(-1)?.kind === "index";
-  const place = formatHunkPlace(isItem ? { path: path.slice(0, -1), items: items.slice(0, -1) } : hunk);
-  const lead = place === "" ? "" : `${isVerbose ? place : truncateStart(place, maxPlaceLength)}: `;
-  if (kind === "order") return { sign: "~", text: `${lead}new order` };
-  const text =
-    before === undefined || after === undefined
-      ? printValue(before ?? after ?? null, isVerbose)
-      : describeReplacement(before, after, isVerbose);
-  return { sign: getSign(before, after), text: lead + text };
+/** Shows only the tags of two images from one repository. Their digests count as folded. */
+export function describeTags(row: PlanRow): Pick<RowText, "text" | "foldedCount"> | undefined {
+  const { path, before = null, after = null } = row;
+  const tags = containsMaskToken([before, after]) ? undefined : findDifferingTags(path, before, after);
+  if (tags === undefined || tags.join("").length > maxValueLength) return undefined;
+  const hasDigest = [before, after].some((image) => parseImageReference(String(image)).digest !== undefined);
+  return { text: tags.join(" → "), foldedCount: Number(hasDigest) };
 }
+
+function listSides(row: PlanRow): Record<"before" | "after", Value | undefined> {
+  const trim = (value: Value | undefined): Value | undefined =>
+    value === undefined ? undefined : withoutItemKeys(value, row.path);
+  return { before: trim(row.before), after: staysAsLive(row) ? undefined : trim(row.after) };
+}
+
+/** Undefined if the values need lines of their own. */
+function describeInRow(row: PlanRow): string | undefined {
+  const { before, after } = listSides(row);
+  if (before !== undefined && after !== undefined) return describeReplacement(before, after, row.isSameValue === true);
+  const text = printValue(before ?? after ?? "(none)");
+  if (text === undefined || !isContestedRow(row)) return text;
+  return before === undefined ? `(none) → ${text}` : `${text} → (none)`;
+}
+
+function describeReplacement(before: Value, after: Value, isSameValue: boolean): string | undefined {
+  if (isCollection(before) && isCollection(after)) return undefined;
+  const plainTexts = [before, after].map(printValue);
+  const isHidden = containsMaskToken([before, after]);
+  const needsQuotes = plainTexts[0] === plainTexts[1] && !isHidden;
+  const [beforeText, afterText] = needsQuotes
+    ? [before, after].map((one) => printFlow(one, maxValueLength))
+    : plainTexts;
+  if (beforeText === undefined || afterText === undefined) return undefined;
+  if (beforeText === afterText) return isHidden ? `${afterText}, changed` : afterText;
+  if (beforeText.length + afterText.length > maxValueLength) return undefined;
+  return `${beforeText} → ${afterText}${isSameValue ? " (equal)" : ""}`;
+}
+
+/** A string that stands alone needs no quotes, even if it looks like a number. */
+function printValue(value: Value): string | undefined {
+  const trimmedText = typeof value === "string" ? value.trim() : "";
+  const text = trimmedText === "" || trimmedText.includes("\n") ? printFlow(value, maxValueLength) : trimmedText;
+  const readableText = text && describeMaskedSecrets(text);
+  return readableText !== undefined && readableText.length <= maxValueLength ? readableText : undefined;
+}
+
+/** Memoized, since a row's lines are counted before they are printed. */
+const getDraft = memoize((row: PlanRow): DiffDraft => {
+  const sides = listSides(row);
+  if (!isContestedRow(row)) return draftDiff({ ...sides, base: undefined });
+  if (row.base !== undefined) return draftDiff({ ...sides, base: withoutItemKeys(row.base, row.path) });
+  // Without the last applied value, only a single difference is certain to be the contested one.
+  const { lines, steps } = draftDiff({ ...sides, base: undefined });
+  return { lines, steps: steps.map((step) => ({ ...step, isTheirs: steps.length === 1 && step.removed.length > 0 })) };
+});
 
 /** The row's name already has an item's keys. */
 function withoutItemKeys(value: Value, path: FieldPath): Value {
@@ -100,50 +128,4 @@ function withoutItemKeys(value: Value, path: FieldPath): Value {
   if (last?.kind !== "key" || !isMap(value)) return value;
   const rest = new Map([...value].filter(([name]) => last.keys.every((key) => key.name !== name)));
   return rest.size === 1 ? (rest.get("value") ?? rest) : rest;
-}
-
-function printValue(value: Value, isVerbose: boolean): string {
-  const text =
-    typeof value === "string" && /^\S+$/.test(value) && !containsMaskToken(value) ? value : printFlowValue(value);
-  if (isVerbose || text.length <= maxValueLength) return text;
-  if (isList(value) && value.length > 1) return `(${value.length} items)`;
-  const lineCount = typeof value === "string" ? splitTextLines(value).length : 1;
-  return lineCount > 1 ? `(${formatCount(lineCount, "line")})` : truncate(text, maxValueLength);
-}
-
-function describeReplacement(before: Value, after: Value, isVerbose: boolean): string {
-  const [beforeText = "", afterText = ""] = [before, after].map((value) => printValue(value, isVerbose));
-  if (containsMaskToken([before, after]))
-    return beforeText === afterText ? `${afterText}, changed` : `${beforeText} → ${afterText}`;
-  const fits = beforeText !== afterText && (isVerbose || beforeText.length + afterText.length <= maxValueLength);
-  return (fits ? [beforeText, afterText] : shortenDifferingValues(before, after, maxValueLength / 2)).join(" → ");
-}
-
-/** Shows the tags of one repository, and the digests only if nothing else differs. */
-function describeImages(...images: readonly [string, string]): string {
-  const [before = "", after = ""] = images.map((image) => image.split("@", 1)[0]);
-  if (before === after) return describeReplacement(...images, false);
-  const tagStart = findTagStart(before);
-  const isSameRepository = after.startsWith(before.slice(0, tagStart)) && tagStart === findTagStart(after);
-  const start = isSameRepository && before[tagStart - 1] === ":" ? tagStart : 0;
-  const [shortBefore, shortAfter] = [before, after].map((image) =>
-    start === 0 ? shortenImage(image) : truncate(image.slice(start), maxTagLength),
-  );
-  return shortBefore === shortAfter
-    ? `${before.slice(start)} → ${after.slice(start)}`
-    : `${shortBefore} → ${shortAfter}`;
-}
-
-/** Cuts the start of the repository and the end of the tag, since a tag begins with its version. */
-function shortenImage(image: string): string {
-  if (image.length <= maxValueLength) return image;
-  const tagStart = findTagStart(image);
-  const tag = truncate(image.slice(tagStart), maxTagLength);
-  return truncateStart(image.slice(0, tagStart), maxValueLength - tag.length) + tag;
-}
-
-/** The length of the image if it has no tag. A colon before a slash belongs to the registry's port. */
-function findTagStart(image: string): number {
-  const colon = image.lastIndexOf(":");
-  return colon < 0 || image.includes("/", colon) ? image.length : colon + 1;
 }

@@ -42,6 +42,7 @@ import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";
 import { listValueChildren, typeAtPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import { readReplicas } from "../advice/dataLoss.ts";
+import { markOtherContainers } from "../ledger/planRows.ts";
 import type { ConsequenceCategory } from "./categories.ts";
 import { categorizeField, compareByCategory, destroysValue } from "./categories.ts";
 import { describeDifference, nameField } from "./differenceText.ts";
@@ -53,6 +54,8 @@ export interface Consequence {
   readonly path: FieldPath;
   /** Absent for a derived effect. The values of a Secret are masked. */
   readonly change?: Pick<DifferingField, "before" | "after">;
+  /** Set if the field is in one of several containers of a pod. */
+  readonly hasOtherContainers?: true | undefined;
   /** Starts with a verb: "changes replicas from 5 to 3". */
   readonly text: string;
   /** Set if the change destroys something that may have no other copy, such as a Secret's value or a volume claim. */
@@ -128,6 +131,7 @@ function toConsequence(snapshot: Snapshot, difference: DifferingField, text: str
     change: { before, after },
     text,
     ...(isDestructive && { isDestructive }),
+    ...markOtherContainers([getUpToDateLiveObject(snapshot.live), snapshot.object.value], path, snapshot.kind.type),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Reduces an object's ledger to the rows that a plan shows, which outlive the snapshot. */
 
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import type { Value } from "../../../../shared/fieldpath/value.ts";
+import { listAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { differsOnlyInNotation } from "../../../../shared/ownership/model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findConflict, listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
@@ -21,6 +21,7 @@ import {
 } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { getsNewValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
@@ -49,6 +50,8 @@ export interface PlanRow extends DifferingField {
   readonly base?: Value | undefined;
   /** Set for a contested row whose two values differ only in their notation, such as 4Gi and 4096Mi. */
   readonly isSameValue?: boolean;
+  /** Set if the field is in one of several containers of a pod. */
+  readonly hasOtherContainers?: true | undefined;
   /** Shown instead of the values, which are then undefined. */
   readonly summary?: string;
 }
@@ -62,16 +65,37 @@ export function listPlanRows(snapshot: Snapshot): readonly PlanRow[] | undefined
     effect === undefined ? [] : joinRows(snapshot, group).flatMap((field) => toPlanRows(snapshot, field, effect)),
   );
   const whole = { path: [], before: liveObject, after: predictStoredResult(snapshot) };
-  return [
-    ...rows,
-    ...listReorderedLists(whole, snapshot.kind.type).map(({ path }) => createSummaryRow(path, "new order")),
-  ];
+  const { type } = snapshot.kind;
+  const orderRows = listReorderedLists(whole, type).map(({ path }) => createSummaryRow(path, "new order"));
+  return [...rows, ...orderRows].map((row) => ({
+    ...row,
+    ...markOtherContainers([whole.before, whole.after], row.path, type),
+  }));
 }
 
 /** The rows of an object that has no ledger, such as one of which only two renderings are known. */
 export function listRowsBetween(before: Value, after: Value, type: SchemaType): readonly PlanRow[] {
   const differences = splitDifference({ path: [], before, after }, type, () => true);
-  return Array.from(differences, (difference) => ({ ...difference, effect: "changes" }));
+  return Array.from(differences, (difference) => ({
+    ...difference,
+    effect: "changes",
+    ...markOtherContainers([before, after], difference.path, type),
+  }));
+}
+
+/** Looks for a second container, or init container, beside that of a field in any version of its object. */
+export function markOtherContainers(
+  objects: readonly (Value | undefined)[],
+  path: FieldPath,
+  type: SchemaType,
+): Pick<PlanRow, "hasOtherContainers"> {
+  const containerIndex = findContainerIndex(path);
+  if (containerIndex < 0) return {};
+  const hasSeveral = objects.some((object) => {
+    const pod = valueAtPath(object, path.slice(0, containerIndex - 1), type);
+    return containerListNames.flatMap((name) => listAt(pod, name)).length > 1;
+  });
+  return hasSeveral ? { hasOtherContainers: true } : {};
 }
 
 export function createSummaryRow(path: FieldPath, summary: string): PlanRow {

@@ -4,7 +4,7 @@ import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isList, type Value } from "../../../../shared/fieldpath/value.ts";
 import type { Hunk } from "../../../../shared/hunks/hunks.ts";
 import { isMultiLineText } from "../../../../shared/hunks/lines.ts";
-import { parseImageReference } from "../../../../shared/manifest/imageReference.ts";
+import { findDifferingTags } from "../../../../shared/manifest/imageReference.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listFieldHunks } from "../../../../shared/ownership/prediction/history/fieldHunks.ts";
@@ -86,17 +86,6 @@ function summarizeValues(path: FieldPath, live: Value, file: Value): ValueDiffer
     return { shape: "values", live: liveText, file: fileText, isWhole: true };
   const [liveExcerpt, fileExcerpt] = shortenDifferingValues(live, file, maxValueLength);
   return { shape: "values", live: liveExcerpt, file: fileExcerpt, isWhole: false };
-}
-
-function findDifferingTags(path: FieldPath, live: Value, file: Value): readonly [string, string] | undefined {
-  const step = path.at(-1);
-  if (step?.kind !== "field" || step.name !== "image" || typeof live !== "string" || typeof file !== "string")
-    return undefined;
-  const liveImage = parseImageReference(live);
-  const fileImage = parseImageReference(file);
-  return liveImage.name === fileImage.name && liveImage.tag && fileImage.tag && liveImage.tag !== fileImage.tag
-    ? [liveImage.tag, fileImage.tag]
-    : undefined;
 }
 
 /** A single word needs no quotes. */

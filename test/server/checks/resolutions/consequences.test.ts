@@ -86,8 +86,9 @@ test("what holds for many objects is said once", () => {
   const objects = Array.from({ length: 15 }, (_, index) =>
     toChangedObject({ kind: "ConfigMap", namespace: undefined, name: `c${index}` }, consequences),
   );
+  const heading = `ConfigMap ${objects.map(({ name }) => name).join(", ")}`;
   expect(listPlainRows(objects)).toEqual([
-    { heading: "15 ConfigMaps, such as c0", lines: ["~ a: x → z", "- annotations.meta.helm.sh/release-name: shop"] },
+    { heading, lines: ["~ a: x → z", "- annotations.meta.helm.sh/release-name: shop"] },
   ]);
 });
 

@@ -160,7 +160,8 @@ describe("a change", () => {
       Deployment web · pods restart
         ~ image     1 → 2
         ~ env[LOG]  info → debug
-        + args      -b
+        ~ args
+          + -b
       Job migrate
         ~ image  1 → 2  app/all.yaml:46
             Apply will delete the object and create it again: containers[main].image
@@ -168,8 +169,9 @@ describe("a change", () => {
             "job:1", file "job:2"). kustomize.toolkit.fluxcd.io/force: enabled tells
             Flux to do so
       Ingress web
-        - rules  {host: a.test}
-        + rules  {host: b.test}
+        ~ rules
+          - - host: a.test
+          + - host: b.test
       + ConfigMap new: to create
 
       Compared with HEAD, not with a cluster: other managers' fields were not seen
@@ -203,7 +205,7 @@ describe("folding", () => {
     const labels = { "app.kubernetes.io/version": version };
     const label = (object: object, name: string) => ({ ...object, metadata: { name, namespace: "shop", labels } });
     const template = {
-      metadata: { labels: { app: "a" }, annotations: { "checksum/config": version } },
+      metadata: { labels: { app: "a" }, annotations: { "checksum/config": `${version}f00ba4` } },
       spec: { containers: [{ name: "a", image: "a:1" }] },
     };
     return [
@@ -214,15 +216,18 @@ describe("folding", () => {
     ];
   }
 
-  test("shows the same change once, a checksum as a restart, and counts texts and labels", async () => {
+  test("shows the same change once, a checksum as a restart, and counts labels", async () => {
     expect(await printChange(release("1"), release("2"))).toMatchInlineSnapshot(`
       "Deployment web0, web1, web2 · pods restart
         ~ image  1 → 2
+      ConfigMap text0, text1, text2, text3
+        ~ text
+          - 1
+          + 2
       ~ Deployment proxy: pods restart
-      ~ ConfigMap text0, text1, text2, text3: contents change
       ~ 20 objects: only version labels (they also change in 3 objects above)
 
-      Add --verbose for the 28 folded changes.
+      Add --verbose for the 24 folded changes.
       Compared with HEAD, not with a cluster: other managers' fields were not seen
       The apply to shop: 28 to update.
       "
@@ -237,7 +242,7 @@ describe("folding", () => {
           template: {
             metadata: { labels: { app: "a" } },
             spec: {
-              containers: repeat(7, (index) => ({ name: `c${index}`, image: `web:${version}-${"f".repeat(60)}` })),
+              containers: repeat(3, (index) => ({ name: `c${index}`, image: `web:${version}` })),
             },
           },
         },
@@ -246,11 +251,10 @@ describe("folding", () => {
     ];
     const added = Object.fromEntries(Array.from({ length: 40 }, (_, index) => [`added${index}`, "x"]));
     const text = await printChange(objects("v1.0", {}), objects("v2.0", added));
-    expect(text).toMatch(/~ image in 7 containers +v1\.0-f+… → v2\.0-f+…\n/);
-    expect(text).toMatch(/ConfigMap settings\n +~ verify +true → false\n +~ theme +v1\.0 → v2\.0\n +\+ added0/);
-    const shownCount = text.match(/\+ added/g)?.length ?? 0;
-    expect(text).toContain(`Add --verbose for the ${40 - shownCount} folded changes.`);
-    expect(text.split("\n").length).toBeLessThanOrEqual(40);
+    expect(text).toContain("~ [c0, c1, c2] image  v1.0 → v2.0\n");
+    expect(text).toMatch(/ConfigMap settings\n +~ theme +v1\.0 → v2\.0\n +~ verify +true → false\n +\+ added0/);
+    expect(text.match(/\+ added/g)).toHaveLength(40);
+    expect(text).not.toContain("--verbose");
   });
 
   test("--verbose unfolds every change", async () => {
@@ -258,14 +262,12 @@ describe("folding", () => {
     expect(text.match(/^ {2}~ /gm)).toHaveLength(3 * 2 + 1 + 4 + 20);
   });
 
-  test("many different changes are counted, and an image never is", async () => {
+  test("many different settings are all shown", async () => {
     const objects = (version: string) => [
       deployment({ image: `web:${version}` }),
       ...repeat(30, (index) => configMap(`map${index}`, { a: version + index, b: index + version })),
     ];
-    expect(await printChange(objects("x"), objects("y"))).toMatch(
-      /^Deployment web.*\n {2}~ image {2}x → y\nConfigMap map0\n.*\n~ 23 ConfigMaps, such as map7: 46 more changes\n/s,
-    );
+    expect((await printChange(objects("x"), objects("y"))).match(/ → /g)).toHaveLength(61);
   });
 });
 
@@ -306,7 +308,7 @@ test("a contested value whose name suggests a secret is hidden, also with --verb
   expect(stdout).not.toContain("planted");
 });
 
-test("names and values stay text, and fit 80 columns", async () => {
+test("names and values stay text, and whole", async () => {
   const withValue = (value: string) =>
     deployment({
       env: [
@@ -317,5 +319,5 @@ test("names and values stay text, and fit 80 columns", async () => {
   const text = await printChange([withValue("a")], [withValue("b")]);
   expect(text).toContain("env[#\ufffd[error]A]");
   expect(text).not.toContain("\u001b");
-  expect(text.split("\n").filter((line) => line.length > 80)).toEqual([]);
+  expect(text).toContain(`  ~ env[${"B".repeat(200)}]\n    - ${"a".repeat(200)}\n    + ${"b".repeat(200)}\n`);
 });
