@@ -17,6 +17,14 @@ test.each([
     deployerObject("HelmRelease", "a", "chartRef: {kind: OCIRepository, name: s}") +
       deployerObject("OCIRepository", "s", "url: oci://a.test/web", "ref: {tag: latest}"),
   ],
+  [
+    "a chart template of the kind OCIRepository",
+    deployerObject(
+      "HelmRelease",
+      "a",
+      "chart: {kind: OCIRepository, spec: {url: 'oci://a.test/web', ref: {tag: latest}}}",
+    ),
+  ],
 ])("%s with the tag latest is not checked, and fetching is not advised", async (_, text) => {
   const { root: cwd } = folderWith({ ".git/HEAD": "", "unit.yaml": text });
   const { stdout } = await cli("check -f unit.yaml -o json", { cwd, client: createFakeCluster().cluster });

@@ -200,7 +200,12 @@ async function resolveChart(
   workspace: UnitWorkspace,
 ): Promise<ResolvedChart> {
   const chartRef = fieldAt(spec, "chartRef");
-  if (chartRef === undefined) return resolveChartSpec(fieldAt(spec, "chart") ?? spec, namespace, workspace);
+  if (chartRef === undefined) {
+    const template = fieldAt(spec, "chart") ?? spec;
+    return stringAt(template.value, "kind") === "OCIRepository"
+      ? resolveOciChart(template, template, workspace)
+      : resolveChartSpec(template, namespace, workspace);
+  }
   const source = (await findFluxSourceObject(chartRef, namespace, workspace)) ?? refuseMissingSource(chartRef);
   const kind = stringAt(chartRef.value, "kind");
   if (kind === "HelmChart")
@@ -212,9 +217,14 @@ async function resolveChart(
       { text: "Check the chart with --helm", flag: "helm" },
       "remote",
     );
+  return resolveOciChart(source, chartRef, workspace);
+}
+
+/** `source` is an OCIRepository, or a HelmRelease's `spec.chart` template of that kind. `reference` is what names it. */
+function resolveOciChart(source: LocatedValue, reference: LocatedValue, workspace: UnitWorkspace): ResolvedChart {
   const ref = fieldAt(source, "spec", "ref");
   const refKey = ["digest", "semver", "tag"].find((key) => readVersionField(fieldAt(ref, key)));
-  const versionField = (refKey && fieldAt(ref, refKey)) || ref || chartRef;
+  const versionField = (refKey && fieldAt(ref, refKey)) || ref || reference;
   const declaredVersion = refKey === undefined ? "latest" : String(versionField.value);
   const version = declaredVersion.replace("_", "+");
   const semverFilter = refKey === "semver" ? fieldAt(ref, "semverFilter") : undefined;
