@@ -44,6 +44,10 @@ const withOwner = (object: Manifest) => ({
   metadata: { ...object.metadata, ownerReferences: [{ kind: "Database", name: "db" }] },
 });
 const untrackedA = JSON.parse(JSON.stringify(toLive(a)).replace("kubectl-client-side-apply", "argocd-controller"));
+const withInstanceLabel = (object: Manifest) => ({
+  ...object,
+  metadata: { ...object.metadata, labels: { "app.kubernetes.io/instance": "shop" } },
+});
 const inWave = (wave: number): Json => ({ "sync-wave": String(wave) });
 const syncs = "syncs changed";
 const noSync = "no-sync unchanged";
@@ -222,6 +226,11 @@ test.each<[string, Commit, readonly string[]]>([
     "an object has lost its tracking annotation",
     { before: [a], otherLiveObjects: [untrackedA], version: "v3.2.11" },
     [syncs, "update a"],
+  ],
+  [
+    "an object lacks the tracking annotation, but has the label that charts set",
+    { before: [withInstanceLabel(a)], otherLiveObjects: [toLive(withInstanceLabel(a))], version: "v3.2.11" },
+    [noSync],
   ],
   [
     "the project is missing",

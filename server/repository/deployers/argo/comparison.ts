@@ -27,6 +27,7 @@ import { listIgnoreRuleSets } from "./ignoreDifferences.ts";
 import { listDiscardedFields } from "./sets/discardedFields.ts";
 import { parseYamlSetting } from "./settings.ts";
 import { hasSyncOption, readAppSyncOptions, splitOptions } from "./sync/syncOptions.ts";
+import { listOverlookedTrackingFields } from "./tracking.ts";
 import { isVersionAtLeast } from "./version.ts";
 
 export const compareOptionsKey = "argocd.argoproj.io/compare-options";
@@ -44,7 +45,11 @@ export function getArgoComparison(request: ApplyRequest): ComparisonPolicy | und
     manager: argoManager,
     consequence: `${describeController(controller)} will stay OutOfSync`,
     possibleConsequence: `${describeController(controller)} may stay OutOfSync`,
-    ignoredFields: [...ruleSets.flatMap(({ selectors }) => selectors), ...listFieldsIgnoredByOptions(request)],
+    ignoredFields: [
+      ...ruleSets.flatMap(({ selectors }) => selectors),
+      ...listFieldsIgnoredByOptions(request),
+      ...listOverlookedTrackingFields(request),
+    ],
     ignoredManagers: ruleSets.flatMap(({ managers }) => managers),
     typedFields,
     unmodelled:

@@ -6,6 +6,7 @@
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { has } from "../../../../shared/fieldpath/set.ts";
 import { isMap, stringAt, type Value, valueAt } from "../../../../shared/fieldpath/value.ts";
+import type { FieldSelector } from "../../../../shared/ownership/model/fieldSelector.ts";
 import { decodeLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName, getManagerTool } from "../../../../shared/ownership/owners/managers.ts";
 import {
@@ -150,6 +151,15 @@ function hasLostTrackingId(request: ApplyRequest): boolean {
     findTrackingMethod(request)?.includes("annotation") === true &&
     !stringAt(live?.object, "metadata", "labels", readTrackingLabelKey(settings))
   );
+}
+
+/**
+ * Argo CD's comparison overlooks a missing tracking annotation if the object has the tracking label, as most charts'
+ * objects do. Counterpart in Go: `Normalize`.
+ */
+export function listOverlookedTrackingFields(request: ApplyRequest): readonly FieldSelector[] {
+  const isOverlooked = lacksTrackingId(request.live?.object, request) && !hasLostTrackingId(request);
+  return isOverlooked ? [["metadata", "annotations", trackingAnnotation]] : [];
 }
 
 /** Argo CD adds no tracking label or annotation to a CRD, and so never prunes one. */
