@@ -41,6 +41,7 @@ import { toJsonResolution } from "../resolve/resolutionJson.ts";
 import { areAllDisputesTried } from "../resolve/resolveStep.ts";
 import { toOneBased } from "./annotations.ts";
 import { type JsonRow, toJsonRow } from "./jsonRows.ts";
+import { findRepeatedCommands } from "./repeatedCommands.ts";
 
 /** The JSON output of `check`. */
 export interface JsonReport {
@@ -122,6 +123,8 @@ export interface JsonFinding {
   /** Ends with the sentence that gives `command`, if there is one. */
   readonly advice: string | undefined;
   readonly command: string | undefined;
+  /** In place of a `command` that was repeated too often: the index of the first finding that has it. */
+  readonly sameCommandAs?: number;
   readonly dataLoss: boolean;
   /** The sentences of `message` that warn of harm. */
   readonly warnings?: readonly string[];
@@ -175,13 +178,13 @@ export interface JsonObjectReport {
 export function buildJsonReport(run: PlanRun): JsonReport {
   const { plans, getFileName } = run;
   const listsResolutions = areAllDisputesTried(plans);
+  const findings = plans.flatMap((plan) => listFindings([plan]).map((finding) => ({ plan, finding })));
+  const earlierIndexes = findRepeatedCommands(findings.map(({ finding }) => finding.command));
   return {
-    findings: plans.flatMap((plan) =>
-      listFindings([plan]).map((finding) => ({
-        ...toJsonFinding(run, plan, finding),
-        ...(listsResolutions && toJsonDispute(run, finding)),
-      })),
-    ),
+    findings: findings.map(({ plan, finding }, index) => ({
+      ...toJsonFinding(run, plan, finding, earlierIndexes[index]),
+      ...(listsResolutions && toJsonDispute(run, finding)),
+    })),
     ...(!listsResolutions && { resolutionsOmitted: true }),
     objects: listSentObjects(plans).map((object) => toJsonObject(getFileName(object.file), object)),
     leftOut: plans.flatMap((plan) =>
@@ -278,14 +281,20 @@ function toJsonLocation({ getFileName }: PlanRun, plan: Plan, { file, range }: S
   return { file: getFileName(file), line: toJsonPosition(plan, file, range.start).line };
 }
 
-function toJsonFinding({ getFileName }: PlanRun, plan: Plan, finding: PlanFinding): JsonFinding {
+function toJsonFinding(
+  { getFileName }: PlanRun,
+  plan: Plan,
+  finding: PlanFinding,
+  sameCommandAs: number | undefined,
+): JsonFinding {
   return {
     code: finding.code,
     severity: finding.severity,
     message: finding.message,
-    advice: composeAdviceWithCommand(finding),
+    advice: sameCommandAs === undefined ? composeAdviceWithCommand(finding) : finding.advice,
     ...(finding.warnings?.length ? { warnings: finding.warnings } : {}),
-    command: finding.command?.line,
+    command: sameCommandAs === undefined ? finding.command?.line : undefined,
+    ...(sameCommandAs !== undefined && { sameCommandAs }),
     dataLoss: finding.dataLoss === true,
     unit: plan.unit.id,
     file: getFileName(finding.file),
