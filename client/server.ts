@@ -29,6 +29,7 @@ import {
   serverHeapLimits,
   useProposalCommand,
   visibleDocumentsNotification,
+  windowFocusNotification,
   workspaceTrustedNotification,
 } from "../shared/messages.ts";
 import { compareFieldCommand, resolveFieldCommand, reviewCommand } from "../shared/protocol/review.ts";
@@ -196,6 +197,9 @@ export function startServer(
     );
     sendNotification(visibleDocumentsNotification, { uris: [...new Set(uris)] });
   };
+  const sendFocus = (): void => {
+    if (client.isRunning()) sendNotification(windowFocusNotification, { isFocused: vscode.window.state.focused });
+  };
   const signIns = registerSignInNotices((id) => sendNotification(cancelSignInNotification, { id }));
   const subscriptions = vscode.Disposable.from(
     signIns,
@@ -222,6 +226,7 @@ export function startServer(
     ),
     vscode.workspace.onDidGrantWorkspaceTrust(() => sendNotification(workspaceTrustedNotification)),
     vscode.window.onDidChangeVisibleTextEditors(sendVisibleFiles),
+    vscode.window.onDidChangeWindowState(sendFocus),
     reviewShown.event((review) => {
       reviewedFiles = review === undefined ? [] : [vscode.Uri.parse(review.uri)];
       sendVisibleFiles();
@@ -229,6 +234,7 @@ export function startServer(
     client.onDidChangeState(({ newState }) => {
       if (newState !== State.Running) return signIns.closeAll();
       sendVisibleFiles();
+      sendFocus();
       serverResults.fire();
     }),
   );

@@ -213,9 +213,12 @@ type ContextOverrides = Readonly<Record<string, string>>;
 /** Client to server: the workspace was trusted. Until then nothing is executed and no kubeconfig is read. */
 export const workspaceTrustedNotification: NotificationType<undefined> = "fieldOwnership/trusted";
 
-/** Client to server: which documents are visible now; only those query the cluster. */
+/** Client to server: which documents are visible now; their objects are watched. */
 export const visibleDocumentsNotification: NotificationType<{ readonly uris: readonly string[] }> =
   "fieldOwnership/visible";
+
+/** Client to server: whether the window has the focus. Without it, background tabs are not read again. */
+export const windowFocusNotification: NotificationType<{ readonly isFocused: boolean }> = "fieldOwnership/focus";
 
 /** Client to server: clear all caches and reload live objects, schemas and files. */
 export const refreshNotification: NotificationType<undefined> = "fieldOwnership/refresh";

@@ -40,6 +40,7 @@ import {
   statusNotification,
   targetClusterRequest,
   visibleDocumentsNotification,
+  windowFocusNotification,
   workspaceTrustedNotification,
 } from "../../../shared/messages.ts";
 import { formatStackWithoutMessage } from "../../io/process/safeStack.ts";
@@ -280,6 +281,7 @@ export function registerHandlers(
     session.markWorkspaceTrusted();
   });
   handleNotification(visibleDocumentsNotification, (session, { uris }) => session.setVisible(uris));
+  handleNotification(windowFocusNotification, (session, { isFocused }) => session.setFocused(isFocused));
 
   // Workspace and configuration changes.
   connection.onDidChangeWatchedFiles(async ({ changes }) => {

@@ -1,7 +1,7 @@
 /**
- * Schedules cluster reads: only for visible files, and after typing pauses. In a long file, the first and the edited
+ * Schedules cluster reads: for visible files, and after typing pauses. In a long file, the first and the edited
  * objects come first, and `remainingReads.ts` reads the others. Queries never wait for these reads. In interactive use,
- * objects are then watched, or polled if they can't be.
+ * objects are then watched, or polled if they can't be. `backgroundReads.ts` follows the files that are no longer visible.
  */
 
 import type { LiveLookupResult } from "../../../shared/ownership/model/snapshot.ts";
@@ -19,6 +19,7 @@ import { isComparedWithLive, maxBatchDocuments } from "../openFiles/documentCach
 import type { ObjectSummary, OpenFile, YamlDocument } from "../openFiles/openFile.ts";
 import { listDeployerKeys } from "../openFiles/openFiles.ts";
 import { type ClusterObjectKey, getTargetId } from "../openFiles/targets.ts";
+import { startBackgroundReads } from "./backgroundReads.ts";
 import type { OpenUnitPlacer } from "./placeOpenUnits.ts";
 import { fetchPodPolicies } from "./podPolicyReads.ts";
 import { followRelease } from "./releaseReads.ts";
@@ -29,6 +30,7 @@ export interface PollScheduler {
   scheduleLiveReads(file: OpenFile, maxAgeMs: number): void;
   scheduleAllLiveReads(maxAgeMs: number): void;
   setVisible(uris: readonly string[]): void;
+  setFocused(isFocused: boolean): void;
   /** Whether an editor shows the file, or a source of this build. */
   isVisible(file: OpenFile): boolean;
   /** Reads the schemas of the visible kinds again, since a CRD can change without any object changing. */
@@ -227,6 +229,24 @@ export function createPollScheduler(
       if (!scheduledReadsByFile.has(file)) void readLiveObjects(file, pollIntervalMs, isWorthPolling);
   }
 
+  /** Lists what was read for the files that are not visible. A first read needs more, and waits until they are. */
+  function listBackgroundObjects(): readonly ClusterObjectKey[] {
+    const listObjects = (file: OpenFile): readonly ClusterObjectKey[] => [
+      ...[...listComparedObjects(file, file.parts).map(({ key }) => key), ...file.relatedObjectKeys].map((key) => ({
+        target: file.target,
+        key,
+      })),
+      ...listDeployerKeys(file),
+      ...pruning.listPruneCandidates(file),
+    ];
+    const wasRead = (answer: LiveLookupResult): boolean => answer.state !== "pending" && isWorthPolling(answer);
+    return openFiles
+      .listAll()
+      .flatMap((file) => (isVisible(file) ? [] : listObjects(file)))
+      .filter(({ target, key }) => wasRead(live.answer(target, key)));
+  }
+  const backgroundReads = keepsFresh ? startBackgroundReads(sources, listBackgroundObjects) : undefined;
+
   function revalidateVisibleSchemas(): void {
     const visibleFiles = listVisibleFiles();
     const hasKind = ({ parts }: OpenFile, kind: string): boolean =>
@@ -269,6 +289,7 @@ export function createPollScheduler(
       visibleUris = new Set(uris);
       scheduleAllLiveReads(maxLiveAgeMs.view);
     },
+    setFocused: (isFocused) => backgroundReads?.setFocused(isFocused),
     async flushReads(file) {
       const ageMs = scheduledReadsByFile.get(file)?.ageMs ?? Number.POSITIVE_INFINITY;
       cancel(file);
@@ -283,6 +304,7 @@ export function createPollScheduler(
     dispose() {
       isDisposed = true;
       timers.forEach(clearInterval);
+      backgroundReads?.dispose();
       for (const file of scheduledReadsByFile.keys()) cancel(file);
     },
   };

@@ -126,6 +126,7 @@ export function createUnitSession(options: SessionOptions): UnitSession {
     createService,
     getServiceOptions: () => getServiceOptions(sources),
     setVisible: scheduler.setVisible,
+    setFocused: scheduler.setFocused,
     settings: () => sources.config.get().settings,
     openRenderedUnit(rendered, isWanted) {
       const { uri } = builds.openPrerenderedBuild(rendered, isWanted);

@@ -203,8 +203,10 @@ export interface SessionHost {
   change(uri: string, text: string, version: number): void;
   save(uri: string): void;
   close(uri: string): void;
-  /** Sets the visible files. Only they trigger cluster reads. */
+  /** Sets the visible files. Only they trigger first reads and watches. */
   setVisible(uris: readonly string[]): void;
+  /** Says whether the window has the focus. While it does, the objects of the other open files are read again too. */
+  setFocused(isFocused: boolean): void;
   /** Returns the window-level settings, without workspace folder overrides. */
   settings(): Settings;
   configure(settings: Settings, folders?: readonly FolderSettings[]): void;

@@ -88,6 +88,13 @@ function start(answers: Readonly<Record<string, number | ObjectReadResult>>) {
       session.setVisible(["web.yaml"]);
       return this.settled();
     },
+    /** Lets time pass without any request of the editor. */
+    async pass(milliseconds: number) {
+      for (let passed = 0; passed < milliseconds; passed += 1_000) {
+        clock.now += 1_000;
+        await vi.advanceTimersByTimeAsync(1_000);
+      }
+    },
     async poll() {
       clock.now += 30_000;
       vi.advanceTimersByTime(30_000);
@@ -281,6 +288,43 @@ test("only objects in visible files are watched", async () => {
   one.session.close("web.yaml");
   expect(one.watched.size).toBe(0);
   one.session.dispose();
+});
+
+test("a background tab is read again within a minute, but only while the window has the focus", async () => {
+  const world = start({ web: 5, api: 3 });
+  world.open(`${manifest}---\n${renameManifest("api")}`);
+  await world.settled();
+  expect(await world.codes()).toEqual(["web apply-conflict"]);
+  world.session.setVisible([]);
+  world.tell("web", 3);
+  world.tell("api", 5);
+  await world.pass(minute);
+  expect(await world.codes()).toEqual(["api apply-conflict"]);
+
+  world.session.setFocused(false);
+  world.asked.length = 0;
+  await world.pass(2 * minute);
+  expect(world.asked).toEqual([]);
+  world.session.setFocused(true);
+  await vi.advanceTimersByTimeAsync(60);
+  expect(world.asked).toEqual(["web", "api"]);
+  world.session.dispose();
+});
+
+test("background tabs cost at most 30 reads in each half minute, and take turns", async () => {
+  const names = Array.from({ length: 45 }, (_, index) => `app${index}`);
+  const world = start(Object.fromEntries(names.map((name) => [name, 5])));
+  world.open(names.map(renameManifest).join("---\n"));
+  await world.settled();
+  world.session.setVisible([]);
+  const batches: string[][] = [];
+  for (let round = 0; round < 4; round++) {
+    await world.pass(minute / 2);
+    batches.push(world.asked.splice(0));
+  }
+  expect(batches.map(({ length }) => length)).toEqual([30, 30, 30, 30]);
+  for (const index of [0, 1, 2]) expect(new Set(batches.slice(index, index + 2).flat())).toEqual(new Set(names));
+  world.session.dispose();
 });
 
 test("a kind without the patch verb is reported as not tracking owners", async () => {
