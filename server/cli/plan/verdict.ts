@@ -13,6 +13,7 @@ import {
   formatActionCounts,
   getRunVerdict,
   getVerdict,
+  listFailures,
   listFindings,
   willUnitFail,
 } from "../../unit/plan/public.ts";
@@ -53,9 +54,9 @@ function describeResult(run: PlanRun, verdict: ApplyVerdict): string {
     harms === "" ? withDetails(doubt, details) : `${doubt}. It would ${harms}`;
   switch (result) {
     case "fails":
-      return withDetails(`The ${subject} will fail`, listFailureCounts(verdict));
+      return withDetails(`The ${subject} will fail`, listFailures(verdict));
     case "failsLater":
-      return withDetails(`A later ${subject} will fail`, listFailureCounts(verdict));
+      return withDetails(`A later ${subject} will fail`, listFailures(verdict));
     case "unknown":
       return describeDoubt(`Not known whether the ${subject} will succeed`);
     case "deletionsUnknown":
@@ -111,13 +112,6 @@ function describeUnchanged(plans: readonly Plan[], count: number, destination: s
   const release = plans.length === 1 ? plans[0]?.chart?.release : undefined;
   const objects = formatCount(count, "object");
   return [objects, release && `of release ${release}`, destination && `in ${destination}`].filter(Boolean).join(" ");
-}
-
-function listFailureCounts({ extent: { conflicts }, otherErrorCount }: ApplyVerdict): readonly string[] {
-  return [
-    conflicts > 0 ? formatCount(conflicts, "conflict") : "",
-    otherErrorCount > 0 ? formatCount(otherErrorCount, "error") : "",
-  ];
 }
 
 function listHarms({ harms: { undoes, overwrites, "not-arriving": notArriving } }: ApplyVerdict): readonly string[] {

@@ -8,7 +8,7 @@ import { verdictsOfChanges } from "../../../shared/ownership/model/finding.ts";
 import { needsRelease } from "../../../shared/ownership/model/nextStep.ts";
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
-import { countActions, describeOutOfScope, listFindings, summarize } from "../../unit/plan/public.ts";
+import { countActions, describeOutOfScope, getVerdict, listFindings } from "../../unit/plan/public.ts";
 import type { ObjectFinding, Plan, PlanFinding, PlannedObject } from "../../unit/types/public.ts";
 import type { PlanRun } from "../model.ts";
 import type { DisputedField } from "./choices.ts";
@@ -42,7 +42,7 @@ export function judgeResult(
   ).length;
   const refusedObjects = plans.flatMap(({ objects }) => objects.filter(isRefusedSilently));
   const leftOutFields = plans.flatMap(listLeftOutFields);
-  const { counts, doubtCount } = summarize(plans);
+  const { counts, doubtCount } = getVerdict(plans);
   // Unknown deletions keep the result from being certain, but they cannot hide a contested field.
   const deletionGapCount = plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
   const isAccepted =
@@ -95,7 +95,7 @@ export function describeRunWithoutChoices({ plans }: PlanRun, verdict: Verdict):
       ? ""
       : `, but the apply has ${formatCount(warningCount, "warning")}: see kubectl ownership check`;
   if (isResolved) return `Nothing to resolve${describeCoverage(plans, verdict)}${pointer}`;
-  const { conflicts } = summarize(plans).extent;
+  const { conflicts } = getVerdict(plans).extent;
   if (otherErrorCount > 0 && conflicts > 0)
     return `The apply has ${formatCount(conflicts, "conflict")} that no edit ends: see kubectl ownership check`;
   if (otherErrorCount > 0)

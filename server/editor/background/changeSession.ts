@@ -22,21 +22,15 @@ import type { StatusBarState } from "../../../shared/messages.ts";
 import { buildFails, removesObject } from "../../checks/rules/public.ts";
 import type { WorkspaceOptions } from "../../commit/planner/public.ts";
 import { isWithin } from "../../io/files/public.ts";
-import { summarize } from "../../unit/plan/public.ts";
+import { getVerdict } from "../../unit/plan/public.ts";
 import type { FileFinding, LocatedLens } from "../../unit/types/public.ts";
-import { checkingStatus, describeShownStatus, markUnsaved } from "../queries/changeStatus.ts";
+import { checkingStatus, describeShownStatus, markLensUnsaved, markUnsaved } from "../queries/changeStatus.ts";
 import type { Session } from "../session/model.ts";
 import { type FindingRevision, followEdit, identifyFinding, reviseFindings } from "../store/combinedFindings.ts";
-import { omitEchoes } from "../store/echoes.ts";
+import { markEchoes } from "../store/echoes.ts";
 import type { ShownPlansFinder } from "../store/model.ts";
 import { createPlanStore } from "../store/planStore.ts";
-import {
-  findShownPlans,
-  isKnownToCheck,
-  isKnownToCommit,
-  listPlansOfFile,
-  listShownCheckPlans,
-} from "../store/shownPlans.ts";
+import { findShownPlans, isKnownToCheck, listPlansOfFile, listShownCheckPlans } from "../store/shownPlans.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import { addPlannedFixes } from "../views/changes/fixes.ts";
 import {
@@ -67,7 +61,7 @@ interface FollowedFile {
    */
   isRead?: boolean;
   wasHeldBack?: boolean;
-  /** Set if the file repeats findings of other files, which are hidden while those files are open (`echoes.ts`). */
+  /** Set if the file repeats findings of other files, which look different while those are open (`echoes.ts`). */
   hasEchoes?: boolean;
 }
 
@@ -99,9 +93,11 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
 
   function createShownPlansFinder(uri: string): ShownPlansFinder | undefined {
     const file = filesByUri.get(uri)?.file;
-    const snapshot = store.getSnapshot();
-    if (file === undefined || !(snapshot.changes.isOutdated || isKnownToCommit(snapshot, file))) return undefined;
-    return (ownPlans) => findShownPlans(store.getSnapshot(), file, ownPlans);
+    if (file === undefined) return undefined;
+    return (ownPlans) => {
+      const shown = findShownPlans(store.getSnapshot(), file, ownPlans);
+      return { ...shown, hasUnsavedInput: store.selectUnsavedInputs(file, [...shown.plans, ...ownPlans]).length > 0 };
+    };
   }
 
   async function listOpenFindings(file: string): Promise<readonly FileFinding[]> {
@@ -119,16 +115,16 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const findings = await session.getDiagnostics(uri);
     if (followed === undefined) return findings;
     followed.hasEchoes = findings.some(({ homeFile }) => homeFile !== undefined);
-    const distinctFindings = await omitEchoes(findings, listOpenFindings);
+    const markedFindings = await markEchoes(findings, listOpenFindings);
     // For an unsaved file, skip the search for a syntax error, which would delay the findings while the user types.
     if (
       store.unsavedFiles.has(followed.file) ||
       holdBack(followed) ||
       findings.some(({ code }) => code === buildFails.code)
     )
-      return distinctFindings;
+      return markedFindings;
     const obstacle = await store.findSyntaxObstacle(uri, followed.file);
-    return obstacle?.kind === "syntax" ? [obstacle.finding, ...distinctFindings] : distinctFindings;
+    return obstacle?.kind === "syntax" ? [obstacle.finding, ...markedFindings] : markedFindings;
   }
 
   async function getDiagnostics(uri: string): Promise<readonly FileFinding[]> {
@@ -174,7 +170,7 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const obstacle =
       (await store.findSyntaxObstacle(uri, file)) ??
       (mayHaveObstacle ? await store.findPlanObstacle(uri, shown) : undefined);
-    const isDestructive = ["delete", "replace"].includes(summarize(shown.plans).outcome);
+    const isDestructive = ["delete", "replace"].includes(getVerdict(shown.plans).outcome);
     const shownStatus = applyObstacleToStatus({ ...status, text: shortenPaths(status.text) }, obstacle, isDestructive);
     const isPartlyChecked =
       shownStatus.icon === "information" && !obstacle && shown.plans.some(({ objects }) => objects.length > 0);
@@ -200,7 +196,9 @@ export function withChanges(session: Session, getOptions: () => WorkspaceOptions
     const shown = await store.readFile(uri, followed.file);
     if (shown.source === "pending") return listOutdatedLenses(ownLenses, followed.lenses ?? new Map(), followed.text);
     const obstacle = (await store.findSyntaxObstacle(uri, followed.file)) ?? (await store.findPlanObstacle(uri, shown));
-    const lenses = applyObstacleToLenses(listChangeLenses(followed, shown, ownLenses), obstacle);
+    const isUnsaved = (await store.listUnsavedInputs(uri, followed.file, shown)).length > 0;
+    const verdictLenses = listChangeLenses(followed, shown, ownLenses);
+    const lenses = applyObstacleToLenses(isUnsaved ? verdictLenses.map(markLensUnsaved) : verdictLenses, obstacle);
     followed.lenses = groupByDocument(lenses, followed.text);
     return lenses;
   }

@@ -2,7 +2,7 @@
 
 import type { CodeLens, Command } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { summarize } from "../../unit/plan/public.ts";
+import { getVerdict } from "../../unit/plan/public.ts";
 import type { FileFinding, LocatedLens } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { listExportRows, toVerdictRow } from "./codeLenses.ts";
@@ -41,6 +41,8 @@ export async function findForcedApply(
   const errors = findings.filter(({ severity }) => severity === "error");
   const decided = errors.filter(isContestedFinding).filter((finding) => isDecided(finding, fields));
   if (decided.length === 0 || decided.length < errors.length) return undefined;
-  const { extent } = summarize(await session.getPlans(uri, { objectFindings: false }));
-  return extent.errors === 0 && extent.conflicts <= decided.length ? toForcedApplyCommand(uri, decided) : undefined;
+  const { extent, otherErrorCount } = getVerdict(await session.getPlans(uri, { objectFindings: false }));
+  return extent.errors + otherErrorCount === 0 && extent.conflicts <= decided.length
+    ? toForcedApplyCommand(uri, decided)
+    : undefined;
 }

@@ -55,7 +55,8 @@ export function toDiagnostic(
 ): Diagnostic {
   return {
     range: toProtocolRange(document, finding.range),
-    severity: lspSeverities[finding.severity],
+    // The editor shows a hint in the hover, but not in the Problems panel.
+    severity: lspSeverities[finding.isListedElsewhere ? "hint" : finding.severity],
     code: finding.code,
     ...(ruleDocsUrl !== undefined && { codeDescription: { href: ruleDocsUrl } }),
     source: diagnosticSource,

@@ -20,9 +20,9 @@ import {
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import { printBeforeAndAfter } from "../../checks/printers/public.ts";
 import {
-  countActions,
   foldProblems,
   formatActionCounts,
+  getVerdict,
   getViewFindingId,
   getViewObjectId,
   listFindingsForEditor,
@@ -79,7 +79,7 @@ export function handleUnitViews(context: LspHandlerContext): void {
     return buildChangesTree(await store.readChanges(openFiles), store.unsavedFiles.list()) ?? null;
   });
   handleRequest(context, applyUnitTreeRequest, [requestFailedNode], async (session, openFiles) => {
-    const units = buildUnitTree(await listResults(session, openFiles));
+    const units = buildUnitTree(await listResults(session, openFiles), getStore(session).unsavedFiles.list());
     const { problem } = getStore(session).getSnapshot().check;
     return problem === undefined
       ? units
@@ -176,7 +176,7 @@ export function handleUnitViews(context: LspHandlerContext): void {
       });
       if (token.isCancellationRequested)
         return `cancelled after ${formatCount(plans.length, "check")}, so the results are incomplete`;
-      return formatActionCounts(countActions(plans)) || "no Kubernetes objects found";
+      return formatActionCounts(getVerdict(plans).counts) || "no Kubernetes objects found";
     },
   );
 }

@@ -1,25 +1,24 @@
 /**
- * Builds the status bar item from the plans of the commit. It counts what the user's changes cause, and the problems of
- * the active file.
+ * Builds the status bar item from the plans of the commit. It prints the verdict of each whole apply, also for errors
+ * that the user's changes did not cause.
  */
 import path from "node:path";
 import type { StatusBarState } from "../../../shared/messages.ts";
-import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
-import { getUnitName, listFindings, prefixUnitName } from "../../unit/plan/public.ts";
-import type { Plan } from "../../unit/types/public.ts";
+import { formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { getUnitName, getVerdict, listFindings, prefixUnitName } from "../../unit/plan/public.ts";
+import type { LocatedLens, Plan } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 import type { ShownPlans } from "../store/model.ts";
 import { listPlansOfFile } from "../store/shownPlans.ts";
 import { listChangePlans } from "../views/changes/filePlans.ts";
 import {
-  countBlockers,
-  describeBlockers,
   describeOldProblems,
   isOldError,
   selectCausedByChanges,
+  selectChangedApply,
 } from "../views/changes/ownProblems.ts";
 import { shortenPaths } from "../views/shortPaths.ts";
-import { describePlanStatus, rankIcon } from "./statusItem.ts";
+import { appendUnsaved, describePlanStatus, rankIcon } from "./statusItem.ts";
 
 export const checkingStatus: StatusBarState = {
   icon: "checking",
@@ -39,22 +38,24 @@ export function describeShownStatus(
 ): StatusBarState | undefined {
   const status = describeChangeStatus(plans, changes, file);
   if (status === undefined) return ownStatus && withCoverage(ownStatus, changes);
-  // Prefer `ownStatus`, since it is more detailed. Do not use it if there are preexisting errors, because the open
-  // file's own plans cannot tell those from new errors.
-  const saysTheSame = source === "own" && status.icon !== "dataLoss" && !listFindings(plans).some(isOldError);
+  // Prefer `ownStatus`, since it is more detailed.
+  const saysTheSame = source === "own" && status.icon !== "dataLoss";
   if (ownStatus !== undefined && saysTheSame && rankIcon(ownStatus) <= rankIcon(status))
-    return withCoverage(ownStatus, changes);
+    return withCoverage(noteOldErrors(ownStatus, plans), changes);
   return withCoverage({ ...status, ...(ownStatus?.canMove && { canMove: true }) }, changes);
 }
 
 /**
- * Builds the status bar state for all of the user's changes, if they fail or lose data; otherwise undefined. The editor
+ * Builds the status bar state for the applies that the user's changes break, or that block them or lose data. The editor
  * shows this state unless the active file's status already reports the failure or loss.
  */
 export function describeHarmfulChanges(changes: Changes, unsavedFiles: readonly string[]): StatusBarState | undefined {
-  const plans = listChangePlans(changes);
-  const status = changes.isOutdated ? undefined : describeChangeStatus(plans, changes);
-  if (status?.icon !== "fails" && status?.icon !== "dataLoss") return undefined;
+  if (changes.isOutdated) return undefined;
+  const { outcome, loss } = getVerdict(listChangePlans(changes).map((plan) => selectCausedByChanges(plan)));
+  if (outcome !== "fail" && loss === undefined) return undefined;
+  const plans = listChangePlans(changes).map((plan) => selectChangedApply(plan, changes));
+  const status = describeChangeStatus(plans, changes);
+  if (status === undefined) return undefined;
   const unsavedInputs = unsavedFiles.filter((file) => listPlansOfFile(plans, file).length > 0);
   return markUnsaved({ ...status, text: shortenPaths(status.text) }, unsavedInputs);
 }
@@ -78,6 +79,12 @@ export function markUnsaved(
   };
 }
 
+/** Marks a lens whose verdict depends on unsaved text. A harm needs no mark, since nobody takes it for done. */
+export function markLensUnsaved(lens: LocatedLens): LocatedLens {
+  const isHarmless = lens.opens === "preview" && !lens.isFailure && !lens.isDestructive;
+  return isHarmless ? { ...lens, title: appendUnsaved(lens.title) } : lens;
+}
+
 /**
  * Names the unit that a status is about. Plain manifests need a name only if they are not the open file. Among several
  * repositories, it starts with their folder.
@@ -91,24 +98,16 @@ function nameUnit(plan: Plan, { comparisons }: Changes, activeFile: string | und
 }
 
 function describeUnitStatus(plan: Plan, changes: Changes, activeFile: string | undefined): StatusBarState {
-  const shownPlan = selectCausedByChanges(plan, ({ file }) => file === activeFile);
-  const { verdict, ...status } = describePlanStatus([shownPlan]);
-  const name = (text: string): string => toSanitizedLine(prefixUnitName(nameUnit(plan, changes, activeFile), text));
-  if (status.icon === "dataLoss") return status;
-  const blockerCount = countBlockers(shownPlan);
-  if (blockerCount > 0) return { ...status, text: name(`your change is ${describeBlockers(blockerCount)}`) };
-  const omittedCount =
-    listFindings([plan]).filter(isOldError).length - listFindings([shownPlan]).filter(isOldError).length;
-  if (omittedCount === 0)
-    return verdict === undefined || status.icon === "unchanged" ? status : { ...status, text: name(status.text) };
-  // The preexisting errors still fail the apply, so the status must not have the success icon.
-  const oldProblems = describeOldProblems(omittedCount);
-  if (shownPlan.objects.length + shownPlan.findings.length === 0)
-    return { ...status, icon: "information", text: name(oldProblems) };
-  const icon = status.icon === "unchanged" ? "information" : status.icon;
-  // The file's own status counts the old conflicts too, so a smaller count must say what it leaves out.
-  const text = icon === "fails" ? `${status.text} · ${formatCount(omittedCount, "older error")}` : status.text;
-  return { ...status, icon, text: name(text), tooltip: `${status.tooltip}\nNot counted: ${oldProblems}` };
+  const { verdict, ...status } = describePlanStatus([plan]);
+  if (verdict === undefined || status.icon === "unchanged" || status.icon === "dataLoss") return status;
+  const text = toSanitizedLine(prefixUnitName(nameUnit(plan, changes, activeFile), status.text));
+  return noteOldErrors({ ...status, text }, [plan]);
+}
+
+function noteOldErrors(status: StatusBarState, plans: readonly Plan[]): StatusBarState {
+  const { length } = listFindings(plans).filter(isOldError);
+  if (length === 0) return status;
+  return { ...status, tooltip: `${status.tooltip}\n${describeOldProblems(length)} before your changes` };
 }
 
 /** Combines the statuses of several units: the most urgent one, followed by counts of the others. */

@@ -7,7 +7,7 @@ import { applyConflict } from "../../checks/rules/public.ts";
 import { type FileAnalyzer, locateDocumentFindings } from "../../unit/analysis/public.ts";
 import { locateFindingInFile, type UnitBuild } from "../../unit/builds/public.ts";
 import type { LocatedObject, OpenFile } from "../../unit/openFiles/public.ts";
-import type { FileFinding, LensStep } from "../../unit/types/public.ts";
+import type { LensStep } from "../../unit/types/public.ts";
 
 /** The conflicts to locate are limited, because finding the source of one may parse its object again. */
 const maxLocatedConflicts = 20;
@@ -36,16 +36,8 @@ export function listConflictSteps(
   const unitFix = { ...fix, unit: build.unit.id };
   if (conflicts.length > maxLocatedConflicts) return [unitFix, { runs: "menu", title: "Show the conflicts" }];
   const elsewhereCount = conflicts.filter(
-    (finding) => !isShown(locateFindingInFile(analysis, build, file, finding), build),
+    (finding) => locateFindingInFile(analysis, build, file, finding) === undefined,
   ).length;
   const place = elsewhereCount === 1 ? "1 is in another file" : `${elsewhereCount} are in other files`;
   return elsewhereCount === 0 ? [unitFix] : [unitFix, { runs: "menu", title: place }];
-}
-
-/**
- * Whether the editor shows a finding in this file. A file always shows its own findings. It shows a copy of another
- * file's finding only while that other file (`homeFile`) is closed.
- */
-function isShown(finding: FileFinding | undefined, { findOpenFileUri }: UnitBuild): boolean {
-  return finding !== undefined && (finding.homeFile === undefined || findOpenFileUri(finding.homeFile) === undefined);
 }

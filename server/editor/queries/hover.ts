@@ -39,13 +39,15 @@ import {
   isRenderedPosition,
   listFixesInScope,
   outlineFileUnits,
+  planEnclosingUnit,
   type QueryContext,
   type ReadObject,
 } from "../../unit/queries/public.ts";
-import type { DryRunReport, LocatedHover, ProposedFix } from "../../unit/types/public.ts";
+import type { DryRunReport, LocatedHover, Plan, PlannedObject, ProposedFix } from "../../unit/types/public.ts";
 import type { ShownPlansFinder } from "../store/model.ts";
 import { findCoveringPlan } from "../store/shownPlans.ts";
 import { buildDetailedHover } from "./originDetails.ts";
+import { appendUnsaved } from "./statusItem.ts";
 
 type TracedHover = LocatedHover & Pick<Hover, "traced" | "mayNameRun" | "mayNameChange">;
 
@@ -173,16 +175,21 @@ function describeVerdictOf(
   const units = outlineFileUnits(context, file);
   const unit = units.find(({ build }) => (build?.file ?? file) === object.file);
   const planned = unit?.plan.objects.find((candidate) => candidate.object === object.summary.key);
+  const enclosingPlans = planEnclosingUnit(context, file)?.plan ?? [];
   const shown = findShown?.(units.map(({ plan }) => plan));
   if (shown?.source === "pending" && planned?.action !== "fail") return "Checking…";
+  function describe(shownObject: PlannedObject, plans: readonly Plan[]): string {
+    const text = describeObjectVerdict(shownObject, plans);
+    return shown?.hasUnsavedInput && shownObject.action !== "fail" ? appendUnsaved(text) : text;
+  }
   const commitPlan = unit && shown?.source === "commit" ? findCoveringPlan(shown.plans, unit.plan) : undefined;
   const plannedInCommit = commitPlan?.objects.find(
     (candidate) => getObjectId(candidate.object) === getObjectId(object.summary.key),
   );
   if (shown !== undefined && commitPlan !== undefined && plannedInCommit !== undefined)
-    return describeObjectVerdict(plannedInCommit, [commitPlan, ...shown.plans.filter((plan) => plan !== commitPlan)]);
+    return describe(plannedInCommit, [commitPlan, ...shown.plans.filter((plan) => plan !== commitPlan)]);
   const otherPlans = units.filter((other) => other !== unit && other.relation !== "candidate").map(({ plan }) => plan);
-  return unit && planned && describeObjectVerdict(planned, [unit.plan, ...otherPlans]);
+  return unit && planned && describe(planned, [unit.plan, ...otherPlans].concat(enclosingPlans));
 }
 
 /**

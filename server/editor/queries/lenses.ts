@@ -5,7 +5,6 @@
 
 import { shiftRange } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
-import { formatCount } from "../../../shared/util/text.ts";
 import { getToolProfile, startsNothing } from "../../repository/deployers/public.ts";
 import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import { isOwnUnit, listDocumentsFromFile, mapLensesToSourceFile } from "../../unit/builds/public.ts";
@@ -16,9 +15,10 @@ import {
   describeSummary,
   formatActionCounts,
   getUnitName,
+  getVerdict,
   isDeferred,
+  listFailures,
   rankByUrgency,
-  summarize,
 } from "../../unit/plan/public.ts";
 import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../unit/queries/public.ts";
 import type { LocatedLens, Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
@@ -43,7 +43,7 @@ export function listLenses(context: QueryContext, file: OpenFile): readonly Loca
   if (file.role.kind !== "template" && needsHelmReleaseChoice(context, file)) return [releaseChoiceLens];
   const units = outlineFileUnits(context, file);
   const unitLenses = units.flatMap((unit) => addUnitSteps(context, file, unit, createUnitLens(file, unit, units)));
-  const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(summarize([plan]).outcome);
+  const getRank = ({ plan }: PlannedFileUnit): number => rankByUrgency(getVerdict([plan]).outcome);
   const ownUnits = units.filter(isOwnUnit).sort((a, b) => getRank(a) - getRank(b));
   const objectLenses = ownUnits.flatMap((unit) => listObjectLenses(context, file, unit, units, unitLenses.length > 0));
   // In a Helm template, omit the lens of a failing release if one of its objects has a failing lens. The object's lens
@@ -119,7 +119,7 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
   const { id, name, declaredAt, declaration } = plan.unit;
   const isDeclaredHere = declaredAt.file === file.path && (declaration !== undefined || file.role.kind === "rules");
   const start = isDeclaredHere ? declaredAt.range.start : 0;
-  const summary = summarize([plan]);
+  const summary = getVerdict([plan]);
   const lens = { range: { start, end: start }, opens: "preview", unit: id, outcome: summary.outcome } as const;
   if (build?.release !== undefined) {
     if (plan.objects.some(({ live }) => live?.state === "pending")) return undefined;
@@ -147,7 +147,7 @@ function createUnitLens(file: OpenFile, unit: PlannedFileUnit, units: readonly P
 }
 
 function createPreviewLens(plan: Plan): LocatedLens | undefined {
-  const summary = summarize([plan]);
+  const summary = getVerdict([plan]);
   if (summary.outcome === "notChecked" && summary.counts.unchanged === 0) return undefined;
   const title = `Preview ${plan.unit.name}: ${appendVerdict(describeSummary(summary), [plan])}`;
   return {
@@ -161,8 +161,8 @@ function createPreviewLens(plan: Plan): LocatedLens | undefined {
 
 /** Formats the title of a release's lens, such as "Upgrade of shop will fail: 4 conflicts". */
 function formatReleaseTitle(plan: Plan, name: string): string {
-  const summary = summarize([plan]);
-  const { outcome, counts, extent } = summary;
+  const summary = getVerdict([plan]);
+  const { outcome, counts } = summary;
   const isFirstInstall = counts.create > 0 && counts.create === plan.objects.length;
   const helmOperation = plan.decision?.action === "reinstall" ? "Reinstall" : isFirstInstall ? "Install" : "Upgrade";
   const operation = getToolProfile(plan.unit).operation ?? helmOperation;
@@ -170,11 +170,10 @@ function formatReleaseTitle(plan: Plan, name: string): string {
   const subject = `${isLater ? `A later ${operation.toLowerCase()}` : operation} of ${name}`;
   if (outcome === "unchanged" || outcome === "notChecked") return `${subject}: ${describeSummary(summary)}`;
   if (outcome !== "fail") return `${subject}: ${formatActionCounts({ ...counts, unchanged: 0 })}`;
-  const errorCount = extent.errors + extent.conflicts;
-  if (errorCount === 0) return `${subject} will fail`;
+  const failures = listFailures(summary).join(", ");
+  if (failures === "") return `${subject} will fail`;
   const isStillReading = plan.objects.some(({ live }) => live?.state === "pending");
-  const count = formatCount(errorCount, extent.errors === 0 ? "conflict" : "error");
-  return `${subject} will fail: ${count}${isStillReading ? " so far" : ""}`;
+  return `${subject} will fail: ${failures}${isStillReading ? " so far" : ""}`;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** The status bar item for a set of plans. Its icon and its verdict come from their summary. */
+/** The status bar item for a set of plans. Its icon and its verdict come from `getVerdict`. */
 
 import type { StatusBarState, StatusIcon } from "../../../shared/messages.ts";
 import { composeFindingHeadline } from "../../../shared/ownership/model/finding.ts";
@@ -14,16 +14,15 @@ import {
   appendVerdict,
   applierQuestion,
   describeDataLoss,
-  describeReservations,
+  describeObjections,
   describeSummary,
   explainUncheckedObject,
-  findDataLoss,
   getPlaceName,
+  getVerdict,
   isUnitFailure,
   listPatchWarnings,
   listVerdictLines,
   needsApplierChoice,
-  summarize,
 } from "../../unit/plan/public.ts";
 import type { Plan, PlanAction, PlannedObject } from "../../unit/types/public.ts";
 
@@ -63,14 +62,13 @@ const iconByOutcome: Readonly<Record<PlanAction, StatusIcon>> = {
 
 /** `deletionText` describes the objects that the apply deletes, if there are any. */
 export function describePlanStatus(plans: readonly Plan[], deletionText?: string): PlanStatus {
-  const summary = summarize(plans);
-  const { outcome, counts } = summary;
+  const summary = getVerdict(plans);
+  const { outcome, counts, loss } = summary;
   const objects = plans.flatMap((plan) => plan.objects);
-  const loss = findDataLoss(plans);
   const verdict =
     loss === undefined ? appendVerdict(describeSummary(summary), plans) : lowerFirst(describeDataLoss(loss));
   // An Application that stays OutOfSync gets no tick, nor does a release with a stale patch.
-  const icon = outcome === "unchanged" && describeReservations(plans) !== "" ? "information" : iconByOutcome[outcome];
+  const icon = outcome === "unchanged" && describeObjections(plans) !== "" ? "information" : iconByOutcome[outcome];
   const leadingObjects = objects.filter(
     ({ action, live }) => action === outcome && live !== undefined && "source" in live,
   );
@@ -100,6 +98,11 @@ export function describePlanStatus(plans: readonly Plan[], deletionText?: string
     ...(hasVerdict && { verdict }),
     ...(objects.some(({ canMigrate }) => canMigrate) && { canMove: true }),
   };
+}
+
+/** Marks a verdict that holds only for the editor's text. */
+export function appendUnsaved(text: string): string {
+  return `${text} · not saved`;
 }
 
 function listDistinct(texts: readonly (string | undefined)[]): readonly string[] {

@@ -23,8 +23,14 @@ import { listObjectsOfFile } from "../../unit/analysis/public.ts";
 import { listBuilds, locateObjectSource, type UnitBuild } from "../../unit/builds/public.ts";
 import { findHelmReleaseOfObject } from "../../unit/liveState/public.ts";
 import { isComparedWithLive, type LocatedObject, type OpenFile } from "../../unit/openFiles/public.ts";
-import { listFindingsForEditor, needsApplierChoice, toFileLocation, toUri } from "../../unit/plan/public.ts";
-import { outlineFileUnits, planOpenFile, type QueryContext } from "../../unit/queries/public.ts";
+import {
+  getVerdict,
+  listFindingsForEditor,
+  needsApplierChoice,
+  toFileLocation,
+  toUri,
+} from "../../unit/plan/public.ts";
+import { outlineFileUnits, planEnclosingUnit, planOpenFile, type QueryContext } from "../../unit/queries/public.ts";
 import type { LiveStatus, Plan } from "../../unit/types/public.ts";
 import type { ShownPlansFinder } from "../store/model.ts";
 import { describeFileStatus, listUnitStatuses, needsHelmReleaseChoice } from "./unitStatus.ts";
@@ -72,7 +78,7 @@ export async function buildStatusMenu(
     ...(snapshot && { appliedBy: buildAppliedByRow(snapshot, findManagerComment(file, build, object), rules) }),
     ...(release && live?.state === "live" && live.source.from === "cluster" && { release }),
     ...listOverlayChoices(context, file),
-    ...listStatusMenuErrors(shown?.source === "commit" ? shown.plans : plans),
+    ...listStatusMenuErrors(shown?.source === "commit" ? shown.plans : listOwnPlans(context, file, plans)),
     comparedWith: {
       text: toSanitizedLine(connectedContext ?? describeComparisonTarget(comparedLive, snapshot !== undefined)),
       ...findKubeContext(comparedLive),
@@ -115,6 +121,15 @@ function listOverlayChoices(context: QueryContext, file: OpenFile): Pick<StatusM
     return { path, isNow: path === builds.getBuild(file)?.chosen, ...(status && { would: status.text }) };
   });
   return overlays.length > 1 ? { overlays } : {};
+}
+
+/** The status item speaks for the unit that encloses a plain manifest, so the menu lists that unit's errors. */
+function listOwnPlans(context: QueryContext, file: OpenFile, plans: readonly Plan[]): readonly Plan[] {
+  const enclosingPlan = planEnclosingUnit(context, file, {})?.plan;
+  const countErrors = (plan: Plan): number => getVerdict([plan]).findingCounts.error;
+  return plans.map((plan, index) =>
+    index === 0 && enclosingPlan !== undefined && countErrors(enclosingPlan) > countErrors(plan) ? enclosingPlan : plan,
+  );
 }
 
 /** The most errors that the status bar menu lists. The Problems panel shows all of them. */

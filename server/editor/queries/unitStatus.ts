@@ -14,11 +14,16 @@ import {
   estimatedRemovalsNote,
   formatNotChecked,
   getUnitName,
+  getVerdict,
   listSkippedDocuments,
   prefixUnitName,
-  summarize,
 } from "../../unit/plan/public.ts";
-import { outlineFileUnits, type PlannedFileUnit, type QueryContext } from "../../unit/queries/public.ts";
+import {
+  outlineFileUnits,
+  type PlannedFileUnit,
+  planEnclosingUnit,
+  type QueryContext,
+} from "../../unit/queries/public.ts";
 import { describePlanStatus, iconsByUrgency, type PlanStatus, rankIcon } from "./statusItem.ts";
 
 interface UnitStatus extends PlanStatus, PlannedFileUnit {
@@ -30,7 +35,7 @@ const maxOverlaysInText = 2;
 
 export function describeFileStatus(context: QueryContext, file: OpenFile): StatusBarState | undefined {
   if (needsHelmReleaseChoice(context, file)) return releaseNeededStatus;
-  const units = outlineFileUnits(context, file);
+  const units = widenToEnclosingUnit(context, file, outlineFileUnits(context, file));
   const fileStatus = combineUnitStatuses(context, file, units);
   if (fileStatus === undefined) return undefined;
   const { icon, text, tooltip, canMove, verdict } = fileStatus;
@@ -46,6 +51,23 @@ export function describeFileStatus(context: QueryContext, file: OpenFile): Statu
     tooltip: note === undefined ? tooltip : `${tooltip}\nNote: ${toSanitizedLine(note)}`,
     ...(canMove && { canMove }),
   };
+}
+
+/**
+ * Replaces a plain manifest by the unit that applies it with others. The manifest stays if it has no verdict, or a
+ * worse one, since only it knows of its dry runs and of what keeps it from being checked.
+ */
+function widenToEnclosingUnit(
+  context: QueryContext,
+  file: OpenFile,
+  units: readonly PlannedFileUnit[],
+): readonly PlannedFileUnit[] {
+  const [manifest, ...others] = units;
+  const enclosing = planEnclosingUnit(context, file);
+  if (manifest === undefined || enclosing === undefined) return units;
+  const own = describePlanStatus([manifest.plan]);
+  if (own.verdict === undefined || rankIcon(own) < rankIcon(describePlanStatus([enclosing.plan]))) return units;
+  return [{ ...enclosing, relation: "applies" }, ...others];
 }
 
 /**
@@ -106,7 +128,7 @@ function combineUnitStatuses(
     ownStatus !== undefined && ownStatus.icon !== "changes" && rankIcon(ownStatus) <= rankIcon(urgentUnit ?? ownStatus);
   if (urgentUnit === undefined || isOwnFirst) return ownStatus;
   const otherPlans = units.map(({ plan }) => plan).filter((plan) => plan !== urgentUnit.plan);
-  const { notChecked } = summarize(otherPlans).counts;
+  const { notChecked } = getVerdict(otherPlans).counts;
   const textParts = [urgentUnit.label];
   if (furtherUnits.length > 0) textParts.push(`${furtherUnits.length} more`);
   if (notChecked > 0) textParts.push(`${notChecked} not checked`);
@@ -132,7 +154,7 @@ function describeOwnUnit(
   const { plan, build } = ownUnit;
   if (
     plan.objects.every(({ notChecked }) => notChecked?.cause === "invalid-input") &&
-    summarize([plan]).outcome !== "fail"
+    getVerdict([plan]).outcome !== "fail"
   ) {
     const skipStatus = explainSkippedFile(context, build?.file ?? file);
     // Most YAML files have nothing to do with Kubernetes, and get no status.
@@ -154,7 +176,7 @@ function combineOverlayStatuses(
 ): PlanStatus | undefined {
   const overlays = listUnitStatuses(context, file, candidates);
   if (overlays.every(({ verdict }) => verdict === undefined)) return explainSkippedFile(context, file);
-  const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => summarize([plan]).outcome === "notChecked")];
+  const statuses = [...overlays, ...otherStatuses.filter(({ plan }) => getVerdict([plan]).outcome === "notChecked")];
   const labels = statuses
     .slice(0, maxOverlaysInText)
     .map(({ plan, verdict = "not checked" }) => `${plan.unit.name}: ${verdict}`);

@@ -1,14 +1,15 @@
 /**
  * An echo is a copy of a finding in a related file: the template that prints the value, or the edited file from which
- * the object was removed. Echoes are hidden while the original is shown in an open file.
+ * the object was removed. While an open file shows the original, the echo is left out of the Problems panel. It keeps
+ * its hover, lens and quick fixes, which must not depend on what else is open.
  */
 
 import { formatObjectKey } from "../../../shared/ownership/wording/words.ts";
 import type { FileFinding } from "../../unit/types/public.ts";
 import { identifyFinding } from "./combinedFindings.ts";
 
-/** Drops the echoes whose original finding is shown. `listOpenFindings` returns no findings for a closed file. */
-export async function omitEchoes(
+/** Marks the echoes whose original finding is shown. `listOpenFindings` returns no findings for a closed file. */
+export async function markEchoes(
   findings: readonly FileFinding[],
   listOpenFindings: (file: string) => Promise<readonly FileFinding[]>,
 ): Promise<readonly FileFinding[]> {
@@ -16,8 +17,10 @@ export async function omitEchoes(
   if (homeFiles.size === 0) return findings;
   const shownFindings = [findings, ...(await Promise.all([...homeFiles].map(listOpenFindings)))].flat();
   const shownIds = new Set(shownFindings.filter(({ homeFile }) => homeFile === undefined).flatMap(listProblemIds));
-  return findings.filter(
-    (finding) => finding.homeFile === undefined || !listProblemIds(finding).every((id) => shownIds.has(id)),
+  return findings.map((finding) =>
+    finding.homeFile !== undefined && listProblemIds(finding).every((id) => shownIds.has(id))
+      ? { ...finding, isListedElsewhere: true }
+      : finding,
   );
 }
 

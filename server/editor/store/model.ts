@@ -66,7 +66,7 @@ export interface FileSyntaxError {
 }
 
 /** Chooses the plans to show for an open file, given its own plans. */
-export type ShownPlansFinder = (ownPlans: readonly Plan[]) => ShownPlans;
+export type ShownPlansFinder = (ownPlans: readonly Plan[]) => ShownPlans & { readonly hasUnsavedInput: boolean };
 
 export interface UnitWithPlans {
   readonly unit: Plan["unit"];

@@ -6,7 +6,7 @@
  */
 
 import { truncate } from "../../../shared/util/text.ts";
-import { createSyntaxFinding, summarize } from "../../unit/plan/public.ts";
+import { createSyntaxFinding, getVerdict } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { RepositoryComparison } from "../background/model.ts";
 import { describeClusterFailure } from "../queries/statusItem.ts";
@@ -61,7 +61,7 @@ const buildCauses: readonly Gap["cause"][] = [
 ];
 
 function findBuildObstacle(plans: readonly Plan[]): Obstacle | undefined {
-  if (plans.some(({ objects }) => objects.length > 0) || summarize(plans).outcome !== "notChecked") return undefined;
+  if (plans.some(({ objects }) => objects.length > 0) || getVerdict(plans).outcome !== "notChecked") return undefined;
   const gaps = plans.flatMap((plan) => (plan.unit.source.kind === "files" ? [] : plan.gaps));
   const gap = gaps.find(({ cause }) => buildCauses.includes(cause));
   return gap && { kind: "build", reason: shortenReason(gap) };

@@ -6,7 +6,7 @@
  *   the file's own is shown, and every other verdict reads "checking…".
  * - An obstacle is the reason why a file has no verdict now: a syntax error, a context that is not connected, an
  *   outage, or a unit that does not build (`obstacles.ts`). It replaces every verdict but a predicted harm.
- * - `unsavedFiles.ts` compares the open texts with the disk, and `echoes.ts` drops a finding that another open file
+ * - `unsavedFiles.ts` compares the open texts with the disk, and `echoes.ts` marks a finding that another open file
  *   shows.
  */
 
@@ -14,7 +14,7 @@ import { maxFileBytes } from "../../../shared/inputLimits.ts";
 import type { PreviewTarget } from "../../../shared/protocol/preview.ts";
 import { getOrCompute } from "../../../shared/util/collections.ts";
 import { readTextFile } from "../../io/files/public.ts";
-import { getViewObjectId, summarize } from "../../unit/plan/public.ts";
+import { getVerdict, getViewObjectId } from "../../unit/plan/public.ts";
 import type { ObjectQueries, Plan, PlanOptions, SessionHost } from "../../unit/types/public.ts";
 import type { Changes, ChangesQueries } from "../background/model.ts";
 import { selectFilePlans } from "../views/changes/filePlans.ts";
@@ -52,6 +52,8 @@ export interface PlanStore {
   findPlanObstacle(uri: string, shownPlans: ShownPlans): Promise<Obstacle | undefined>;
   /** Lists the unsaved files on which an open file's predicted result depends. */
   listUnsavedInputs(uri: string, file: string, shownPlans: ShownPlans): Promise<readonly string[]>;
+  /** Like `listUnsavedInputs`, for a caller that has all of the file's plans. */
+  selectUnsavedInputs(file: string, plans: readonly Plan[]): readonly string[];
   /** Returns the plan of the user's changes, with the failures that only these open files know of. */
   readChanges(openFiles: readonly { readonly uri: string; readonly file: string }[]): Promise<Changes>;
   /** Lists the results for the units of Check Workspace and of these open files. */
@@ -195,6 +197,13 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
     ];
   }
 
+  function selectUnsavedInputs(file: string, plans: readonly Plan[]): readonly string[] {
+    const files = unsavedFiles.list();
+    if (files.every((other) => other === file)) return files;
+    const inputs = listInputFiles(getSnapshot(), plans);
+    return files.filter((other) => other === file || inputs.has(other));
+  }
+
   return {
     check,
     unsavedFiles,
@@ -216,20 +225,17 @@ export function createPlanStore({ session, changes, findOpenText, listRoots }: S
       // result is "not checked".
       const keepsLastAnswer =
         getSnapshot().changes.comparisons.length === 0 &&
-        summarize(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
+        getVerdict(await session.getPlans(uri, { objectFindings: false })).outcome !== "notChecked";
       return keepsLastAnswer ? undefined : { kind: "halfTyped", line: error.line };
     },
     findPlanObstacle: async (uri, shownPlans) =>
       findPlanObstacle(await session.getPlans(uri, { objectFindings: false }), shownPlans),
     async listUnsavedInputs(uri, file, { plans }) {
-      const files = unsavedFiles.list();
-      if (files.every((other) => other === file)) return files;
-      const inputs = listInputFiles(getSnapshot(), [
-        ...plans,
-        ...(await session.getPlans(uri, { objectFindings: false })),
-      ]);
-      return files.filter((other) => other === file || inputs.has(other));
+      const needsOwnPlans = unsavedFiles.list().some((other) => other !== file);
+      const ownPlans = needsOwnPlans ? await session.getPlans(uri, { objectFindings: false }) : [];
+      return selectUnsavedInputs(file, [...plans, ...ownPlans]);
     },
+    selectUnsavedInputs,
     async readChanges(openFiles) {
       const failingPlans: Plan[] = [];
       for (const { uri, file } of openFiles) {

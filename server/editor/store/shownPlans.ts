@@ -12,7 +12,7 @@
 import { getOrCompute, groupByEachKey, memoize } from "../../../shared/util/collections.ts";
 import { listUnitAndAncestors } from "../../repository/catalog/public.ts";
 import { getObjectId } from "../../repository/deployers/public.ts";
-import { isForOtherCluster, listFindings, losesData, summarize } from "../../unit/plan/public.ts";
+import { getVerdict, isForOtherCluster, listFindings, losesData } from "../../unit/plan/public.ts";
 import type { Plan, PlannedObject } from "../../unit/types/public.ts";
 import type { Changes } from "../background/model.ts";
 import { isHarm, listChangePlans, selectFilePlans } from "../views/changes/filePlans.ts";
@@ -119,7 +119,9 @@ export function findShownPlans(snapshot: PlanSnapshot, file: string, ownPlans: r
     shownOwnPlans.find((ownPlan) => findCoveringPlan(commitPlans, ownPlan)?.unit.id === unit.id);
   const failingOwnPlans = shownOwnPlans.filter((ownPlan) => {
     const coveringPlan = findCoveringPlan(commitPlans, ownPlan);
-    return coveringPlan === undefined ? summarize([ownPlan]).outcome === "fail" : knowsOfFailure(ownPlan, coveringPlan);
+    return coveringPlan === undefined
+      ? getVerdict([ownPlan]).outcome === "fail"
+      : knowsOfFailure(ownPlan, coveringPlan);
   });
   const isReplaced = (plan: Plan): boolean => failingOwnPlans.some((ownPlan) => ownPlan === findOwn(plan));
   return {
@@ -172,7 +174,7 @@ const describeAnswer = memoize((plan: Plan): string => {
     answers.sort(),
     plan.findings.filter(isHarm).length,
     plan.decision?.verdict,
-    summarize([plan]).outcome,
+    getVerdict([plan]).outcome,
   ]);
 });
 

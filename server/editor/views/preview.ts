@@ -10,11 +10,11 @@ import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/t
 import { composeDiff, type ObjectBeforeAndAfter } from "../../checks/printers/public.ts";
 import { applyConflict } from "../../checks/rules/public.ts";
 import {
-  countActions,
   describeObjectVerdict,
   formatActionCounts,
   getPlaceName,
   getUnitName,
+  getVerdict,
   getViewFindingId,
   getViewObjectId,
   isUnitFailure,
@@ -101,7 +101,7 @@ function explainEmptyPreview(plans: readonly Plan[], isForSingleObject: boolean)
 }
 
 function summarizeUnitActions(plans: readonly Plan[], unitNames: string, shownCount: number): readonly string[] {
-  const countsByAction = countActions(plans);
+  const countsByAction = getVerdict(plans).counts;
   const totalCount = Object.values(countsByAction).reduce((sum, count) => sum + count, 0);
   const omittedCount = totalCount - countsByAction.unchanged - countsByAction.notChecked - shownCount;
   const [gap] = plans.flatMap(({ gaps, objects }) => [

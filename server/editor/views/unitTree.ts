@@ -7,22 +7,28 @@ import { memoize } from "../../../shared/util/collections.ts";
 import { formatCount, toSanitizedLine } from "../../../shared/util/text.ts";
 import {
   actionLabels,
-  describeReservations,
+  describeObjections,
   formatActionCounts,
+  getVerdict,
   getViewObjectId,
   isUnitFailure,
   makeIdsUnique,
   rankByUrgency,
-  summarize,
   toFileLocation,
   toUri,
 } from "../../unit/plan/public.ts";
 import type { Gap, Plan, PlannedObject } from "../../unit/types/public.ts";
+import { appendUnsaved } from "../queries/statusItem.ts";
 import type { UnitWithPlans } from "../store/model.ts";
 import { createPathShortener } from "./shortPaths.ts";
 
-export function buildUnitTree(results: readonly UnitWithPlans[]): readonly OwnershipTreeNode[] {
-  const unitNodes = results.map(buildUnitNode).filter(({ children = [] }) => children.length > 0);
+export function buildUnitTree(
+  results: readonly UnitWithPlans[],
+  unsavedFiles: readonly string[] = [],
+): readonly OwnershipTreeNode[] {
+  const unitNodes = results
+    .map((result) => buildUnitNode(result, unsavedFiles))
+    .filter(({ children = [] }) => children.length > 0);
   return sortNodesByUrgency(shortenLabels(unitNodes.sort((a, b) => a.label.localeCompare(b.label))));
 }
 
@@ -35,23 +41,27 @@ export function shortenLabels(unitNodes: readonly OwnershipTreeNode[]): readonly
   });
 }
 
-function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans): OwnershipTreeNode {
+function buildUnitNode({ unit, sourcedPlans }: UnitWithPlans, unsavedFiles: readonly string[]): OwnershipTreeNode {
   const plans = sourcedPlans.map(({ plan }) => plan);
-  const { counts, outcome } = summarize(plans);
+  const { counts, outcome } = getVerdict(plans);
   const children = sourcedPlans.flatMap(({ plan, uri }) => [
     ...plan.objects.map((plannedObject) => buildObjectNode(plan, plannedObject, uri)),
     ...buildUnitFailureNodes(plan),
     ...buildNotCheckedNodes(plan),
   ]);
   const scope = plans.every(({ isPartial }) => isPartial) ? " (open files only)" : "";
-  const reservations = outcome === "unchanged" ? describeReservations(plans) : "";
+  const isUnsaved =
+    outcome !== "fail" && plans.some(({ texts }) => unsavedFiles.some((file) => texts.files.includes(file)));
+  const objections = outcome === "unchanged" ? describeObjections(plans) : "";
+  const description = formatActionCounts(counts) + (objections && `, ${objections}`) + scope;
+  // As in the status bar, an objection or an unsaved file takes the tick away.
+  const hasTickWithheld = outcome === "unchanged" && (objections !== "" || isUnsaved);
   return {
     id: unit.id,
     kind: "unit",
     label: toSanitizedLine(unit.name),
-    description: formatActionCounts(counts) + (reservations && `, ${reservations}`) + scope,
-    // As in the status bar, a reservation takes the tick away.
-    ...(reservations === "" ? { outcome } : { icon: "warning" }),
+    description: isUnsaved ? appendUnsaved(description) : description,
+    ...(hasTickWithheld ? { icon: "warning" } : { outcome }),
     target: { uri: sourcedPlans[0]?.uri ?? toUri(unit.declaredAt.file), unit: unit.id },
     children: sortNodesByUrgency(children),
   };

@@ -40,6 +40,8 @@ export function createOpenFileUnitQueries(
   readRelease: UnitReleaseReader,
 ): OpenFileUnitQueries {
   const parents = createKeptParents(files.index);
+  /** The enclosing units that were too large, and are not rendered again only to find that out. */
+  const largeUnitIds = new Set<string>();
   const getRenderCache = memoize((_openTexts: TextsByPath) => new Map<string, Promise<RenderedUnit>>());
   const render = (unit: ApplyUnit, openTexts: TextsByPath): Promise<RenderedUnit> =>
     getOrCompute(getRenderCache(openTexts), unit.id, () =>
@@ -180,6 +182,19 @@ export function createOpenFileUnitQueries(
       for (const file of paths) {
         const unitLookup = await findUnitOfFile(file, texts);
         if (unitLookup !== undefined) unitsByFile.set(file, unitLookup);
+      }
+      return unitsByFile;
+    },
+    async findEnclosingUnits(texts, paths, maxObjects) {
+      const unitsByFile = new Map<string, RenderedUnit>();
+      for (const file of paths) {
+        const [unit, otherUnit] = finder.findUnitsUsing(file);
+        if (unit === undefined || otherUnit !== undefined || largeUnitIds.has(unit.id)) continue;
+        const renderedUnit = await render(unit, texts);
+        const { refusal, files: inputs, objects } = renderedUnit.rendering;
+        const hasOtherFiles = objects.some(({ sources }) => sources.get("")?.file !== file);
+        if (objects.length > maxObjects) largeUnitIds.add(unit.id);
+        else if (refusal === undefined && inputs.has(file) && hasOtherFiles) unitsByFile.set(file, renderedUnit);
       }
       return unitsByFile;
     },

@@ -50,6 +50,15 @@ export interface OpenFileUnitQueries {
   findUnitsConfiguredBy(
     textsByPath: ReadonlyMap<string, string>,
   ): Promise<ReadonlyMap<string, readonly RenderedUnit[]>>;
+  /**
+   * Returns the unit that applies each of these plain manifests with others. A manifest is left out unless it has one
+   * such unit, which renders and has at most `maxObjects`.
+   */
+  findEnclosingUnits(
+    textsByPath: ReadonlyMap<string, string>,
+    paths: readonly string[],
+    maxObjects: number,
+  ): Promise<ReadonlyMap<string, RenderedUnit>>;
   /** Renders everything that a deployer object applies, using these texts; undefined if the result is incomplete. */
   appliedBy(deployer: DeployerObject, textsByPath: ReadonlyMap<string, string>): Promise<RenderedUnit | undefined>;
 }

@@ -7,7 +7,7 @@ import type { SnapshotDependencies } from "../analysis/snapshots.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { UnitBuilds } from "./builds.ts";
 import { listChartCrds } from "./chartCrds.ts";
-import { listBuilds, listUnitParts, type UnitBuild } from "./fileUnits.ts";
+import { type FileUnit, listBuilds, listUnitParts, type UnitBuild } from "./fileUnits.ts";
 import { listUnitFindings } from "./unitFindings.ts";
 
 export interface AnalyzedFiles {
@@ -26,9 +26,11 @@ export function extendAnalysisWithBuilds({ sources, analysis, builds }: Analyzed
     ...listChartCrds(sources, build).map(({ key }) => sources.live.answer(build.file.target, key).state),
     ...listUnitFindings(sources, build).map(({ message }) => message),
   ];
+  const listAllUnits = (file: OpenFile): readonly FileUnit[] =>
+    builds.listUnits(file).concat(builds.getEnclosingUnit(file) ?? []);
   const deriveDependencies = memoize((file: OpenFile) =>
     sources.graph.derived<readonly unknown[]>(() => {
-      const units = builds.listUnits(file);
+      const units = listAllUnits(file);
       return [
         analysis.dependencies(file),
         builds.listOverlayPaths(file),
@@ -45,7 +47,7 @@ export function extendAnalysisWithBuilds({ sources, analysis, builds }: Analyzed
     dependencies: (file) => deriveDependencies(file).get(),
     async bringUpToDate(file) {
       await analysis.bringUpToDate(file);
-      for (const build of listBuilds(builds.listUnits(file))) await analysis.bringUpToDate(build.file);
+      for (const build of listBuilds(listAllUnits(file))) await analysis.bringUpToDate(build.file);
     },
   };
 }

@@ -22,8 +22,10 @@ import {
   isOwnUnit,
   keepObjects,
   listBuilds,
+  maxObjectsForVerdict,
   toCandidates,
   toConfiguredUnits,
+  toEnclosingUnits,
   toOwnUnits,
   type UnitBuild,
 } from "./fileUnits.ts";
@@ -38,6 +40,11 @@ export interface UnitBuilds {
   listUnits(file: OpenFile): readonly FileUnit[];
   /** Returns the build of the file's unit that has the relation `applies`. */
   getBuild(file: OpenFile): UnitBuild | undefined;
+  /**
+   * Returns the kustomization or deployer's folder that applies a plain manifest with others, unless it is too large.
+   * `listUnits` omits it, since the manifest itself has the findings and fixes.
+   */
+  getEnclosingUnit(file: OpenFile): FileUnit | undefined;
   /** The values of the `overlay` setting that the user can choose from. */
   listOverlayPaths(file: OpenFile): RenderedUnit["folders"];
   /**
@@ -84,7 +91,7 @@ export interface UnitBuilds {
    * based on it.
    */
   isStaleBuildKeptWhileTyping(buildFile: OpenFile): boolean;
-  /** Whether a build holds only part of its unit. Such a build is not analyzed together with other files. */
+  /** Whether a build may hold only part of its unit. Such a build is not analyzed together with other files. */
   isPartial(buildFile: OpenFile): boolean;
   /** Returns documents in priority order: in a long build, those from open source files come first. */
   listDocumentsByPriority(file: OpenFile): readonly YamlDocument[];
@@ -133,11 +140,16 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       (build) => build?.file === buildFile,
     );
 
-  const listObjectsInCluster = ({ file, rendering }: UnitBuild): readonly ObjectInCluster[] =>
-    documentCache.listSummaries(file.parts).map(({ key }, index) => ({
-      live: live.answer(file.target, key),
-      value: rendering.objects[index]?.value ?? null,
-    }));
+  /** Lists the objects that tell how `sourceFile` is applied. */
+  const listObjectsInCluster = (
+    { file, rendering, release }: UnitBuild,
+    { path = "" }: OpenFile,
+  ): readonly ObjectInCluster[] =>
+    documentCache.listSummaries(file.parts).flatMap(({ key }, index) => {
+      const object = rendering.objects[index];
+      const isEvidence = release !== undefined || hasFieldSetInFile(object, path);
+      return isEvidence ? { live: live.answer(file.target, key), value: object?.value ?? null } : [];
+    });
 
   /**
    * Derives the units that apply the file, using the live objects to narrow them down. The live objects show whether an
@@ -149,14 +161,14 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
       const ownUnits = listRenderedUnits(file).filter(isOwnUnit);
       const outerUnits = ownUnits.filter(({ isAppliedAlone }) => isAppliedAlone === undefined);
       const innerUnits = ownUnits.filter(
-        ({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build)),
+        ({ build, isAppliedAlone }) => build && isAppliedAlone?.(listObjectsInCluster(build, file)),
       );
       const units = innerUnits.length === 0 ? outerUnits : toCandidates([...innerUnits, ...outerUnits]);
       const candidates = listBuilds(units, "candidate");
       const chosenIndex = chooseOverlayByCluster(
         candidates.map((build) => ({
           deployer: build.deployer,
-          objects: listObjectsInCluster(build),
+          objects: listObjectsInCluster(build, file),
           isOtherCluster: placements.findOtherCluster(build.file) !== undefined,
         })),
       );
@@ -174,7 +186,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     const renderedUnits = listRenderedUnits(file);
     const units = [
       ...(renderedUnits.some(isOwnUnit) ? deriveOwnUnits(file).get() : []),
-      ...renderedUnits.filter((unit) => !isOwnUnit(unit)),
+      ...renderedUnits.filter(isConfigured),
     ];
     for (const unit of declaredUnitsByUri.get(file.uri) ?? [])
       if (!units.some((other) => other.unit.id === unit.id)) units.push({ relation: "declares", unit });
@@ -196,6 +208,10 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     const lookupsByPath = await renderings.findUnitsByFile(getOpenTexts(), inputPaths);
     const openSources = listOpenSourceFiles();
     const configuredUnits = await renderings.findUnitsConfiguredBy(getOpenTexts());
+    const manifestPaths = openSources.flatMap(({ role, path = "" }) =>
+      role.kind === "manifest" && !inputPaths.includes(path) ? path : [],
+    );
+    const enclosingUnits = await renderings.findEnclosingUnits(getOpenTexts(), manifestPaths, maxObjectsForVerdict);
     const previouslyOpenFiles = new Set(openFiles.listAll());
     const currentBuildsByUri = new Map<string, Pick<UnitBuild, "rendering" | "file">>();
     const openBuild: BuildOpener = (renderedUnit, partOfPath) => {
@@ -250,9 +266,10 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
           ? []
           : keepWhileTyping(previousUnits.filter(isOwnUnit), toOwnUnits(lookup, path, openBuild))),
         ...keepWhileTyping(
-          previousUnits.filter((unit) => !isOwnUnit(unit)),
+          previousUnits.filter(isConfigured),
           toConfiguredUnits(configuredUnits.get(path) ?? [], path, openBuild),
         ),
+        ...keepWhileTyping(previousUnits.filter(isEnclosing), toEnclosingUnits(enclosingUnits.get(path), openBuild)),
       ];
       if (units.length === 0) renderedUnitsByPath.delete(path);
       else renderedUnitsByPath.set(path, units);
@@ -278,6 +295,7 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     findOpenFileUri,
     listUnits,
     getBuild: (file) => listBuilds(listUnits(file), "applies")[0],
+    getEnclosingUnit: (file) => listRenderedUnits(file).find(isEnclosing),
     listOverlayPaths: (file) => overlayPathsByPath.get(file.path ?? "") ?? noPaths,
     listAllBuilds,
     isBuildSource: (file) => listRenderedUnits(file).some((unit) => isOwnUnit(unit) || unit.build !== undefined),
@@ -350,6 +368,9 @@ export function createBuilds(sources: SnapshotDependencies, onBuildUpdated: (fil
     isPartial: ({ uri }) => uri.startsWith(partialBuildUriPrefix),
   };
 }
+
+const isConfigured = ({ relation }: FileUnit): boolean => relation === "configures";
+const isEnclosing = ({ relation }: FileUnit): boolean => relation === "encloses";
 
 const noPaths: readonly string[] = [];
 

@@ -21,12 +21,13 @@ export interface UnitBuild extends RenderedUnit {
 
 /**
  * - `applies`: the unit applies the file.
- * - `candidate`: it is one of several that may. Its build has only the objects that the file contributes to.
+ * - `candidate`: it is one of several that may. See `maxObjectsForVerdict` for what its build has.
+ * - `encloses`: it applies the file as it is written, with others. Its build serves only the verdict.
  * - `configures`: a Flux or Argo CD object or a release entry in the file sets fields of the unit's objects.
  * - `declares`: the file names the unit, whose objects are in other files. It is not rendered.
  * - `unindexed`: it stands for a path that the repository index left out, where any file may have an unknown unit.
  */
-export type UnitRelation = "applies" | "candidate" | "configures" | "declares" | "unindexed";
+export type UnitRelation = "applies" | "candidate" | "encloses" | "configures" | "declares" | "unindexed";
 
 /** A unit that uses an open file. If the unit has no `build`, the file's plans report it as not checked. */
 export interface FileUnit extends Partial<Pick<RenderedInnerUnit, "isAppliedAlone">> {
@@ -110,31 +111,45 @@ function isSameBuild(before: UnitBuild | undefined, after: UnitBuild | undefined
   );
 }
 
-/** Opens the build of a rendered unit. With `partOfPath`, the build holds only what concerns that file. */
+/** Opens the build of a rendered unit. With `partOfPath`, the build belongs to that file, and is analyzed by itself. */
 export type BuildOpener = (renderedUnit: RenderedUnit, partOfPath?: string) => UnitBuild;
 
+/**
+ * The most objects that are read only to complete the verdict of an open file. Beyond that, the build of a candidate
+ * has only the objects that the file contributes to, and its plan has a gap for the others.
+ */
+export const maxObjectsForVerdict = 100;
+
 export function toOwnUnits(lookup: UnitLookup, path: string, openBuild: BuildOpener): readonly FileUnit[] {
-  const isSetInFile = (object: RenderedObject): boolean => hasFieldSetInFile(object, path);
+  const overlays = [...(lookup.innerUnits ?? []), ...(("problem" in lookup && lookup.candidates) || [])];
+  const objectCount = overlays.reduce((count, { rendering }) => count + rendering.objects.length, 0);
+  function openCandidate(candidate: RenderedUnit): UnitBuild {
+    const isWhole = candidate.release !== undefined || objectCount <= maxObjectsForVerdict;
+    const kept = isWhole ? candidate : keepObjects(candidate, (object) => hasFieldSetInFile(object, path));
+    const omittedObjectCount = candidate.rendering.objects.length - kept.rendering.objects.length;
+    return openBuild({ ...kept, omittedObjectCount }, path);
+  }
   const innerUnits = (lookup.innerUnits ?? []).map((inner): FileUnit => {
     const { unit, isAppliedAlone } = inner;
-    return { relation: "candidate", unit, isAppliedAlone, build: openBuild(keepObjects(inner, isSetInFile), path) };
+    return { relation: "candidate", unit, isAppliedAlone, build: openCandidate(inner) };
   });
   if (!("problem" in lookup))
     return [{ relation: "applies", unit: lookup.unit, build: openBuild(lookup) }, ...innerUnits];
   const { problem, candidates = [] } = lookup;
   const relation = candidates.length > 1 ? "candidate" : "applies";
   const units = candidates.map((candidate): FileUnit => {
-    const { unit, rendering, release } = candidate;
+    const { unit, rendering } = candidate;
     if (rendering.refusal !== undefined) return { relation, unit, problem, failed: candidate };
-    return {
-      relation,
-      unit,
-      problem,
-      build: openBuild(release === undefined ? keepObjects(candidate, isSetInFile) : candidate, path),
-    };
+    return { relation, unit, problem, build: openCandidate(candidate) };
   });
   if (units.length === 0) units.push({ relation, unit: createSingleFileUnit(path), problem });
   return [...units, ...innerUnits];
+}
+
+/** All open manifests of the unit share its build. */
+export function toEnclosingUnits(rendered: RenderedUnit | undefined, openBuild: BuildOpener): readonly FileUnit[] {
+  if (rendered === undefined) return [];
+  return [{ relation: "encloses", unit: rendered.unit, build: openBuild({ ...rendered, omittedObjectCount: 0 }, "") }];
 }
 
 export function toConfiguredUnits(

@@ -10,7 +10,7 @@ import type { RowEffect } from "../../checks/rules/public.ts";
 import type { ChangedFile } from "../types/changedFiles.ts";
 import type { PlanFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
-import type { LiveStatus } from "../types/plannedObject.ts";
+import type { LiveStatus, PlannedObject } from "../types/plannedObject.ts";
 import { type DataLoss, findDataLoss } from "./dataLoss.ts";
 import { isDeferred } from "./fate.ts";
 import { selectUncountedFiles } from "./openChanges.ts";
@@ -86,10 +86,12 @@ function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerd
   const findings = listFindings(plans);
   const sentObjects = listSentObjects(plans).filter(isInScope);
   const uncheckedFileCount = selectUncountedFiles(changedFiles).length;
+  const dryRuns = judgeDryRuns(sentObjects);
   const verdict = {
     ...summary,
-    isConclusive: summary.isConclusive && isComplete && uncheckedFileCount === 0,
-    otherErrorCount: countOtherErrors(plans),
+    ...(dryRuns.isAnyRefused && { outcome: "fail" as const }),
+    isConclusive: summary.isConclusive && !dryRuns.isAnyRefused && isComplete && uncheckedFileCount === 0,
+    otherErrorCount: plans.reduce((count, plan) => count + countOtherErrorsOf(plan), 0),
     findingCounts: countBySeverity(findings),
     harms: countHarms(plans),
     loss: findDataLoss(plans, findings),
@@ -102,7 +104,7 @@ function judge({ plans, changedFiles, isComplete = true }: JudgedRun): ApplyVerd
     hasFailedRead:
       sentObjects.some(({ live }) => isLiveReadUnanswered(live)) ||
       plans.some(({ gaps }) => gaps.some(({ cause }) => isFailedRead(cause))),
-    dryRuns: judgeDryRuns(sentObjects),
+    dryRuns,
   };
   const mayFail = !isComplete || uncheckedFileCount > 0 || findings.some(isPossibleFailure);
   return { ...verdict, result: chooseResult(plans, verdict, mayFail) };
@@ -138,15 +140,18 @@ function countDeletionGaps(plans: readonly Plan[]): number {
   return plans.flatMap(({ gaps }) => gaps.filter(({ isAboutDeletions }) => isAboutDeletions)).length;
 }
 
-function countOtherErrors(plans: readonly Plan[]): number {
-  return plans
-    .flatMap(({ findings, objects }) => [
-      ...findings,
-      ...objects.flatMap((planned) =>
-        planned.findings.filter((finding) => !planned.conflictPaths?.some((path) => isAboutField(finding, path))),
-      ),
-    ])
-    .filter(({ severity }) => severity === "error").length;
+function countOtherErrorsOf({ findings, objects }: Plan): number {
+  return objects.reduce((count, planned) => count + countOtherErrors(planned), findings.filter(isError).length);
+}
+
+/** Counts the errors of an object that are not on a field of its conflicts. */
+export function countOtherErrors({ findings, conflictPaths = [] }: PlannedObject): number {
+  return findings.filter((finding) => isError(finding) && !conflictPaths.some((path) => isAboutField(finding, path)))
+    .length;
+}
+
+function isError({ severity }: PlanFinding): boolean {
+  return severity === "error";
 }
 
 function countBySeverity(findings: readonly PlanFinding[]): ApplyVerdict["findingCounts"] {
@@ -155,12 +160,16 @@ function countBySeverity(findings: readonly PlanFinding[]): ApplyVerdict["findin
   return counts;
 }
 
+/** Memoized, since the editor judges a long file after each keystroke, which leaves most objects as they are. */
+const listReportedRows = memoize((planned: PlannedObject) => {
+  const findings = planned.findings.filter(speaksOfThisApply);
+  return listRows(planned).filter(({ path }) => findings.some((finding) => isAboutField(finding, path)));
+});
+
 function countHarms(plans: readonly Plan[]): ApplyVerdict["harms"] {
-  const rows = listCountedObjects(plans).flatMap(({ planned }) => {
-    const findings = planned.findings.filter(speaksOfThisApply);
-    if (findings.length === 0) return [];
-    return listRows(planned).filter(({ path }) => findings.some((finding) => isAboutField(finding, path)));
-  });
+  const rows = listCountedObjects(plans).flatMap(({ planned }) =>
+    planned.findings.length === 0 ? [] : listReportedRows(planned),
+  );
   const count = (effect: RowEffect): number => rows.filter((row) => row.effect === effect).length;
   return { undoes: count("undoes"), overwrites: count("overwrites"), "not-arriving": count("not-arriving") };
 }

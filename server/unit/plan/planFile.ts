@@ -19,7 +19,6 @@ import type { Gap } from "../types/plan.ts";
 import type { ObjectOutcome, PlannedObject } from "../types/plannedObject.ts";
 import type { PlanOptions } from "../types/planOptions.ts";
 import type { SkippedDocument } from "../types/session.ts";
-import { losesData } from "./dataLoss.ts";
 import { getPlanFileName, type PlanContext, type PlanFragment } from "./fragment.ts";
 import { recallOutline, rememberOutline } from "./outlineCache.ts";
 import { listSkippedDocuments } from "./skipping.ts";
@@ -92,8 +91,8 @@ export function planFile(
     const locatedObjects = analysis.listObjects(file, yamlDocument);
     const firstIndex = objects.length;
     const allFindings = locateDocumentFindings(analyzedDocuments[document], yamlDocument, document);
-    // Data loss is part of the verdict, so keep those findings even in an outline, which drops all others.
-    const findings = isOutline ? allFindings.filter(losesData) : allFindings;
+    // An outline keeps every finding that can bear on the verdict.
+    const findings = isOutline ? allFindings.filter(({ severity }) => severity !== "hint") : allFindings;
     const skipReasons = listSkippedDocuments(sources, file, yamlDocument, undefined);
     const skipReasonsByOffset = new Map(skipReasons.map((skipReason) => [skipReason.range.start, skipReason]));
     const attachedReasons = new Set<unknown>();

@@ -48,7 +48,6 @@ export {
   listSkippedInputs,
   rankByUrgency,
   type SentObject,
-  summarize,
   willUnitFail,
 } from "./summary.ts";
 export { createSyntaxFinding, locateSyntaxError } from "./syntaxErrors.ts";
@@ -59,6 +58,7 @@ export { getReferentId, mayBreakOwnReference, satisfies } from "./unitLinks.ts";
 export {
   appendVerdict,
   applierQuestion,
+  describeObjections,
   describeObjectVerdict,
   describeReservations,
   describeSummary,
@@ -67,6 +67,7 @@ export {
   getPlaceName,
   getUnitName,
   groupUnitsByVerdict,
+  listFailures,
   listPatchWarnings,
   listVerdictLines,
   needsApplierChoice,

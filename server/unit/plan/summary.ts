@@ -50,7 +50,7 @@ const actionsByUrgency: readonly PlanAction[] = [
   "outOfScope",
 ];
 
-/** Summarizes plans. Every check mark, "no change" and "no findings" in a report or view comes from this result. */
+/** Counts what plans do. Reports and views get these counts as part of the `ApplyVerdict`. */
 export function summarize(plans: readonly Plan[]): Summary {
   const counts = countActions(plans);
   const outcome = actionsByUrgency.find((action) => counts[action] > 0) ?? "notChecked";

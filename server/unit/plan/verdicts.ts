@@ -4,17 +4,19 @@ import { formatCount, formatList } from "../../../shared/util/text.ts";
 import { stalePatch } from "../../checks/rules/public.ts";
 import type { UnitFinding } from "../types/findings.ts";
 import type { Plan } from "../types/plan.ts";
-import type { ApplyExtent, PlannedObject } from "../types/plannedObject.ts";
+import type { PlannedObject } from "../types/plannedObject.ts";
+import { type ApplyVerdict, countOtherErrors, getVerdict } from "./applyVerdict.ts";
 import { isCertainLoss } from "./dataLoss.ts";
 import { isDeferred, isUncertain } from "./fate.ts";
-import { actionLabels, formatActionCounts, listFindings, rankByUrgency, type Summary, summarize } from "./summary.ts";
+import { actionLabels, formatActionCounts, listFindings, rankByUrgency } from "./summary.ts";
 
-/** States a summary in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
-export function describeSummary({ outcome, counts, extent }: Summary): string {
+/** States a verdict in a few words, such as "2 apply conflicts", "1 to create, 1 not checked" or "no change". */
+export function describeSummary({ outcome, counts, extent, otherErrorCount }: ApplyVerdict): string {
   if (outcome === "fail" && extent.conflicts === 0) return "apply will fail";
   // What was not checked may have further conflicts.
   const uncheckedCount = counts.notChecked === 0 ? "" : `${counts.notChecked} ${actionLabels.notChecked}`;
-  if (outcome === "fail") return joinWithCommas(listFailureCounts(extent).join(" and "), uncheckedCount);
+  if (outcome === "fail")
+    return joinWithCommas(listFailureCounts(extent.conflicts, otherErrorCount).join(" and "), uncheckedCount);
   const withoutUnchanged = { ...counts, unchanged: 0 };
   if (outcome === "unchanged") return joinWithCommas("no change", formatActionCounts(withoutUnchanged));
   if (outcome === "notChecked") return counts.unchanged === 0 ? "not checked" : formatActionCounts(counts);
@@ -66,7 +68,7 @@ export function listVerdictLines(plans: readonly Plan[]): readonly string[] {
  */
 export function describeUnexpectedVerdict(plans: readonly Plan[]): string {
   const hasVerdict = (verdict: string): boolean => plans.some(({ decision }) => decision?.verdict === verdict);
-  const { outcome } = summarize(plans.filter(({ decision }) => decision?.verdict !== undefined));
+  const { outcome } = getVerdict(plans.filter(({ decision }) => decision?.verdict !== undefined));
   if (hasVerdict("blocked")) return outcome === "fail" ? "" : "sync is blocked";
   if (hasVerdict("stays-out-of-sync")) return "stays OutOfSync";
   if (hasVerdict("may-stay-out-of-sync")) return "may stay OutOfSync";
@@ -86,16 +88,39 @@ export function describeReservations(plans: readonly Plan[]): string {
   return joinWithCommas(describeUnexpectedVerdict(plans), length === 0 ? "" : formatCount(length, "patch warning"));
 }
 
-/** Appends `describeReservations` to a text. */
+/**
+ * Like `describeReservations`, for a text that has only the counts. It also says why an apply that changes no object is
+ * no all-clear.
+ */
+export function describeObjections(plans: readonly Plan[]): string {
+  const { outcome, result } = getVerdict(plans);
+  const objection = outcome === "unchanged" ? objectionByResult[result] : undefined;
+  return describeReservations(plans) || (objection ?? "");
+}
+
+const objectionByResult: Partial<Record<ApplyVerdict["result"], string>> = {
+  unknown: "may fail",
+  harms: "an edit does not arrive",
+};
+
+/** Appends `describeObjections` to a text. */
 export function appendVerdict(text: string, plans: readonly Plan[]): string {
-  return joinWithCommas(text, describeReservations(plans));
+  return joinWithCommas(text, describeObjections(plans));
 }
 
 function joinWithCommas(...texts: readonly string[]): string {
   return texts.filter((text) => text !== "").join(", ");
 }
 
-function listFailureCounts({ errors, conflicts }: ApplyExtent): readonly string[] {
+/** The counts that follow "will fail", such as "2 conflicts" and "1 error". */
+export function listFailures({ extent: { conflicts }, otherErrorCount }: ApplyVerdict): readonly string[] {
+  return [
+    ...(conflicts > 0 ? [formatCount(conflicts, "conflict")] : []),
+    ...(otherErrorCount > 0 ? [formatCount(otherErrorCount, "error")] : []),
+  ];
+}
+
+function listFailureCounts(conflicts: number, errors: number): readonly string[] {
   const counts: string[] = [];
   if (errors > 0) counts.push(formatCount(errors, "error"));
   if (conflicts > 0) counts.push(formatCount(conflicts, "apply conflict"));
@@ -129,7 +154,7 @@ export function describeObjectVerdict(planned: PlannedObject, plans: readonly Pl
   const mood = isUncertain(planned) ? "may" : "would";
   switch (action) {
     case "fail": {
-      const counts = extent === undefined ? [] : listFailureCounts(extent);
+      const counts = listFailureCounts(extent?.conflicts ?? 0, countOtherErrors(planned));
       return `${subject} will fail${counts.length === 0 ? "" : ` (${formatList(counts)})`}`;
     }
     case "create":
@@ -166,9 +191,9 @@ function describeUnchangedObject(
 ): string {
   const exemption = applier?.decided === false && applier.isExempt ? `: ${applier.evidence}` : "";
   const [urgentPlan] = sortPlansByUrgency(plans).filter(
-    (plan) => plan === plans[0] || summarize([plan]).outcome !== "outOfScope",
+    (plan) => plan === plans[0] || getVerdict([plan]).outcome !== "outOfScope",
   );
-  const summary = summarize(urgentPlan === undefined ? [] : [urgentPlan]);
+  const summary = getVerdict(urgentPlan === undefined ? [] : [urgentPlan]);
   const statement = `${object.kind} ${object.name} is unchanged${exemption}`;
   if (urgentPlan === undefined) return statement;
   if (summary.outcome !== "unchanged")
@@ -178,7 +203,7 @@ function describeUnchangedObject(
 }
 
 function sortPlansByUrgency(plans: readonly Plan[]): readonly Plan[] {
-  const rankedPlans = plans.map((plan) => ({ plan, rank: rankByUrgency(summarize([plan]).outcome) }));
+  const rankedPlans = plans.map((plan) => ({ plan, rank: rankByUrgency(getVerdict([plan]).outcome) }));
   return rankedPlans.sort((a, b) => a.rank - b.rank).map(({ plan }) => plan);
 }
 

@@ -117,7 +117,7 @@ export function planOpenFile(context: QueryContext, file: OpenFile, options: Pla
   return planFileUnits(context, file, options).map(({ plan }) => plan);
 }
 
-/** Like `planOpenFile`, but cheap enough for each keystroke, since no finding of an object is located. */
+/** Like `planOpenFile`, but cheap enough for each keystroke, since unchanged documents are not planned again. */
 export function outlineFileUnits(context: QueryContext, file: OpenFile): readonly PlannedFileUnit[] {
   const units = planFileUnits(context, file, { objectFindings: false });
   return units.map((unit) =>
@@ -140,13 +140,31 @@ function keepLastAnswer(plan: Plan, { parts }: OpenFile): Plan {
   return summarize([lastAnswer]).outcome === "unchanged" ? plan : lastAnswer;
 }
 
+/** Plans the unit that applies a plain manifest with others, if there is one. By default the plan is an outline. */
+export function planEnclosingUnit(
+  context: QueryContext,
+  file: OpenFile,
+  options: PlanOptions = { objectFindings: false },
+): PlannedFileUnit | undefined {
+  const unit = context.builds.getEnclosingUnit(file);
+  return unit && planUnits(context, file, [unit], options)[0];
+}
+
 function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptions): readonly PlannedFileUnit[] {
-  const { builds } = context;
+  const units = context.builds.listUnits(file);
+  const plainManifest: FileUnit = { relation: "applies", unit: createSingleFileUnit(getPlanFileName(file)) };
+  return planUnits(context, file, units.some(isOwnUnit) ? units : [plainManifest, ...units], options, plainManifest);
+}
+
+function planUnits(
+  context: QueryContext,
+  file: OpenFile,
+  units: readonly FileUnit[],
+  options: PlanOptions,
+  plainManifest?: FileUnit,
+): readonly PlannedFileUnit[] {
   const planContext = createPlanContext(context);
   const texts = new Map([[getPlanFileName(file), file.text]]);
-  const listedUnits = builds.listUnits(file);
-  const plainManifest: FileUnit = { relation: "applies", unit: createSingleFileUnit(getPlanFileName(file)) };
-  const units = listedUnits.some(isOwnUnit) ? listedUnits : [plainManifest, ...listedUnits];
   const indexGaps = units.flatMap(({ relation, unit }): Gap | readonly never[] => {
     if (relation !== "unindexed") return [];
     const gap = createUnrenderedGap(unit);
@@ -175,7 +193,7 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     // gaps.
     const gaps = isOwnUnit(fileUnit) && fragments.some(({ objects = [] }) => objects.length > 0) ? indexGaps : [];
     const assembledPlan = assemblePlan({ ...unit, name: (build ?? failed ?? unit).name }, [...fragments, { gaps }]);
-    const isExcerpt = build !== undefined && builds.isPartial(build.file) && build.omittedObjectCount !== 0;
+    const isExcerpt = Boolean(build?.omittedObjectCount);
     const hasAllObjects =
       build !== undefined && !isExcerpt && build.rendering.leftOut === undefined && !build.rendering.mayBeIncomplete;
     const prediction = placeAndDecide(
@@ -190,7 +208,7 @@ function planFileUnits(context: QueryContext, file: OpenFile, options: PlanOptio
     const decidedPlan = toPlan(runUnit(prediction));
     const accepted = [...file.outOfScope, ...(build?.file.outOfScope ?? [])];
     const plan = accepted.length === 0 ? decidedPlan : applyScope(decidedPlan, () => accepted);
-    return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: builds.isPartial(build.file) } };
+    return { ...fileUnit, plan: build === undefined ? plan : { ...plan, isPartial: isExcerpt } };
   });
 }
 

@@ -22,7 +22,7 @@ export {
   listCommandSnapshots,
   searchOtherNamespaces,
 } from "./otherNamespaces.ts";
-export { outlineFileUnits, type PlannedFileUnit, planOpenFile } from "./plans.ts";
+export { outlineFileUnits, type PlannedFileUnit, planEnclosingUnit, planOpenFile } from "./plans.ts";
 export { compareField } from "./resolutions/compareField.ts";
 export { rankScopes } from "./resolutions/fieldDispute.ts";
 export { type TriedField, tryField } from "./resolutions/fieldTrial.ts";

@@ -77,6 +77,8 @@ interface InOpenFile extends LocatedFinding {
    * closed.
    */
   readonly homeFile?: string;
+  /** Set if an open file shows the same finding, so that the Problems panel need not list this one. */
+  readonly isListedElsewhere?: true;
   readonly related: readonly RelatedLocation[];
 }
 

@@ -9,7 +9,7 @@ import type { RewriteKind } from "./rewrites.ts";
 
 /** Enables the optional parts of a plan, which cost time or memory and which only some callers need. */
 export interface PlanOptions {
-  /** False leaves the findings of objects out, except losses of data, for callers that only summarize the plan. */
+  /** False is for callers that only need the verdict: it leaves out hints, and the locations may be outdated. */
   readonly objectFindings?: false;
   readonly states?: boolean;
   readonly snapshots?: boolean;

@@ -190,7 +190,7 @@ export const run: () => Promise<void> = suite({
     await eventually("both verdicts", async () =>
       assert.equal(await statusBar(), "prod: 1 apply conflict · dev: no change"),
     );
-    await shows(lens, "dev: No change to this file's objects");
+    await shows(lens, "Apply of dev would change nothing");
     await click(node, "will fail (1 error)");
     await showsLine(/replicas: 3/);
     putCaret(document, "replicas:");

@@ -13,11 +13,11 @@ import {
   describeSummary,
   findDataLoss,
   getUnitName,
+  getVerdict,
   listFindings,
   losesData,
   prefixUnitName,
   rankByUrgency,
-  summarize,
 } from "../../../unit/plan/public.ts";
 import type { LensStep, LocatedLens, Plan, PlannedObject } from "../../../unit/types/public.ts";
 import type { ShownPlans } from "../../store/model.ts";
@@ -77,7 +77,7 @@ export function listChangeLenses(
    * computed itself, because the actions operate on the open file's plans and not on the commit's plans.
    */
   function listOwnSteps(document: number, plan: Plan | undefined): readonly LensStep[] {
-    if (plan === undefined || summarize([plan]).outcome !== "fail") return [];
+    if (plan === undefined || getVerdict([plan]).outcome !== "fail") return [];
     const isOfPlan = ({ unit = plan.unit.id }: LocatedLens): boolean => unit === plan.unit.id;
     return ownLensesByDocument.get(document)?.find(isOfPlan)?.steps ?? [];
   }
@@ -96,7 +96,7 @@ export function listChangeLenses(
     };
     if (lensesByDocument.has(document)) return;
     const steps = stepsByDocument.get(document) ?? listOwnSteps(document, plan);
-    const outcome = planned?.action ?? (plan && summarize([plan]).outcome);
+    const outcome = planned?.action ?? (plan && getVerdict([plan]).outcome);
     const isLoss = stepsByDocument.has(document);
     // A data-loss lens gets no failure icon, since its title already starts with a warning sign.
     const isFailure = outcome === "fail" && !isLoss;
@@ -114,9 +114,9 @@ export function listChangeLenses(
     });
   }
   const describeUnit = (plan: Plan): string =>
-    prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(summarize([plan])), [plan]));
+    prefixUnitName(getUnitName(plan), appendVerdict(describeSummary(getVerdict([plan])), [plan]));
   const sortedPlans = [...plans].sort(
-    (a, b) => rankByUrgency(summarize([a]).outcome) - rankByUrgency(summarize([b]).outcome),
+    (a, b) => rankByUrgency(getVerdict([a]).outcome) - rankByUrgency(getVerdict([b]).outcome),
   );
 
   const ownLosses = losses.filter((finding) => finding.file === file);
@@ -147,14 +147,14 @@ export function listChangeLenses(
     const [gap] = plan.gaps;
     // A remote chart's objects are all located at the line that names the chart, where "it" would mean the release.
     const isDeclared = declaration !== undefined || (source.kind === "chart" && source.release.remote !== undefined);
-    if (isDeclared && declaredAt.file === file && summarize([plan]).outcome !== "unchanged")
+    if (isDeclared && declaredAt.file === file && getVerdict([plan]).outcome !== "unchanged")
       add(
         declaredAt,
         plan,
         describeUnit(plan) + (plan.objects.length === 0 && gap ? ` (${gap.shortReason ?? gap.reason})` : ""),
       );
   }
-  const deletingPlans = plans.filter((plan) => summarize([plan]).outcome === "delete");
+  const deletingPlans = plans.filter((plan) => getVerdict([plan]).outcome === "delete");
   for (const { plan, planned } of entries) {
     // If the unit also deletes objects, as after a rename, "Would create it" would hide that. Show the unit's summary.
     if (planned.action === "create" && deletingPlans.includes(plan)) add(planned, plan, describeUnit(plan));

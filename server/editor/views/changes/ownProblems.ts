@@ -1,8 +1,8 @@
 /** Separates what the user's changes cause from the errors that were already there. */
 
-import { applyConflict } from "../../../checks/rules/public.ts";
 import { listFindings } from "../../../unit/plan/public.ts";
 import type { Plan, PlanFinding, PlannedObject } from "../../../unit/types/public.ts";
+import type { Changes } from "../../background/model.ts";
 
 export function isOldError({ isPreexisting, severity }: PlanFinding): boolean {
   return isPreexisting === true && severity === "error";
@@ -26,21 +26,8 @@ function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean)
   function omitFrom(planned: PlannedObject): readonly PlannedObject[] {
     const findings = planned.findings.filter(isKept);
     if (findings.length === planned.findings.length) return [planned];
-    const errors = findings.filter(({ severity }) => severity === "error");
-    if (errors.length === 0 && planned.action === "fail" && !findings.some(({ dataLoss }) => dataLoss)) return [];
-    const conflicts = errors.filter(({ code }) => code === applyConflict.code);
-    const conflictCount = conflicts.reduce((sum, { fields }) => sum + (fields?.length ?? 1), 0);
-    return [
-      {
-        ...planned,
-        findings,
-        extent: {
-          conflicts: conflictCount,
-          errors: errors.length - conflicts.length,
-          fields: planned.extent?.fields ?? 0,
-        },
-      },
-    ];
+    const stillFails = findings.some(({ severity, dataLoss }) => severity === "error" || dataLoss);
+    return planned.action === "fail" && !stillFails ? [] : [{ ...planned, findings }];
   }
   return { ...plan, findings: plan.findings.filter(isKept), objects: plan.objects.flatMap(omitFrom) };
 }
@@ -51,6 +38,15 @@ function omitOldErrors(plan: Plan, isOmitted: (finding: PlanFinding) => boolean)
 export function selectCausedByChanges(plan: Plan, isAlwaysKept: (finding: PlanFinding) => boolean = () => false): Plan {
   const blockers = new Set(listBlockers(plan));
   return omitOldErrors(plan, (finding) => !isAlwaysKept(finding) && !blockers.has(finding));
+}
+
+/**
+ * Returns the plan of the apply that ships the user's changes. That is the whole unit, with its old errors. Only plain
+ * manifests are applied one by one, so the old errors of the unchanged ones do not count.
+ */
+export function selectChangedApply(plan: Plan, { comparisons }: Changes): Plan {
+  if (plan.unit.source.kind !== "files" || plan.unit.deployer !== undefined) return plan;
+  return selectCausedByChanges(plan, ({ file }) => comparisons.some(({ changedFiles }) => changedFiles.includes(file)));
 }
 
 /**
@@ -66,14 +62,6 @@ export function listBlockers(plan: Plan): readonly PlanFinding[] {
   return unitBlockers.length > 0 || isAppliedAsWhole(plan)
     ? unitBlockers
     : plan.objects.flatMap(({ findings }) => selectBlockers(findings));
-}
-
-/**
- * Counts the preexisting errors that block one of the user's changes. Returns 0 if the changes also cause a new error.
- */
-export function countBlockers(plan: Plan): number {
-  const hasNewError = listFindings([plan]).some((finding) => finding.severity === "error" && !isOldError(finding));
-  return hasNewError ? 0 : listBlockers(plan).length;
 }
 
 /** Such as "3 problems were already there". */

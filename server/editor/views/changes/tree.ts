@@ -24,6 +24,7 @@ import {
   getPlaceName,
   getStoredKey,
   getUnitName,
+  getVerdict,
   getViewObjectId,
   isDeferred,
   isForOtherCluster,
@@ -32,7 +33,6 @@ import {
   makeIdsUnique,
   rankByUrgency,
   selectUncountedFiles,
-  summarize,
   toFileLocation,
   toUri,
 } from "../../../unit/plan/public.ts";
@@ -41,7 +41,13 @@ import type { Changes } from "../../background/model.ts";
 import { buildNotCheckedNodes, createNote, hasManagers, shortenLabels } from "../unitTree.ts";
 import { isHarm, listChangePlans } from "./filePlans.ts";
 import { describeDeletedFile } from "./lossFixes.ts";
-import { describeBlockers, describeOldProblems, listBlockers, selectCausedByChanges } from "./ownProblems.ts";
+import {
+  describeBlockers,
+  describeOldProblems,
+  listBlockers,
+  selectCausedByChanges,
+  selectChangedApply,
+} from "./ownProblems.ts";
 
 export function buildChangesTree(changes: Changes, unsavedFiles: readonly string[] = []): ChangesTree | undefined {
   const { comparisons, isOutdated } = changes;
@@ -49,6 +55,7 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
   const allPlans = listChangePlans(changes);
   const plans = allPlans.filter((plan) => !isForOtherCluster(plan));
   const causedPlans = plans.map((plan) => selectCausedByChanges(plan));
+  const applies = plans.map((plan) => selectChangedApply(plan, changes));
   const clusterProblem = comparisons.find((comparison) => comparison.clusterProblem !== undefined)?.clusterProblem;
   const isSimulated =
     clusterProblem !== undefined ||
@@ -83,11 +90,12 @@ export function buildChangesTree(changes: Changes, unsavedFiles: readonly string
     ...selectUncountedFiles(uncheckedFiles).map(buildFileNode),
     ...nestCountedFiles(allPlans.flatMap(listUncheckedRows), uncheckedFiles),
   ];
-  const verdict = noteUnsavedFiles(describeVerdict(changes, causedPlans, notChecked.length), changes, unsavedFiles);
-  const units = shortenLabels(causedPlans.flatMap(buildUnitNode));
+  const verdict = noteUnsavedFiles(describeVerdict(changes, applies, notChecked.length), changes, unsavedFiles);
+  const units = shortenLabels(applies.flatMap((plan, index) => buildUnitNode(plan, causedPlans[index] ?? plan)));
   const isStatedByRows =
     verdict.outcome === "fail" ? harms.length + blockedUnits.length > 0 : isOnlyCount(verdict, notChecked.length);
-  const isStatedElsewhere = units.length === 0 ? isStatedByRows : units.length <= maxUncountedRows;
+  const isStatedElsewhere =
+    units.length <= maxUncountedRows && (isStatedByRows || (units.length > 0 && verdict.outcome !== "fail"));
   const base = `since ${formatList([...new Set(comparisons.map(({ ref }) => ref))])}`;
   // If the view has no verdict row, show "Checking…" in the header. An extra row that appeared with each keystroke
   // would shift the other rows.
@@ -240,7 +248,7 @@ function describeVerdict({ comparisons }: Changes, plans: readonly Plan[], notCh
     const label = describeNone(fileCount === 0 ? "changes" : "object changes");
     return createNote("verdict", label, { description, ...(isPartial && { outcome: "notChecked" }) });
   }
-  const { outcome, counts } = summarize(plans);
+  const { outcome, counts } = getVerdict(plans);
   const shownCounts = { ...counts, unchanged: 0, notChecked: Math.max(counts.notChecked, notCheckedCount) };
   if (openChanges !== "" && (shownCounts[outcome] === 0 || outcome === "outOfScope"))
     return createNote("verdict", appendVerdict(openChanges, plans), { outcome: "notChecked" });
@@ -366,8 +374,9 @@ function buildRejectionNodes(plan: Plan): readonly OwnershipTreeNode[] {
 /** The most rows that are shown without a summary of how many objects are created, updated or deleted. */
 const maxUncountedRows = 3;
 
-function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
-  const { unit, objects } = plan;
+/** `objects` are those that the changes affect. An object that only has an old problem is listed with that. */
+function buildUnitNode(plan: Plan, { objects }: Plan): readonly OwnershipTreeNode[] {
+  const { unit } = plan;
   const changing = objects
     .filter(({ action, hook }) => rankByUrgency(action) < rankByUrgency("notChecked") && hook?.isCounted !== false)
     .filter((planned) => !isListedWithProblem(planned));
@@ -375,7 +384,7 @@ function buildUnitNode(plan: Plan): readonly OwnershipTreeNode[] {
   const children = changing
     .sort((a, b) => rankByUrgency(a.action) - rankByUrgency(b.action))
     .map((planned) => buildObjectNode(plan, planned));
-  const { outcome, counts } = summarize([plan]);
+  const { outcome, counts } = getVerdict([plan]);
   const summary = appendVerdict(
     children.length > maxUncountedRows ? formatActionCounts({ ...counts, unchanged: 0 }) : "",
     [plan],

@@ -7,7 +7,8 @@ import { formatObjectKey } from "../../../../shared/ownership/wording/words.ts";
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import { describeOptionStep, type OptionText } from "../../../checks/resolutions/public.ts";
-import { isUnitFailure, listReasonsNotChecked, listSkippedInputs, summarize } from "../../plan/summary.ts";
+import { getVerdict } from "../../plan/applyVerdict.ts";
+import { isUnitFailure, listReasonsNotChecked, listSkippedInputs } from "../../plan/summary.ts";
 import { describeSummary, describeUnexpectedVerdict } from "../../plan/verdicts.ts";
 import type { Change } from "../../types/change.ts";
 import type { Plan } from "../../types/plan.ts";
@@ -47,7 +48,7 @@ export function describeObstacles(subject: string, obstacles: Obstacles): Verdic
 
 /** States the verdict for a plan. No other function may say that an apply "will succeed". */
 export function describePlan(subject: string, plan: Plan, options: readonly OptionText[]): VerdictAfterEdits {
-  const summary = summarize([plan]);
+  const summary = getVerdict([plan]);
   if (summary.outcome === "fail" || plan.decision?.verdict === "blocked") {
     const reason =
       plan.findings.find(isUnitFailure)?.detail ?? (describeUnexpectedVerdict([plan]) || describeSummary(summary));

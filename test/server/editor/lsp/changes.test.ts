@@ -108,7 +108,7 @@ describe.each([
     expect(await viewWith("  update ")).toMatch(/^.*\nwiki \(Argo CD\)\n {2}update wiki\/wiki \(Deployment\)/);
     const caveat = options === withLiveObjects ? "" : " · no cluster";
     expect(await getLenses("wiki/deployment.yaml")).toEqual([
-      `1: Apply of wiki would change 1 field and restart pods${caveat}`,
+      `1: Apply of wiki would change 1 field and restart pods${caveat} · not saved`,
     ]);
     const { diffs } = await editor.connection.sendRequest<ApplyPreview>(previewApplyRequest, {
       uri: uriOf("wiki/deployment.yaml"),

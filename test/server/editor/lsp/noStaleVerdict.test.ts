@@ -165,9 +165,8 @@ async function expectWeb({ editor, uriOf, getLenses, getSquiggles }: EditedRepos
     const expected = [`1: Not checked: ${reason}`, ...(context === "prod" ? ["1: Connect"] : [])];
     expect(lenses.filter((lens) => !expected.includes(lens))).toEqual([]);
   } else {
-    expect(lenses).toEqual([
-      typed.tag === 1 ? "1: Apply would change nothing" : "1: Apply would change 1 field and restart pods",
-    ]);
+    const change = typed.tag === 1 ? "nothing" : "1 field and restart pods";
+    expect(lenses).toEqual([`1: Apply would change ${change}${isSaved ? "" : " · not saved"}`]);
     expect(status?.text).toBe(
       `${typed.tag === 1 ? "no change" : "1 field would change"} · test${isSaved ? "" : " · not saved"}`,
     );
@@ -311,6 +310,39 @@ test.each([
   });
 });
 
+test("a template's hover, lenses and quick fixes do not depend on whether the file with the value is open", async () => {
+  const workspace = await startConnected(conflictingChart);
+  const { editor, uriOf, open, getLenses, getSquiggles } = workspace;
+  const uri = uriOf(template);
+  const position = { line: 6, character: 4 };
+  async function readTemplate() {
+    const diagnostics = await editor.diagnostics(uri);
+    const fixes = await editor.fixes(uri, { start: position, end: position }, diagnostics);
+    return {
+      // The editor shows a diagnostic's message in the hover, whatever its severity.
+      messages: diagnostics.map(({ message }) => message),
+      hover: await editor.hover(uri, position),
+      fixes: fixes.map(({ title }) => title),
+      lenses: await getLenses(template),
+    };
+  }
+  await open(template);
+  await settle(workspace, async () => {
+    const { messages, fixes, lenses } = await readTemplate();
+    expect(messages).toEqual([expect.stringContaining("will fail: the HPA sets replicas to 5")]);
+    expect(fixes.join()).toMatch(/Take theirs.*Keep mine|Keep mine.*Take theirs/);
+    expect(lenses.join()).not.toContain("Checking…");
+  });
+  const alone = await readTemplate();
+  await open(values);
+  await settle(workspace, async () => {
+    expect([await getSquiggles(template), await getSquiggles(values)].map(({ length }) => length)).toEqual([0, 1]);
+    expect(await readTemplate()).toEqual(alone);
+  });
+  await workspace.close(values);
+  await settle(workspace, async () => expect(await getSquiggles(template)).toHaveLength(1));
+});
+
 function startClaimChart(moreSettings: object = {}): Promise<EditedRepository> {
   const repository = repositoryWith({
     ...chart,
@@ -398,21 +430,4 @@ test.each([
     expect((await getStatus(file))?.text).toBe(`not checked: ${reason}`);
     expect(await getLenses(file)).toEqual([`1: Not checked: ${reason}`]);
   });
-});
-
-test("a template's lens points to another file only while the conflict's squiggle is there", async () => {
-  const workspace = await startConnected(conflictingChart);
-  const expectConflict = (isInTemplate: boolean): Promise<unknown> =>
-    settle(workspace, async () => {
-      const lenses = (await workspace.getLenses(template)).join();
-      expect(lenses).toContain("will fail");
-      expect(await workspace.getSquiggles(template)).toHaveLength(isInTemplate ? 1 : 0);
-      expect(lenses.includes("1 is in another file")).toBe(!isInTemplate);
-    });
-  await workspace.open(template);
-  await expectConflict(true);
-  await workspace.open(values);
-  await expectConflict(false);
-  await workspace.close(values);
-  await expectConflict(true);
 });

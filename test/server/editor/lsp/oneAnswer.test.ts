@@ -47,29 +47,31 @@ test("solving a conflict does not make the folder's other conflicts mine", async
     icon: "information",
     text: expect.stringMatching(/^no change.* · not saved$/),
   });
-  expect(await getLenses("plain/web.yaml")).toEqual(["1: Apply would change nothing"]);
+  expect(await getLenses("plain/web.yaml")).toEqual(["1: Apply would change nothing · not saved"]);
   expect(editor.statuses.get(changesStatusUri)).toBeUndefined();
   expect(await getProblems()).toEqual([expect.stringMatching(/^plain\/api.yaml: Apply will fail/)]);
 });
 
-test("an overlay that still fails on an old conflict gets no tick", async () => {
+test("an overlay that still fails on an old conflict says so", async () => {
   const { type, viewWith, getStatus } = await start(overlay);
   await type("plain/web.yaml", "replicas: 3", "replicas: 5");
   await viewWith("1 old problem in api.yaml");
   expect(await getStatus("plain/web.yaml")).toMatchObject({
-    icon: "information",
+    icon: "fails",
+    text: expect.stringMatching(/^plain: 1 apply conflict/),
     tooltip: expect.stringContaining("already there"),
   });
 });
 
-test("the status of the user's changes names its file, and the old conflicts that it does not count", async () => {
+test("the status of the user's changes counts all conflicts of the apply, and says which are old", async () => {
   const { type, editor } = await start(overlay);
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
-  const { text } = await editor.until(
-    async () => editor.statuses.get(changesStatusUri) ?? { text: "" },
-    (status) => status.text.includes("1 apply conflict"),
+  const status = await editor.until(
+    async () => editor.statuses.get(changesStatusUri),
+    (shown) => shown !== undefined,
   );
-  expect(text).toMatch(/^plain: 1 apply conflict.* · 1 older error/);
+  expect(status?.text).toMatch(/^plain: 2 apply conflicts/);
+  expect(status?.tooltip).toContain("1 problem was already there before your changes");
 });
 
 test("a conflict in a plain manifest is named by that file wherever another file is open", async () => {
@@ -87,9 +89,10 @@ test("an old conflict that blocks an edit says so, and a new one counts", async 
   await type("plain/web.yaml", "web:1", "web:2");
   expect(await viewWith("Blocked by 1 old problem")).toContain("1 old problem in api.yaml");
   expect((await getTree())?.harmCount).toBe(0);
-  expect((await getStatus("plain/web.yaml"))?.text).toBe(
-    "your change is blocked by a problem that was already there · not saved",
-  );
+  expect(await getStatus("plain/web.yaml")).toMatchObject({
+    text: expect.stringMatching(/^1 apply conflict.* · not saved$/),
+    tooltip: expect.stringContaining("1 problem was already there"),
+  });
   expect((await getLenses("plain/web.yaml"))[1]).toContain("Fix: Resolve the conflict…");
   await type("plain/web.yaml", "replicas: 3", "replicas: 4");
   expect(await viewWith("\nFails: the HPA sets replicas to 5 (web.yaml:7)")).not.toContain("Blocked");

@@ -1,14 +1,19 @@
 /**
  * After each edit, apply, write by another manager and change of the configuration, every surface of a running server
- * equals that of a freshly started one.
+ * equals that of a freshly started one. Its verdicts equal those of `check`, whichever files are open, visible, changed
+ * or unsaved.
  *
  * @module-tag kubectl
  */
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
+import type { JsonReport } from "../../../../server/cli/reports/jsonReport.ts";
+import { visibleDocumentsNotification } from "../../../../shared/messages.ts";
 import { liveValuesRequest } from "../../../../shared/protocol/owners.ts";
 import { changesStatusUri } from "../../../../shared/protocol/units.ts";
 import { type EditedRepository, editRepository } from "../../../support/changes.ts";
+import { cli } from "../../../support/cli.ts";
+import { folderWith } from "../../../support/folder.ts";
 import type { Json } from "../../../support/modelCluster.ts";
 import { createPicker } from "../../../support/picker.ts";
 import { type Repository, repositoryWith } from "../../../support/repository.ts";
@@ -182,6 +187,199 @@ test.each(Object.entries(layouts).flatMap(([layout, files]) => seeds.map((seed) 
   (_, seed, files) => playHistory(files, seed),
 );
 
+/** An apply as `check` names it, and the prefix that it gives to the objects' names. */
+interface Apply {
+  readonly name: string | undefined;
+  readonly flags: string;
+  readonly prefix: string;
+}
+
+interface Layout {
+  readonly files: Readonly<Record<string, string>>;
+  listApplies(file: string): readonly Apply[];
+}
+
+const listing = { "deploy/kustomization.yaml": "resources: [web.yaml, api.yaml]\n" };
+const toOverlay = (name: string, prefix = ""): Apply => ({ name, flags: `-k ${name}`, prefix });
+const printOverlay = (prefix: string): string => `resources: [../deploy]\nnamespace: shop\nnamePrefix: "${prefix}"\n`;
+const overlays = [toOverlay("prod", "p-"), toOverlay("test", "t-")];
+const verdictLayouts: Readonly<Record<string, Layout>> = {
+  "plain files": { files: {}, listApplies: (file) => [{ name: undefined, flags: `-f ${file}`, prefix: "" }] },
+  "listed files": { files: listing, listApplies: () => [toOverlay("deploy")] },
+  "one overlay": {
+    files: { ...listing, "prod/kustomization.yaml": printOverlay("p-") },
+    listApplies: () => overlays.slice(0, 1),
+  },
+  "two overlays": {
+    files: { ...listing, "prod/kustomization.yaml": printOverlay("p-"), "test/kustomization.yaml": printOverlay("t-") },
+    listApplies: (file) => overlays.filter(({ name }) => file.startsWith("deploy/") || file.startsWith(`${name}/`)),
+  },
+};
+
+interface CheckedApply extends Apply {
+  readonly conflictCount: number;
+  readonly actions: ReadonlyMap<string, string>;
+}
+
+async function runCheck(apply: Apply, cwd: string, { cluster }: WireOptions): Promise<CheckedApply> {
+  const run = (format: string): ReturnType<typeof cli> =>
+    cli(`check ${apply.flags} -o ${format}`, { cwd, ...(cluster && { client: cluster }) });
+  const { code, stdout } = await run("plan");
+  const conflictCount = Number(/will fail: (\d+) conflict/.exec(stdout)?.[1] ?? 0);
+  expect(code, stdout).toBe(conflictCount > 0 ? 1 : 0);
+  const { units } = JSON.parse((await run("json")).stdout) as JsonReport;
+  const objects = units.flatMap((unit) => unit.objects);
+  return { ...apply, conflictCount, actions: new Map(objects.map(({ object, action }) => [object.name, action])) };
+}
+
+/** The words in which the status item and the lens of a whole apply give the result of `check`. */
+function toVerdictPattern({ conflictCount, actions }: CheckedApply): string {
+  if (conflictCount > 0) return `${conflictCount} apply conflicts?`;
+  return [...actions.values()].includes("update") ? "\\d+ fields? would change" : "no change";
+}
+
+function expectStatus(
+  status: { icon: string; text: string } | undefined,
+  applies: readonly CheckedApply[],
+  isUnsaved: boolean,
+): void {
+  const actions = applies.flatMap((apply) => [...apply.actions.values()]);
+  const calmIcon = isUnsaved ? "information" : "unchanged";
+  expect(status?.icon).toBe(actions.includes("fail") ? "fails" : actions.includes("update") ? "changes" : calmIcon);
+  for (const apply of applies) {
+    const pattern = toVerdictPattern(apply);
+    const isNamed = apply.name !== undefined && (applies.length > 1 || pattern !== "no change");
+    expect(status?.text).toMatch(new RegExp(isNamed ? `${apply.name}: ${pattern}` : `^${pattern}`));
+  }
+  expect(status?.text.endsWith("not saved")).toBe(isUnsaved);
+}
+
+/** Each lens must state a result of `check`, and what changes or fails in the file must have a lens. */
+function expectLenses(
+  lenses: readonly string[],
+  file: string,
+  applies: readonly CheckedApply[],
+  isUnsaved: boolean,
+): void {
+  const objectName = names.find((name) => toFile(name) === file);
+  const getAction = ({ actions, prefix }: CheckedApply): string | undefined => actions.get(`${prefix}${objectName}`);
+  const claims = applies.flatMap((apply) => {
+    const subject = `Apply(?: of ${apply.name})?`;
+    const objectClaim = {
+      fail: `${subject} will fail|[Cc]onflict with`,
+      update: `${subject} would change \\d`,
+      unchanged: toVerdictPattern(apply) === "no change" ? `${subject} would change nothing` : "is unchanged",
+    }[getAction(apply) ?? ""];
+    return [`${apply.name}: ${toVerdictPattern(apply)}`, ...(objectClaim === undefined ? [] : [objectClaim])];
+  });
+  const statements = lenses.flatMap((lens) => lens.split(" · ")).filter((text) => /fail|conflict|change/i.test(text));
+  for (const statement of statements.filter((text) => !text.includes("Fix: ")))
+    expect(statement).toMatch(new RegExp(claims.join("|")));
+  const fails = applies.some((apply) => (objectName ? getAction(apply) === "fail" : apply.conflictCount > 0));
+  expect(lenses.some((lens) => lens.includes("$(error)"))).toBe(fails);
+  if (fails) return;
+  if (applies.some((apply) => getAction(apply) === "update")) expect(lenses.join()).toMatch(/would change/);
+  for (const lens of lenses) expect(lens.endsWith("not saved"), lens).toBe(isUnsaved);
+}
+
+async function playTabs({ files, listApplies }: Layout, seed: number): Promise<void> {
+  const pick = createPicker(Number(process.env.PROPERTY_SEED ?? 0) + seed);
+  const printText = (name: string): string =>
+    printManifest(name, pick([3, 3, 5]), pick([1, 1, 2])).replace("metadata:\n", "metadata:\n  namespace: shop\n");
+  const cluster = startWatchedCluster();
+  const prefixes = listApplies(toFile("web")).map(({ prefix }) => prefix);
+  for (const liveName of prefixes.flatMap((prefix) => names.map((name) => prefix + name))) {
+    cluster.apply(printManifest(liveName));
+    const scale = (object: Json): void => void Object.assign(object.spec, { replicas: 5 });
+    if (pick([true, false])) cluster.write(liveName, "kube-controller-manager", scale, "scale");
+  }
+  const savedTexts = new Map(Object.entries(files));
+  for (const name of names) savedTexts.set(toFile(name), printText(name));
+  const workspace = await editRepository(repositoryWith(Object.fromEntries(savedTexts)), cluster.wireOptions);
+  const { editor, uriOf } = workspace;
+  const openTexts = new Map<string, string>();
+
+  async function toggleTab(file: string): Promise<void> {
+    const isOpen = pick([true, true, false]);
+    if (isOpen && !openTexts.has(file)) openTexts.set(file, savedTexts.get(file) ?? "");
+    if (!isOpen) openTexts.delete(file);
+    await (isOpen ? workspace.open(file) : workspace.close(file));
+  }
+  async function edit(name: string): Promise<void> {
+    const file = toFile(name);
+    const [oldText, text] = [openTexts.get(file), printText(name)];
+    if (oldText !== undefined && oldText !== text) await workspace.type(file, oldText, text);
+    if (oldText !== undefined) openTexts.set(file, text);
+    if (pick([true, false])) return;
+    savedTexts.set(file, text);
+    workspace.write(file, text);
+    if (pick([true, false, false])) workspace.commit();
+    await (oldText === undefined ? workspace.notify(file) : workspace.save(file));
+    await workspace.notify(".git/HEAD");
+  }
+
+  for (let round = 0; round < 3 * roundCount; round++) {
+    for (const file of savedTexts.keys()) await toggleTab(file);
+    for (const name of names) if (pick([true, true, false])) await edit(name);
+    const visibleFiles = [...openTexts.keys()].filter(() => pick([true, true, false]));
+    await editor.connection.sendNotification(visibleDocumentsNotification, { uris: visibleFiles.map(uriOf) });
+    const { root } = folderWith({ ".git/HEAD": "", ...Object.fromEntries([...savedTexts, ...openTexts]) });
+    const unsavedFiles = [...openTexts].flatMap(([file, text]) => (text === savedTexts.get(file) ? [] : file));
+    for (const file of visibleFiles) {
+      const applies = await Promise.all(listApplies(file).map((apply) => runCheck(apply, root, cluster.wireOptions)));
+      const isUnsaved = applies[0]?.name === undefined ? unsavedFiles.includes(file) : unsavedFiles.length > 0;
+      async function expectAgreement(): Promise<void> {
+        expect(await workspace.getView()).not.toContain("Checking…");
+        const lenses = await workspace.getLenses(file);
+        expectStatus(editor.statuses.get(uriOf(file)), applies, isUnsaved);
+        expectLenses(lenses, file, applies, isUnsaved);
+      }
+      const state = { round, file, open: [...openTexts.keys()], visibleFiles, unsavedFiles };
+      const describe = async (error: unknown): Promise<string> =>
+        `${error} ${JSON.stringify([state, editor.statuses.get(uriOf(file))?.text, await workspace.getLenses(file)])}`;
+      await editor.until(
+        () => expectAgreement().then(() => "", describe),
+        (disagreement) => disagreement === "",
+        30_000,
+      );
+    }
+  }
+}
+
+test.each(
+  Object.entries(verdictLayouts).flatMap(([name, layout]) => seeds.map((seed) => [name, seed, layout] as const)),
+)(
+  "the status item and every lens equal check for random open, visible, changed and unsaved files: %s, seed %i",
+  (_, seed, layout) => playTabs(layout, seed),
+);
+
+test("an overlay still fails after the conflict of one object is resolved and saved", async () => {
+  const cluster = startWatchedCluster();
+  for (const name of names) {
+    cluster.apply(printManifest(name));
+    cluster.write(name, "kubectl-set", (object) => {
+      object.spec.template.spec.containers[0].image = `registry.example.test/${name}:9`;
+    });
+  }
+  const overlay = "prod/kustomization.yaml";
+  const repository = repositoryWith({
+    ...listing,
+    [toFile("web")]: printManifest("web"),
+    [toFile("api")]: printManifest("api").replace("test/web", "test/api"),
+    [overlay]: `${printOverlay("")}images: [{name: registry.example.test/web, newTag: "2"}]\n`,
+  });
+  const { type, save, viewWith, getStatus, getLenses, editor } = await editRepository(repository, cluster.wireOptions);
+  await type(overlay, '"2"', '"9"');
+  await save(overlay);
+  expect(await viewWith("1 old problem in api.yaml")).toContain("\n1 will fail");
+  const status = await editor.until(
+    () => getStatus(overlay),
+    (shown) => shown?.text.endsWith("not saved") === false,
+  );
+  expect(status).toMatchObject({ icon: "fails", text: "prod: 1 apply conflict · test" });
+  expect(await getLenses(overlay)).toContain("1: $(error) Preview prod: 1 apply conflict");
+});
+
 test("a project config that is saved long after it was typed takes effect in every surface", async () => {
   const cluster = startWatchedCluster();
   cluster.apply(printManifest("web"));
@@ -198,7 +396,7 @@ test("a project config that is saved long after it was typed takes effect in eve
   await viewWith("update shop/web");
   await save(configFile);
   await viewWith("create other/web");
-  expect(await getLenses(toFile("web"))).toEqual(["1: Apply would create it"]);
+  expect(await getLenses(toFile("web"))).toEqual(["1: Apply would create it · not saved"]);
   await editor.until(
     () => getStatus(toFile("web")),
     (status) => status?.text.startsWith("1 to create") === true,

@@ -110,7 +110,7 @@ test("a base of several overlays shows the verdict of each", async () => {
   ]);
   const lenses = await editor.connection.sendRequest(CodeLensRequest.type, { textDocument: { uri } });
   expect(lenses?.map(({ command }) => command?.title)).toEqual([
-    "$(error) Apply of prod will fail (1 apply conflict) · dev: No change to this file's objects",
+    "$(error) Apply of prod will fail (1 apply conflict) · Apply of dev would change nothing",
     resolveLens,
     "Conflict with the HPA",
     `${keepMine}…`,
@@ -152,7 +152,7 @@ test("Check Workspace covers closed files, and its results follow edits and the 
   expect(await listProblems(uri)).toEqual([uriOf("base/web.yaml")]);
   expect((await request(applyUnitTreeRequest, withTabs(uri))).map(({ description }) => description)).toEqual([
     "1 will fail",
-    "1 unchanged",
+    "1 unchanged · not saved",
   ]);
   await editor.close(uri);
 

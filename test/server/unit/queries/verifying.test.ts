@@ -135,7 +135,7 @@ test("the hover keeps each manager of a refusal above its own fields, and the re
   const hover = await session.hoverAt("a.yaml", manifest.indexOf("kind"));
   expect(hover?.markdown).toContain('conflicts with "one":  \n• .data.a  \nconflicts with "two":  \n• .data.b');
   expect(JSON.stringify(await collectViews(session, "a.yaml"))).toContain(
-    '"after":"# ✖ Apply will fail\\n# Not as expected: the cluster would refuse it',
+    '"after":"# ✖ Apply will fail (1 error)\\n# Not as expected: the cluster would refuse it',
   );
   session.dispose();
 });
