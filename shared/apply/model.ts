@@ -26,6 +26,8 @@ export interface ManagedFieldsEntry extends ManagerIdentity {
   /** An RFC 3339 timestamp. Absent for `/scale` writes and for a manager that only shared existing fields. */
   readonly time: string | undefined;
   readonly fields: FieldSet;
+  /** The value of the live object's `managed-by` label, if this entry owns it. The server does not record this. */
+  readonly managedBy?: string;
 }
 
 /** An object with decoded managedFields. Decode it once per resourceVersion. */

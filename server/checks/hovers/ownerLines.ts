@@ -14,8 +14,10 @@ import {
   isAtomicCollection,
   isEntryOfApplier,
 } from "../../../shared/ownership/owners/owners.ts";
+import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { describeFieldFate } from "../../../shared/ownership/wording/fieldFate.ts";
 import { describeLastRun } from "../../../shared/ownership/wording/lastRunText.ts";
+import { scaleToZeroExplanation } from "../../../shared/ownership/wording/originText.ts";
 import { formatOwnerNames, formatShortFieldPath } from "../../../shared/ownership/wording/words.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { formatCount, formatList } from "../../../shared/util/text.ts";
@@ -77,10 +79,15 @@ export function describeFieldOwners(subject: OwnerDescriptionContext, path: Fiel
   if (listOwnerLine !== undefined && isList(valueAtPath(live.object, path, kind.type)))
     return { fact: formatBold(listOwnerLine), details: moreListOwnerLines };
   const [latestOwner, ...earlierOwners] = otherOwners;
-  if (latestOwner === undefined)
-    return applierEntries[0] === undefined
-      ? { fact: formatBold("No field manager owns it"), details: listOwnerLines }
-      : describeApplierEntry(subject, applierEntries[0], path, atomicNote, ownFact);
+  if (latestOwner === undefined) {
+    if (applierEntries[0] !== undefined)
+      return describeApplierEntry(subject, applierEntries[0], path, atomicNote, ownFact);
+    const isScaled = isScaleToZero({ path, live: valueAtPath(live.object, path, kind.type) });
+    return {
+      fact: formatBold("No field manager owns it"),
+      details: isScaled ? [scaleToZeroExplanation] : listOwnerLines,
+    };
+  }
   const lines = describeOtherOwner(subject, latestOwner, path, atomicNote);
   return {
     ...lines,

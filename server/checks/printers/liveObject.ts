@@ -24,7 +24,9 @@ import type { RoleContext } from "../../../shared/ownership/owners/roles.ts";
 import { describeRole } from "../../../shared/ownership/owners/roles.ts";
 import { findLastChange } from "../../../shared/ownership/owners/rollouts/lastChange.ts";
 import type { Rollout } from "../../../shared/ownership/owners/rollouts/rollouts.ts";
+import { isScaleToZero } from "../../../shared/ownership/prediction/fields/rowFields.ts";
 import { describeAdmissionChange } from "../../../shared/ownership/wording/admissionText.ts";
+import { scaleToZeroExplanation } from "../../../shared/ownership/wording/originText.ts";
 import { describeLiveSource, describeWriteMethod } from "../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { listValueChildren } from "../../../shared/typed/atPath.ts";
@@ -105,7 +107,11 @@ export function printLiveObjectWithOwners(
   }
 
   annotate(parseYaml(yaml, 0).root, { value: object, type: recordedType, path: [], siblings: emptyMap });
-  const unownedLines = [...commentsByLine.values()].includes(unownedComment) ? unownedLegend : [];
+  const comments = new Set(commentsByLine.values());
+  const unownedLines = [
+    ...(comments.has(scaledToZeroComment) ? [scaleToZeroExplanation] : []),
+    ...(comments.has(unownedComment) ? unownedLegend : []),
+  ];
   const headerLines = [...buildHeader(subject), ...unownedLines].map((text) => `# ${toSanitizedLine(text)}`);
   const bodyLines = appendComments(yaml.split("\n"), commentsByLine);
   return {
@@ -188,6 +194,7 @@ function buildHeader({ object, live, kind, names, evidentControllers, units }: L
 const ownerCommentLegend = "Each comment names the manager of its line and of everything indented below it";
 
 const unownedComment = "not recorded";
+const scaledToZeroComment = "scaled to 0";
 
 /**
  * The legend that explains the comment on values without a manager. Such a value may be a leftover. `check` still does
@@ -238,6 +245,7 @@ function createOwnerDescriber(
     }
     if (owners.length > 0)
       return formatList([...new Set(owners.map((entry) => getManagerDisplayName(entry, names)))], owners.length);
+    if (isScaleToZero({ path, live: value })) return scaledToZeroComment;
     return isServerDefaulted(findServerDefault({ object, kind }, path, siblings), value, kind)
       ? "default"
       : unownedComment;

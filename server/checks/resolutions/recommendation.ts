@@ -14,7 +14,7 @@ import {
   includesAutoscaler,
 } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
-import { differsOnlyInNotation } from "../../../shared/ownership/model/compareValues.ts";
+import { differsOnlyInNotation, findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
 import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
 import { areAllAutomaticWriters, classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
@@ -25,7 +25,9 @@ import {
 } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { findCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
+import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
+import { movesOnlyAddedItem } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import { hasUnpassedPatch, hasUntestedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { memoize } from "../../../shared/util/collections.ts";
@@ -74,12 +76,14 @@ export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) 
 }
 
 /**
- * Whether `--yes` may take this recommendation. Only a person overrules a known controller, or adds an ignore rule for a
- * field that the files lack.
+ * Whether `--yes` may take this recommendation. Only a person overrules a known controller, moves an item that
+ * somebody added, or adds an ignore rule for a field that the files lack.
  */
 export function mayFollowUnasked(dispute: Dispute, intent: Intent): boolean {
   const { snapshot, kind, field } = dispute;
   if (kind === "extra") return listProposals(dispute, intent)[0]?.leaving !== "ignore-rule";
+  const isMerged = intent === "keep-mine" && findHarmlessForce(dispute) === "includesTheirs";
+  if (isMerged && listFieldHunks(snapshot, field).some(movesOnlyAddedItem)) return false;
   if (intent !== "keep-mine" || (kind !== "conflict" && kind !== "overwrite") || hasChildren(field.sent)) return true;
   return !areControllers(snapshot, field.managers) || !areAllAutomaticWriters(snapshot, field.managers);
 }
@@ -162,6 +166,9 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
   if (needsUsersJudgement(dispute)) return [];
   const harmlessForce = findHarmlessForce(dispute);
   if (harmlessForce === "ownEntry") return ["keep-mine", "take-over"];
+  // To take an empty field out of the file is an edit that only the user makes. An applier would share the field again.
+  if (differsInEmptyFields(dispute))
+    return harmlessForce === "sameValue" && !isAppliedByOthers(dispute) ? ["keep-mine"] : [];
   if (harmlessForce === "sameValue")
     return mayRestoreSpelling(dispute) ? ["take-theirs", "keep-mine"] : ["keep-mine", "take-theirs"];
   if (differsOnlyInNotation(snapshot, field)) return ["take-theirs"];
@@ -201,9 +208,18 @@ function listDecidedIntents(dispute: Dispute): readonly Intent[] {
  * applies its value again shares the field again. A custom resource is stored as it is sent, so a program's update with
  * its own spelling takes the field back.
  */
-function mayRestoreSpelling({ snapshot, field, habit }: Dispute): boolean {
-  if (field.managers.some(({ operation }) => operation === "Apply")) return true;
-  return habit !== "hand" && habit !== "former" && !isBuiltInKind(snapshot.object);
+function mayRestoreSpelling(dispute: Dispute): boolean {
+  const { snapshot, habit } = dispute;
+  return isAppliedByOthers(dispute) || (habit !== "hand" && habit !== "former" && !isBuiltInKind(snapshot.object));
+}
+
+function isAppliedByOthers({ field }: Dispute): boolean {
+  return field.managers.some(({ operation }) => operation === "Apply");
+}
+
+function differsInEmptyFields({ snapshot, field }: Dispute): boolean {
+  const { path, live = null, sent = null } = field;
+  return findNotationDifferences(snapshot, path, live, sent)?.includes("empty") === true;
 }
 
 function needsUsersJudgement(dispute: Dispute): boolean {

@@ -130,7 +130,7 @@ export function wordBrokenReferences(
     const site = owner === loss ? loss.offer.site : getSite(group[0]);
     // For a Flux reference, name the Kustomization or HelmRelease that waits. The parent that applies it does not fail.
     const unitName = owner === user && reference.user === "flux" ? user.planned.object.name : owner.run.unit.name;
-    const hook = findPossibleCreator(group[0]);
+    const creation = describePossibleCreation(group[0]);
     const finding = createFindingAt(site, brokenReference, owner.planned.object, {
       verdict: "note",
       detail: `${consequenceByUser[reference.user]}: ${cause}${fillerNote ?? ""}`,
@@ -142,9 +142,9 @@ export function wordBrokenReferences(
             ? `Change the reference to ${suggestion}`
             : `Did you mean ${suggestion}? Otherwise add it`,
       ...(owner.run.unit.source.kind !== "files" && { unitName }),
-      ...(hook && {
+      ...(creation && {
         severity: "information",
-        detail: `${target} does not exist yet. The hook ${formatObjectKey(hook)} runs first, and may create it`,
+        detail: `${target} does not exist yet. ${creation}`,
         advice: `If it does not, ${lowerFirst(consequenceByUser[reference.user])}`,
       }),
     });
@@ -160,11 +160,15 @@ export function wordBrokenReferences(
   return findingsByKey;
 }
 
-/** Charts often generate credentials and certificates in a hook, so their absence before it proves nothing. */
-function findPossibleCreator({ user, reference, offer, loss }: BrokenReference): ObjectKey | undefined {
+/** Charts often generate credentials and certificates in a hook or at start, so their absence proves nothing. */
+function describePossibleCreation({ user, reference, offer, loss }: BrokenReference): string | undefined {
   const isAbsent = offer === undefined && loss === undefined;
   const mayBeGenerated = reference.user === "pod" && ["Secret", "ConfigMap"].includes(reference.kind);
-  return isAbsent && mayBeGenerated ? user.links.earlierHook : undefined;
+  if (!isAbsent || !mayBeGenerated) return undefined;
+  const { earlierHook } = user.links;
+  if (earlierHook !== undefined) return `The hook ${formatObjectKey(earlierHook)} runs first, and may create it`;
+  const { possibleCreator } = reference;
+  return possibleCreator && `${formatObjectKey(possibleCreator)} is allowed to create Secrets, and may create it`;
 }
 
 function getSite({ reference, offer }: BrokenReference): FieldSite {

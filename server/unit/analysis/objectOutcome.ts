@@ -160,7 +160,7 @@ function measureExtent(
     const errors = getFinalApplyOutcome(snapshot).verdict === "refused" ? listRefusedFields(snapshot).length : 0;
     const conflictPaths = predict(snapshot).conflicts.map(({ path }) => path);
     const changesPods = (row: PlanRow): boolean =>
-      isAtOrBelow(row.path, podTemplatePath) && !staysAsLive(row) && row.effect !== "may-change";
+      isAtOrBelow(row.path, podTemplatePath) && !staysAsLive(row) && !row.isSameValue && row.effect !== "may-change";
     const rollsOut =
       conflictPaths.length > 0 && rollsOutTemplateChanges(snapshot.object.value) && rows.some(changesPods);
     return {

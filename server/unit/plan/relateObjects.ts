@@ -18,6 +18,7 @@ import { withEarlierHooks } from "./earlierHooks.ts";
 import { findEarlyReferences } from "./earlyReferences.ts";
 import type { PlanContext } from "./fragment.ts";
 import { type LinkedObject, withFinding } from "./linkedObjects.ts";
+import { withSecretCreators } from "./secretCreators.ts";
 import { readUnitLinks } from "./unitLinks.ts";
 
 export async function relateObjects(
@@ -46,7 +47,7 @@ export async function relateObjects(
     (sequence ??= createSequence
       ? createSequence(config, listSteps())
       : build?.release && createHelmSequence(listSteps()));
-  const links = withEarlierHooks(writtenLinks, objects, getSequence);
+  const links = withSecretCreators(withEarlierHooks(writtenLinks, objects, getSequence), objects);
   // A reinstall has no collisions, because its uninstall deletes the old objects before the new ones are created.
   const { collisions, gaps } = config.decision?.uninstall
     ? { collisions: [], gaps: [] }

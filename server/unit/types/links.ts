@@ -47,6 +47,8 @@ export interface LinkedReference extends Reference {
    * target was not looked up or could not be read.
    */
   readonly live?: OfferedObject | "absent";
+  /** For an absent Secret, a workload that the same apply allows to create it. */
+  readonly possibleCreator?: ObjectKey;
 }
 
 /** Where a field is written. `text` is the whole file, for ignore comments and edits. It must never be printed. */

@@ -4,11 +4,11 @@
  * Invariant: when unsure, `findNotationDifferences` treats values as different and `findFirstDifference` as equal, so
  * neither causes a false finding.
  */
-import { quantityTypeName } from "../../apply/asStored.ts";
+import { normalizeAsServerStores, quantityTypeName } from "../../apply/asStored.ts";
 import { compareQuantities, isSameQuantity } from "../../apply/quantity.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import { type FieldPath, field } from "../../fieldpath/pathElement.ts";
-import { isList, isMap, type Value } from "../../fieldpath/value.ts";
+import { isCollection, isList, isMap, type Value } from "../../fieldpath/value.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { isBase64SchemaField } from "../../schema/base64Fields.ts";
 import { isBuiltInKind } from "../../schema/bundled.ts";
@@ -36,10 +36,17 @@ export function findNotationDifferences(
       ? [...foundCauses]
       : undefined;
   };
-  const causes = listCauses(sent);
-  if (causes !== undefined || (!isMap(sent) && !isList(sent))) return causes;
-  const causesWithDefaults = listCauses(withDefaults(context, path, sent).value);
-  return causesWithDefaults && ["defaults", ...causesWithDefaults];
+  const listCausesWithDefaults = (value: Value): readonly NotationDifference[] | undefined => {
+    const causes = listCauses(value);
+    if (causes !== undefined || !isCollection(value)) return causes;
+    const causesWithDefaults = listCauses(withDefaults(context, path, value).value);
+    return causesWithDefaults && ["defaults", ...causesWithDefaults];
+  };
+  const causes = listCausesWithDefaults(sent);
+  if (causes !== undefined || isCustomResource || !isCollection(sent)) return causes;
+  const stored = normalizeAsServerStores(sent, live, type);
+  const causesOnceStored = stored === sent ? undefined : listCausesWithDefaults(stored);
+  return causesOnceStored && ["empty", ...causesOnceStored];
 }
 
 /**
@@ -59,8 +66,11 @@ export function differsOnlyInNotation(
   return causes !== undefined && !causes.includes("numberOrText");
 }
 
-/** The reason that two equivalent values are not literally equal. */
-export type NotationDifference = "numberOrText" | "amount" | "duration" | "bytes" | "defaults";
+/**
+ * The reason that two equivalent values are not literally equal. `empty`: one has a null, or an empty value that the
+ * server does not store, where the other lacks the field.
+ */
+export type NotationDifference = "numberOrText" | "amount" | "duration" | "bytes" | "defaults" | "empty";
 
 /** Explains why the API server treats two equivalent scalars as different. */
 export function findScalarNotationDifference(
@@ -95,10 +105,18 @@ function isEquivalent(
     return live.every((item, index) => isEquivalent(item, sent[index] as Value, itemType, valueContext, causes));
   }
   if (isMap(live) && isMap(sent)) {
+    // In a built-in kind, a null may be stored as a value, such as the empty text of a label.
+    const isUnset = (value: Value | undefined): boolean => valueContext.isCustomResource && value === null;
+    const extraValues = [...sent].filter(([key]) => !live.has(key)).map(([, value]) => value);
+    if (extraValues.length > 0) causes.add("empty");
     return (
-      live.size === sent.size &&
+      extraValues.every(isUnset) &&
       [...live].every(([key, value]) => {
         const sentValue = sent.get(key);
+        if (sentValue === undefined && isUnset(value)) {
+          causes.add("empty");
+          return true;
+        }
         const childType = getFieldType(type, key);
         const isBase64Field = valueContext.isBase64Field || isBase64SchemaField(type.type.named, key);
         return (

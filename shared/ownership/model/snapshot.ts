@@ -1,9 +1,10 @@
 import { withoutNullClaimTimestamps } from "../../apply/liveObject.ts";
 import { decodeManagedFields } from "../../apply/managedFields.ts";
 import type { ManagedFieldsEntry, ObjectWithManagedFields } from "../../apply/model.ts";
-import type { FieldPath } from "../../fieldpath/pathElement.ts";
-import type { FieldSet } from "../../fieldpath/set.ts";
-import type { Value } from "../../fieldpath/value.ts";
+import { type FieldPath, fieldPath } from "../../fieldpath/pathElement.ts";
+import { type FieldSet, has } from "../../fieldpath/set.ts";
+import { stringAt, type Value } from "../../fieldpath/value.ts";
+import { managedByLabel } from "../../manifest/helmMetadata.ts";
 import type { ManifestDocument, ManifestObject, ObjectKey, UndeployedFile } from "../../manifest/model.ts";
 import type { ConfigurableRole, DataKindSettings } from "../../manifest/pathRules.ts";
 import type { SchemaType } from "../../schema/model.ts";
@@ -421,8 +422,15 @@ export function getUpToDateLiveObject(live: LiveLookupResult): Value | undefined
  */
 export function decodeLiveObject(object: Value): LiveObject {
   const { entries, problems } = decodeManagedFields(object);
-  return { object: withoutNullClaimTimestamps(object), managedFields: entries, problems };
+  const managedBy = stringAt(object, "metadata", "labels", managedByLabel);
+  const managedFields =
+    managedBy === undefined
+      ? entries
+      : entries.map((entry) => (has(entry.fields, managedByPath) ? { ...entry, managedBy } : entry));
+  return { object: withoutNullClaimTimestamps(object), managedFields, problems };
 }
+
+const managedByPath = fieldPath("metadata", "labels", managedByLabel);
 
 /** Whether the live object was simulated from the base revision of a change, instead of being read from a cluster. */
 export function isSimulated(live: LiveLookupResult): boolean {

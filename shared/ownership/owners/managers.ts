@@ -126,13 +126,25 @@ export function findConfiguredRole(
  * quoted.
  */
 export function getManagerDisplayName(
-  owner: ManagerIdentity,
+  owner: LabelledManager,
   { aliases }: Pick<ManagerNameSettings, "aliases">,
 ): string {
   const alias = Object.keys(aliases).find((name) => createManagerNameMatcher(name)(owner.manager));
   const row = findManagerProfile(owner);
   const displayName = alias === undefined ? row?.displayName : aliases[alias];
-  return displayName?.replace("*", () => owner.manager) ?? `"${owner.manager}"`;
+  const name = (alias === undefined ? findOperatorName(owner) : undefined) ?? owner.manager;
+  return displayName?.replace("*", () => name) ?? `"${name}"`;
+}
+
+type LabelledManager = ManagerIdentity & Pick<ManagedFieldsEntry, "managedBy">;
+
+/** These values name the tool that an operator renders its objects with. */
+const renderingTools: readonly string[] = ["helm", "kustomize"];
+
+/** The name that an operator with a generic field manager gives itself in the `managed-by` label that it wrote. */
+export function findOperatorName({ manager, managedBy }: LabelledManager): string | undefined {
+  if (managedBy === undefined || !hasManagerTrait(manager, "names-any-operator")) return undefined;
+  return /^[\w.-]{1,63}$/.test(managedBy) && !renderingTools.includes(managedBy.toLowerCase()) ? managedBy : undefined;
 }
 
 /**
@@ -181,8 +193,10 @@ export function isRestore({ manager, fields }: Pick<ManagedFieldsEntry, "manager
 }
 
 /** Where a user changes what this manager writes, if the table says. */
-export function findPlaceOfSettings(owner: ManagerIdentity): string | undefined {
-  return findManagerProfile(owner)?.settingsPlace;
+export function findPlaceOfSettings(owner: LabelledManager): string | undefined {
+  return findOperatorName(owner) === undefined
+    ? findManagerProfile(owner)?.settingsPlace
+    : "that operator's own resource";
 }
 
 /** The apply method that a manager's name implies. */

@@ -227,6 +227,14 @@ function readName(value: Value | undefined): string | undefined {
   return /^[\w.-]{1,253}$/.test(text) ? text : undefined;
 }
 
+/** The spec of the pods that a workload runs. Undefined for any other kind. */
+export function readPodSpec(object: Value): Value | undefined {
+  const [user] = findTableEntry(stringAt(object, "apiVersion") ?? "", stringAt(object, "kind") ?? "") ?? [];
+  if (user !== "pod") return undefined;
+  const owner = valueAt(object, "spec", "jobTemplate") ?? object;
+  return valueAt(owner, "spec", "template", "spec") ?? valueAt(owner, "spec");
+}
+
 export function listReferences(object: Value): readonly Reference[] {
   const apiVersion = stringAt(object, "apiVersion") ?? "";
   const ownKind = stringAt(object, "kind") ?? "";

@@ -131,8 +131,7 @@ function describeEquivalence(
   const causes = findNotationDifferences(context, path, live, sent);
   if (causes === undefined) return undefined;
   const name = formatShortFieldPath(path);
-  if (isList(live) || isMap(live))
-    return { detail: `${name} differs only in ${formatList(causes.map((cause) => nestedPhrasesByCause[cause]))}` };
+  if (isList(live) || isMap(live)) return { detail: `${name} ${describeNestedNotation(causes)}` };
   const format = (value: Value): string => (causes.includes("numberOrText") ? formatShortValue(value) : String(value));
   const manifestText = format(sent);
   const liveText = format(live);
@@ -144,12 +143,18 @@ function describeEquivalence(
   };
 }
 
+/** Follows the name of a list or map: "differs only in empty fields". */
+export function describeNestedNotation(causes: readonly NotationDifference[]): string {
+  return `differs only in ${formatList(causes.map((cause) => nestedPhrasesByCause[cause]))}`;
+}
+
 const scalarNounsByCause: Readonly<Record<NotationDifference, string>> = {
   numberOrText: "value",
   amount: "amount",
   duration: "duration",
   bytes: "bytes",
   defaults: "value",
+  empty: "value",
 };
 
 const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
@@ -158,6 +163,7 @@ const nestedPhrasesByCause: Readonly<Record<NotationDifference, string>> = {
   duration: "how a duration is written",
   bytes: "the line breaks of base64",
   defaults: "defaults that the cluster filled in",
+  empty: "empty fields",
 };
 
 /** The names of the map keys, or of the list items at any depth, that the file omits, adds or changes. */

@@ -3,7 +3,7 @@
 import { capitalize, truncate } from "../../util/text.ts";
 import type { OriginKind, OriginSource, Undo, ValueOrigin } from "../model/origin.ts";
 import type { ManagerNameSettings } from "../model/snapshot.ts";
-import { findPlaceOfSettings, getManagerDisplayName, hasManagerTrait } from "../owners/managers.ts";
+import { findOperatorName, findPlaceOfSettings, getManagerDisplayName, hasManagerTrait } from "../owners/managers.ts";
 import { formatDuration } from "./reversion.ts";
 
 /** Keeps a hover's lines short, whatever an annotation holds. */
@@ -57,6 +57,7 @@ export function describeFateOfChange(
   const actor = getOriginActor(origin, names);
   if (pauseReason === "suspended") return `${actor} does not undo ${change} while it is suspended`;
   if (pauseReason !== undefined) return `${change} is not undone (${pauseReason})`;
+  if (undo !== undefined && isNamedOperator(origin)) return `it may undo ${change}`;
   if (undo === undefined || ["controller", "owningResource", "autoscaler"].includes(kind)) return undefined;
   if (kind === "addonManager") return `if the cluster runs the add-on manager, that undoes ${change}`;
   if (undo.conflicts) return `the next ${undo.at} ${undo.isCertain ? "conflicts" : "may conflict"} with ${change}`;
@@ -90,7 +91,7 @@ export function describeFateOfHotfix(
 
 /** Capitalizes an ordinary word, but leaves a program's name as it is spelled. */
 export function startSentence(actor: string): string {
-  return /^(?:the|an?|somebody|this|if) /.test(actor) ? capitalize(actor) : actor;
+  return /^(?:the|an?|somebody|this|if|it) /.test(actor) ? capitalize(actor) : actor;
 }
 
 const placesByKind: Partial<Record<OriginKind, string>> = {
@@ -114,6 +115,15 @@ export function describePlaceOfChange(origin: ValueOrigin): string | undefined {
 }
 
 /** Whether the object's marks have told more than the manager's name and role do. */
-export function isTraced({ kind, source }: ValueOrigin): boolean {
-  return source !== undefined || kind === "addonManager" || kind === "builtIn";
+export function isTraced(origin: ValueOrigin): boolean {
+  const { kind, source } = origin;
+  return source !== undefined || kind === "addonManager" || kind === "builtIn" || isNamedOperator(origin);
 }
+
+function isNamedOperator({ kind, entry }: ValueOrigin): boolean {
+  return kind === "controller" && findOperatorName(entry) !== undefined;
+}
+
+/** The server drops the owner of `replicas` at a scale to zero, and records no new one. */
+export const scaleToZeroExplanation =
+  "A scale to 0, by kubectl scale or an autoscaler, leaves no manager. Only the audit log says who did it";

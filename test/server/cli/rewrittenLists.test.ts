@@ -24,7 +24,7 @@ async function check(committedSpec: object, liveSteps: readonly object[]): Promi
 
 test("a list that a commit removed is reported, with the command that removes it", async () => {
   const stdout = await check({ size: 1, steps: [step] }, [{ ...step, resources: {} }]);
-  expect(stdout).toMatch(/warning: Apply won't delete steps.*only normalized it \[left-behind\]/);
+  expect(stdout).toMatch(/warning: Apply won't delete steps.*only normalized it.*\[left-behind\]/);
   expect(stdout).toContain('{"op":"remove","path":"/spec/steps"}');
 });
 

@@ -14,6 +14,7 @@ import type { UnitRule } from "../rule.ts";
  * vain. Nor can a workload use a Helm hook that `hook-succeeded` deletes.
  *
  * A missing Secret or ConfigMap is only a note if a hook's Job or Pod runs before the workload, and may create it.
+ * So is a missing Secret if the same apply allows a workload to create Secrets there, and its pods can start without it.
  *
  * Nothing is reported for an `optional` reference, for one that was broken before, or for an object that a controller
  * makes, as from an ExternalSecret, SealedSecret or Certificate, unless that lists its keys and lacks the one that is

@@ -27,6 +27,7 @@ import {
 } from "../../../../shared/ownership/prediction/completeness.ts";
 import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { listRemovalsInDoubt } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
+import { lacksOnlyDroppedZeroValues } from "../../../../shared/ownership/prediction/fields/droppedZeroValues.ts";
 import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { isAddition, isScaleToZero, listAddedKeys } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import {
@@ -57,7 +58,8 @@ import { categorizeField } from "../consequences/categories.ts";
 interface SeverityLine {
   readonly outcomes: readonly RowOutcome[];
   readonly when?: (snapshot: Snapshot, row: LedgerRow) => boolean;
-  readonly severity: Severity;
+  /** Undefined if nobody loses anything. */
+  readonly severity: Severity | undefined;
 }
 
 /** The first line that matches decides. Each undone or not-arriving row matches one. */
@@ -70,6 +72,7 @@ const severityTable: readonly SeverityLine[] = [
   { outcomes: ["not-arriving"], when: isHandedOver, severity: "hint" },
   { outcomes: ["not-arriving"], when: mayBeAppliedRemoval, severity: "information" },
   { outcomes: ["not-arriving"], severity: "warning" },
+  { outcomes: ["undone", "unattributed"], when: lacksOnlyDroppedZeroValues, severity: undefined },
   { outcomes: ["undone", "unattributed"], when: isControllersRecord, severity: "hint" },
   {
     outcomes: ["undone"],

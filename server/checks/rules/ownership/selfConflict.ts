@@ -1,9 +1,12 @@
 import { leaves, size } from "../../../../shared/fieldpath/set.ts";
+import { isCollection } from "../../../../shared/fieldpath/value.ts";
+import { findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getManagerDisplayName } from "../../../../shared/ownership/owners/managers.ts";
 import { isSelfConflict } from "../../../../shared/ownership/owners/owners.ts";
 import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fields/leftovers.ts";
 import type { FieldConflict } from "../../../../shared/ownership/prediction/predict.ts";
+import { describeNestedNotation } from "../../../../shared/ownership/wording/changeText.ts";
 import { formatShortFieldPath, getServerSideFailureVerdict } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
 import type { Rule } from "../rule.ts";
@@ -37,10 +40,13 @@ export const selfConflict: Rule = {
       const holder = laterWrite
         ? `a later write under the name ${laterWrite.manager}`
         : `${nameOlderManagedFieldsEntry(snapshot, managers)} still`;
+      const { live = null, sent = null } = conflict;
+      const causes = isCollection(live) ? findNotationDifferences(snapshot, path, live, sent) : undefined;
+      const remark = causes === undefined ? "" : `. It ${describeNestedNotation(causes)}`;
       report({
         ...locateConflict(snapshot, conflict),
         verdict: getServerSideFailureVerdict(snapshot),
-        detail: `${holder} owns ${formatShortFieldPath(path)}${otherFieldsText}`,
+        detail: `${holder} owns ${formatShortFieldPath(path)}${otherFieldsText}${remark}`,
       });
     }
   },

@@ -1,6 +1,7 @@
 import { isCollection } from "../../../../shared/fieldpath/value.ts";
 import { classifyManager, isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { lacksOnlyDroppedZeroValues } from "../../../../shared/ownership/prediction/fields/droppedZeroValues.ts";
 import { attributeCollectionChanges } from "../../../../shared/ownership/prediction/history/mergeBase.ts";
 import { explainEquivalentValues } from "../../../../shared/ownership/wording/changeText.ts";
 import { willBeWrittenBack } from "../advice/filledFields.ts";
@@ -27,6 +28,8 @@ import { describeFieldOverwrite } from "./overwriteMessages.ts";
  * manager's name. The finding blames nobody.
  *
  * Your own edit of a value that you last applied is not reported, unless its other manager is known to restore it.
+ * Nor is a `false`, 0 or empty value that a custom resource's own controller has dropped, or an item that somebody added
+ * and your file has at another place.
  *
  * The message starts with "Data loss" if the file empties or overwrites a key that a program wrote into a Secret.
  *
@@ -57,6 +60,8 @@ export const takesOver: Rule = {
         (isClientSideApply && isManualEdit(snapshot, managers))
       )
         continue;
+      const { rows, ...place } = locateConflict(snapshot, conflict);
+      if (rows.length > 0 && rows.every((row) => lacksOnlyDroppedZeroValues(snapshot, row))) continue;
       // The user's own edit overwrites nothing. It is still reported if it will not last.
       const isRestored = isCollection(conflict.sent)
         ? managers.some((owner) => classifyManager(snapshot, owner).kind === "deployer")
@@ -64,7 +69,8 @@ export const takesOver: Rule = {
       if (!isRestored && makesOnlyOwnChange(snapshot, conflict)) continue;
       const losesNothing = !isRestored && explainEquivalentValues(snapshot, conflict) !== undefined;
       report({
-        ...locateConflict(snapshot, conflict),
+        ...place,
+        rows,
         ...describeFieldOverwrite(snapshot, conflict),
         ...(losesNothing && { severity: "hint" }),
       });

@@ -13,7 +13,7 @@ import { replicasPath } from "../../model/defaults.ts";
 import type { ValueOrigin } from "../../model/origin.ts";
 import type { LiveObject } from "../../model/snapshot.ts";
 import { isMarkOfEachRun, isMetadataAddedByManager, namesDeployerUnit } from "../deployers.ts";
-import { isKnownProduct } from "../managers.ts";
+import { findOperatorName, isKnownProduct } from "../managers.ts";
 import { helmManager } from "../managerTable.ts";
 import { holdsMostFields } from "../roleEvidence.ts";
 import { classifyManager, type ManagerClassification, type RoleContext } from "../roles.ts";
@@ -94,6 +94,7 @@ function readOriginOfRole(
   const isScaled = entry.subresource === "scale" || equalPaths(path, replicasPath);
   if (kind === "autoscaler" && isScaled) return { kind, entry, undo };
   if (kind === "injector" && isKnownProduct(entry)) return { kind: "controller", entry, undo };
-  // An Apply entry is the controller's own record of what it sends.
-  return { kind: "controller", entry, undo: entry.operation === "Apply" ? { ...undo, isCertain: false } : undefined };
+  // An Apply entry is the controller's own record of what it sends, and a `managed-by` label its claim to the object.
+  const hasRecord = entry.operation === "Apply" || findOperatorName(entry) !== undefined;
+  return { kind: "controller", entry, undo: hasRecord ? { ...undo, isCertain: false } : undefined };
 }

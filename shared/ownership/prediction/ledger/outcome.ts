@@ -3,7 +3,7 @@
 import { endsInMergeKey, type FieldPath } from "../../../fieldpath/pathElement.ts";
 import type { Value } from "../../../fieldpath/value.ts";
 import { isCollection, isMap } from "../../../fieldpath/value.ts";
-import type { Versions } from "../../../hunks/hunks.ts";
+import type { Hunk, Versions } from "../../../hunks/hunks.ts";
 import { listHunks } from "../../../hunks/hunks.ts";
 import { listLeaves } from "../../../hunks/pairItems.ts";
 import { compareLiveValueWithDefault } from "../../model/defaults.ts";
@@ -115,7 +115,12 @@ function hasChangeBy(
       isStoredAs: (innerPath, a, b) => isSameStoredValue(snapshot, [...path, ...innerPath], a, b),
     },
   );
-  return hunks.some(({ changedBy }) => changedBy !== (side === "me" ? "them" : "me"));
+  return hunks.some((hunk) => !movesOnlyAddedItem(hunk) && hunk.changedBy !== (side === "me" ? "them" : "me"));
+}
+
+/** For a hunk with a known base: whether both sides keep the order of its items, and put a new one in different places. */
+export function movesOnlyAddedItem({ kind, changedBy }: Hunk): boolean {
+  return kind === "order" && changedBy === "unknown";
 }
 
 export function readStoredBase(snapshot: Snapshot, row: LedgerRow, { manifest }: ProvenBase): Value | undefined {

@@ -518,6 +518,32 @@ describe("with a cluster that lacks the target", () => {
     expect(await check(root, "-f app", createFakeCluster().cluster)).toEqual([expect.stringMatching(expected)]);
   });
 
+  const rbac = (kind: string, body: object): object => createObject("rbac.authorization.k8s.io/v1", kind, "web", body);
+  const grant = (rule: object = {}, account = "default", kind = "Role"): object[] => [
+    rbac(kind, { rules: [{ apiGroups: [""], resources: ["secrets"], verbs: ["create"], ...rule }] }),
+    rbac("RoleBinding", {
+      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind, name: "web" },
+      subjects: [{ kind: "ServiceAccount", name: account }],
+    }),
+  ];
+  const setUp = { name: "set-up", image: "tools:1" };
+  const userWithSetUp = deployment(fromSecret("login"), { initContainers: [setUp] });
+  const mountingUser = deployment(
+    { volumeMounts: [{ name: "login", mountPath: "/login" }] },
+    { initContainers: [setUp], volumes: [{ name: "login", secret: { secretName: "login" } }] },
+  );
+  test.each<[string, object[], RegExp]>([
+    ["by its init container", [userWithSetUp, ...grant()], /^information .*Deployment shop\/web is allowed to create/],
+    ["by a Job", [secretUser, job({}), ...grant({ verbs: ["*"] }, "default", "ClusterRole")], /^information .*Job /],
+    ["without a container that can start", [secretUser, ...grant()], /^warning /],
+    ["as a volume of the same pod", [mountingUser, ...grant()], /^warning /],
+    ["with the right to read", [userWithSetUp, ...grant({ verbs: ["get"] })], /^warning /],
+    ["with a rule for names", [userWithSetUp, ...grant({ resourceNames: ["login"] })], /^warning /],
+    ["with another account's right", [userWithSetUp, ...grant({}, "other")], /^warning /],
+  ])("a missing Secret is only a note if the apply lets a workload create it: %s", async (_, objects, expected) => {
+    expect(await checkObjects(objects, createFakeCluster().cluster)).toEqual([expect.stringMatching(expected)]);
+  });
+
   const wave = (number: number): object => ({ "argocd.argoproj.io/sync-wave": `${number}` });
   test.each<[string, object[], RegExp | undefined]>([
     [
