@@ -13,6 +13,8 @@ export type Fault =
   /** Responses are delayed. */
   | { readonly kind: "delay"; readonly ms: number }
   | { readonly kind: "status"; readonly status: number; readonly retryAfter?: string }
+  /** A gateway answers with its own HTML page, and the status 200. */
+  | { readonly kind: "signInPage" }
   /** The connection closes without a response. */
   | { readonly kind: "reset" }
   /**
@@ -91,6 +93,8 @@ export async function startFaultProxy(to: Pick<ClusterAddress, "url" | "authorit
         return;
       case "status":
         return refuse(response, fault.status, fault.retryAfter);
+      case "signInPage":
+        return void response.writeHead(200, { "Content-Type": "text/html" }).end("<!doctype html><h1>Sign in</h1>");
       case "giant":
         return sendGiant(response);
       case "delay": {
