@@ -166,7 +166,7 @@ test("the workflow keeps one comment while a pull request changes", async () => 
   const entry = "{path: deploy/chart/**, release: shop, namespace: recipes, helmFlags: [--reset-values]}";
   commitOnBase({ ...changeOfAll, ".field-ownership.yaml": `paths:\n- ${entry}\n` });
   const changed = await runWorkflow(github);
-  expect(changed.code, changed.stdout + changed.stderr).toBe(0);
+  expect(changed.code, changed.stdout + changed.stderr).toBe(1);
   expect(changed.summary).toMatch(
     /^### Apply will lose data: 2 to update, 1 to delete, 1 unchanged, \d out of scope \(.*\)\n\n#### Data loss\n/,
   );
@@ -202,7 +202,7 @@ test("the Action compares with the base, without the cluster", async () => {
   commitOnBase(changeOfAll);
   const { code, summary } = await runWorkflow(await startGithub(), { base: "HEAD~1", args: "--kubeconfig=missing" });
   expect(summary).toMatch(/^### Apply will lose data: 2 to update, 1 to delete.*\n\n> .*not with a cluster/);
-  expect(code).toBe(0);
+  expect(code).toBe(1);
 });
 
 test("the workflow without credentials fails on data loss", async () => {
