@@ -3,7 +3,7 @@
 import type { FlagSyntax, Word } from "./flagSyntax.ts";
 
 export type FlagEffect =
-  /** The flag has a field in the command. */
+  /** The prediction follows the flag. */
   | "modelled"
   /** It changes no object: waiting, output, logging, caches. */
   | "none"
@@ -106,6 +106,7 @@ export interface HelmFields {
   readonly skipsCrds: boolean;
   readonly skipsHooks: boolean;
   readonly skipsSchemaValidation: boolean;
+  readonly updatesDependencies: boolean;
 }
 
 export interface HelmDeployCommand extends ParsedWords, CommonFields, HelmFields {

@@ -40,6 +40,7 @@ export function readHelmFields(flags: readonly GivenFlag[]): HelmFields {
     skipsCrds: isOn(flags, "skip-crds"),
     skipsHooks: isOn(flags, "no-hooks"),
     skipsSchemaValidation: isOn(flags, "skip-schema-validation"),
+    updatesDependencies: isOn(flags, "dependency-update"),
   };
 }
 

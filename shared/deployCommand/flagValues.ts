@@ -48,6 +48,11 @@ function acceptModes(...modes: readonly string[]): ValueFormat {
   return { expected, accepts: (text) => text === "" || parseFlagBoolean(text) !== undefined || accepts(text) };
 }
 
+const kubectlOutput: ValueFormat = {
+  expected: "name, json, yaml, kyaml or a template",
+  accepts: (text) => /^(?:(?:|name|json|k?yaml)$|jsonpath|(?:go-)?template)/i.test(text),
+};
+
 const commonFormats = { timeout: duration, v: integer, "dry-run": acceptModes("none", "client", "server") };
 const colorMode = acceptOneOf("never", "auto", "always");
 
@@ -65,6 +70,9 @@ const formatsByTool: Readonly<Record<DeployCommand["tool"], Readonly<Record<stri
   },
   kubectl: {
     ...commonFormats,
+    output: kubectlOutput,
+    profile: acceptOneOf("none", "cpu", "heap", "goroutine", "threadcreate", "block", "mutex", "allocs", "trace"),
+    "log-flush-frequency": duration,
     "grace-period": integer,
     cascade: acceptModes("background", "foreground", "orphan"),
     validate: acceptModes("strict", "warn", "ignore"),

@@ -10,6 +10,7 @@ const storableFlagNames: ReadonlySet<string> = new Set([
   ...["reset-values", "reuse-values", "reset-then-reuse-values"],
   ...["create-namespace", "take-ownership", "skip-crds", "no-hooks", "skip-schema-validation"],
   ...["server-side", "force-conflicts", "force", "force-replace"],
+  ...["atomic", "rollback-on-failure", "cleanup-on-fail"],
 ]);
 
 export function isStorableFlag(name: string): boolean {

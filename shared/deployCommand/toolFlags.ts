@@ -48,12 +48,12 @@ const helmFlags: readonly ToolFlag[] = [
     ...lists("set", "set-string", "set-json", "set-literal", "set-file", "post-renderer-args", "kube-as-group"),
     ...withValues("version", "repo", "post-renderer", "kube-context", "kube-as-user"),
     ...switches("devel", "create-namespace", "take-ownership", "skip-crds", "no-hooks", "skip-schema-validation"),
-    ...switches("force", "force-replace"),
+    ...switches("force", "force-replace", "atomic", "rollback-on-failure", "dependency-update"),
   ]),
   ...declareFlags("none", [
     { name: "wait", value: "STRATEGY", isValueOptional: true },
     { name: "labels", short: "l", value: "LABELS", isList: true },
-    ...switches("wait-for-jobs", "atomic", "rollback-on-failure", "dependency-update", "debug", "verify"),
+    ...switches("wait-for-jobs", "debug", "verify"),
     ...switches("hide-notes", "hide-secret", "render-subchart-notes"),
     ...withValues("description", "burst-limit", "qps", "keyring", "repository-cache", "content-cache"),
     ...withValues("color", "colour"),
@@ -77,9 +77,9 @@ const helmUpgradeFlags: readonly ToolFlag[] = [
   ...declareFlags("modelled", [
     { name: "install", short: "i" },
     { name: "server-side", value: "MODE", choices: ["true", "false", "auto"] },
-    ...switches("reset-values", "reuse-values", "reset-then-reuse-values"),
+    ...switches("reset-values", "reuse-values", "reset-then-reuse-values", "cleanup-on-fail", "recreate-pods"),
   ]),
-  ...declareFlags("none", [...switches("cleanup-on-fail", "recreate-pods"), ...withValues("history-max")]),
+  ...declareFlags("none", withValues("history-max")),
 ];
 
 const helmInstallFlags: readonly ToolFlag[] = [

@@ -92,6 +92,7 @@ export {
 export type { UnitRule } from "./rule.ts";
 export { hasIgnoreComment } from "./suppression.ts";
 export { generateName } from "./validity/generateName.ts";
+export { immutableField } from "./validity/immutableField.ts";
 export { invalidField } from "./validity/invalidField.ts";
 export { namespaceMissing } from "./validity/namespaces.ts";
 export { nullValue } from "./validity/nullValue.ts";

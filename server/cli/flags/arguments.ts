@@ -126,10 +126,11 @@ export interface ChartFlags {
   readonly passed: readonly string[];
 }
 
-export type ReleaseOptions = SkipOptions & {
-  /** The values that `--set-file` sets. Those files are not read. */
-  readonly fileValuePaths: readonly (readonly string[])[];
-};
+export type ReleaseOptions = SkipOptions &
+  Pick<Release, "updatesDependencies"> & {
+    /** The values that `--set-file` sets. Those files are not read. */
+    readonly fileValuePaths: readonly (readonly string[])[];
+  };
 
 /** The options of `migrate`. */
 export interface MigrateOptions extends CheckOptions {

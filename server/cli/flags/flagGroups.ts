@@ -4,7 +4,7 @@ import type { DeployCommand } from "../../../shared/deployCommand/command.ts";
 import { findRefusedValue } from "../../../shared/deployCommand/flagValues.ts";
 import { readMajorFromName } from "../../../shared/deployCommand/parseCommand.ts";
 import { applyMethods } from "../../../shared/manifest/pathRules.ts";
-import { listRefusableFlags } from "../../repository/deployers/public.ts";
+import { listRefusableFlags, readRunFlags } from "../../repository/deployers/public.ts";
 import type { UpgradeFlags } from "../../repository/render/public.ts";
 import type { CheckOptions, ClusterFlags } from "./arguments.ts";
 import { fetchFlags } from "./fetchFlags.ts";
@@ -223,6 +223,7 @@ export const applyMethodFlags: FlagGroup<
     const refusedValue = findRefusedValue("helm", helmFlags);
     const upgradeFlags = {
       ...readCommandFacts(parsedFlags.deploy?.command),
+      ...readRunFlags(helmFlags),
       ...(refusedValue && { refusedValue }),
       ...(passed.length > 0 && { passed }),
       ...(parsedFlags.getBoolean("take-ownership") && { takeOwnership: true }),

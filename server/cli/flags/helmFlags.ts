@@ -69,10 +69,10 @@ export function translateHelmSpellings(args: readonly string[]): readonly string
     .flatMap((arg) => (arg === "--server-side=auto" ? [] : arg.replace(/^[^=]+/, respell)));
 }
 
-/** Lists the flags that the real Helm will get. Beside `--helm`, the output and its color are this program's own. */
+/** Lists the flags that the real Helm will get. Beside `--helm`, the output, its color and `--verify` are this program's own. */
 export function listFlagsForHelm(parsedFlags: ParsedFlags): readonly GivenFlag[] {
   if (parsedFlags.getString("helm") === undefined) return [];
-  const isHelms = ({ flag }: GivenFlag): boolean => !["output", "color"].includes(toOwnFlagName(flag.name));
+  const isHelms = ({ flag }: GivenFlag): boolean => !["output", "color", "verify"].includes(toOwnFlagName(flag.name));
   return parsedFlags.deploy?.command.flags ?? listGivenHelmFlags(parsedFlags).filter(isHelms);
 }
 
@@ -111,6 +111,7 @@ export function requireKubeconfigCluster([flag]: readonly string[], parsedFlags:
 function toReleaseOptions(fields: HelmFields): ReleaseOptions {
   return {
     ...toSkipOptions(fields),
+    ...(fields.updatesDependencies && { updatesDependencies: true }),
     fileValuePaths: fields.setValues
       .flatMap(({ flag, assignments }) => (flag === "set-file" ? assignments.text.split(",") : []))
       .map((entry) => splitDottedKeys(entry.split(/[=[]/, 1)[0] ?? "")),

@@ -31,6 +31,7 @@ import { describeSimulation, mergeSubmoduleRoots, openBase } from "./baseInputs.
 import { correctGuessedRelease, findOtherOnlyRelease, hintIfReleaseNotInCluster } from "./chart.ts";
 import { isOwnDump } from "./exportInputs.ts";
 import { describeUnreadable, type InputReadResult, readCrdFiles, readInputs } from "./inputs.ts";
+import { addKubectlConditions } from "./kubectlConditions.ts";
 import { createKubercGapAdder, noteKubercDefaults } from "./kubercGaps.ts";
 import { addNewerFlagsGap } from "./newerFlags.ts";
 import { listLinkedRootProblems, planRefusedInputs, screenInputs } from "./refusedInputs.ts";
@@ -208,7 +209,8 @@ async function planWithSavedLiveFiles(
   if (isLargeRun && options.changedSince === undefined) environment.prepareForLargeRun?.();
   const addKubercGap = createKubercGapAdder(options, kuberc);
   const applyScope = (analyzedPlan: Plan): Plan => {
-    const plan = addNewerFlagsGap(addKubercGap(analyzedPlan), options.deployCommand);
+    const { deployCommand } = options;
+    const plan = addKubectlConditions(addNewerFlagsGap(addKubercGap(analyzedPlan), deployCommand), deployCommand);
     return request.isForReport ? service.applyScope(plan, options.outOfScope) : plan;
   };
   const plans: Plan[] = [];

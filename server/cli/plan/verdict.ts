@@ -12,7 +12,6 @@ import {
   describeReservations,
   formatActionCounts,
   getRunVerdict,
-  getVerdict,
   listFailures,
   listFindings,
   willUnitFail,
@@ -28,7 +27,11 @@ import { describeDestination } from "./objectNames.ts";
 export function formatVerdict(run: PlanRun, resolveCommand: string | undefined, layout: Layout): readonly string[] {
   const verdict = getRunVerdict(run);
   const { loss } = verdict;
-  const sentences = [describeResult(run, verdict), describePartialUpgrade(run.plans), loss && describeDataLoss(loss)];
+  const sentences = [
+    describeResult(run, verdict),
+    findAfterFailure(run.plans, verdict),
+    loss && describeDataLoss(loss),
+  ];
   const text = `${sentences.filter(Boolean).join(". ")}.`;
   return [...formatProse("", text, layout, "bold"), ...formatStep(run, resolveCommand, layout)];
 }
@@ -73,23 +76,18 @@ function describeResult(run: PlanRun, verdict: ApplyVerdict): string {
         caveat === undefined &&
         findingCounts.error === 0 &&
         describeReservations(plans) + describeDeferredChanges(plans) === "";
-      return withDetails(`The ${subject}${isPromised ? " will succeed" : ""}`, details);
+      const conditions = formatList([...new Set(plans.flatMap(({ successConditions = [] }) => successConditions))]);
+      const promise = conditions === "" ? " will succeed" : ` will succeed if ${conditions}`;
+      return withDetails(`The ${subject}${isPromised ? promise : ""}`, details);
     }
   }
 }
 
-/** Helm goes on after a conflict, whereas most other errors stop it before its first write. Counterpart in Go: `Client.update`. */
-function describePartialUpgrade(plans: readonly Plan[]): string | undefined {
-  const [plan, otherPlan] = plans;
-  if (plan === undefined || otherPlan !== undefined || plan.unit.deployer !== undefined) return undefined;
-  const { counts } = getVerdict(plans);
-  const failsOnlyOnConflicts =
-    counts.fail > 0 &&
-    !willUnitFail(plan) &&
-    plan.objects.every(({ action, verdict }) => action !== "fail" || verdict === "conflict");
-  const appliedCount = counts.create + counts.update;
-  if (nameOperation(plans) !== "upgrade" || !failsOnlyOnConflicts || appliedCount === 0) return undefined;
-  return `Helm still applies the other ${appliedCount === 1 ? "object" : `${appliedCount} objects`}`;
+/** The sentence is about one apply, and about the failure of an object. A unit that fails as a whole writes nothing. */
+function findAfterFailure([plan, otherPlan]: readonly Plan[], { result }: ApplyVerdict): string | undefined {
+  return result !== "fails" || plan === undefined || otherPlan !== undefined || willUnitFail(plan)
+    ? undefined
+    : plan.afterFailure;
 }
 
 function withDetails(statement: string, details: readonly string[]): string {

@@ -18,7 +18,7 @@ import type { ChartIdentity } from "../render/model.ts";
 import type { NotCheckedReason } from "./applyUnit.ts";
 import type { UnitDiscovery } from "./discovery.ts";
 import type { FieldHandover, FieldOfObject, SettlingEdits, TargetObject } from "./fieldHandover.ts";
-import type { HookRequest, HookRun, PreflightRequest } from "./preflight.ts";
+import type { HookRequest, HookRun, OutcomeRequest, PreflightRequest, ReleaseOutcome } from "./preflight.ts";
 import type { UnitGeneration } from "./unitGeneration.ts";
 import type { InputHandling } from "./unitInputs.ts";
 import type { UnitRuleFinding } from "./unitRuleFinding.ts";
@@ -69,6 +69,8 @@ export interface Deployer {
   readonly failsOnPendingRelease?: true;
   /** Reports what the tool checks or discards for a release as a whole, before it applies any object. */
   preflight?(request: PreflightRequest): readonly UnitRuleFinding[];
+  /** Predicts what a run does beyond the writes of the release's objects. */
+  predictOutcome?(request: OutcomeRequest): ReleaseOutcome;
   /** Absent if the tool applies an object with a hook annotation like any other. */
   readonly hooks?: HookHandling;
   /** Returns when the unit is applied, relative to the other units of the same commit. */

@@ -41,7 +41,8 @@ export function findUnitApplier(
   const vote = getMajorityApplier();
   const neighbourApplier = vote !== undefined && matchesDeployer(vote) ? vote : undefined;
   const { method } = deployer.chooseApply(request, neighbourApplier?.with);
-  const manager = neighbourApplier?.manager ?? (method === "helm3" ? releaseManager : undefined) ?? deployer.manager;
+  const manager =
+    neighbourApplier?.manager ?? (method === "server-side" ? undefined : releaseManager) ?? deployer.manager;
   const evidence =
     controller === undefined
       ? `because it is rendered for the release ${release?.name ?? "that was given"}`
@@ -71,9 +72,12 @@ export function adjustApplierForDeployer(
   const choice = deployer.chooseApply(deployerRequest, applier.with);
   if (choice.skipReason !== undefined)
     return { decided: false, ask: false, candidates: [], isExempt: true, evidence: choice.skipReason };
-  const method = isMethodConfigured ? applier.with : choice.method;
+  // Helm replaces in place of a patch, so naming its client-side method does not rule that out.
+  const isReplacedPatch = applier.with === "helm3" && choice.method === "replace";
+  const method = isMethodConfigured && !isReplacedPatch ? applier.with : choice.method;
   const isForced = method === "server-side" && choice.isForced === true;
-  const isClientSideRequested = method === "helm3" && (isMethodConfigured || isServerSideRequested(request) === false);
+  const isClientSideRequested =
+    (method === "helm3" || method === "replace") && (isMethodConfigured || isServerSideRequested(request) === false);
   const isMethodInDoubt =
     deployer === helmCliDeployer && request.releaseMethod === "unknown" && !isClientSideRequested && !choice.isForced;
   const judgedApplier: DecidedApplier = isMethodInDoubt

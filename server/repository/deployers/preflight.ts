@@ -1,6 +1,6 @@
 /**
- * The inputs and outputs of `Deployer.preflight` and `Deployer.hooks`, the stages that come before the objects of a
- * release are applied.
+ * The inputs and outputs of `Deployer.preflight`, `Deployer.hooks` and `Deployer.predictOutcome`, the stages that come
+ * before and after the objects of a release are applied.
  */
 
 import type { Value } from "../../../shared/fieldpath/value.ts";
@@ -71,6 +71,33 @@ export interface HookRequest {
   readonly method: ApplyMethod;
   readonly dataKinds?: DataKindSettings | undefined;
   readonly release: Pick<Release, "name" | "namespace"> | undefined;
+}
+
+export interface OutcomeRequest extends Pick<PreflightRequest, "upgradeFlags" | "revisions"> {
+  readonly isInstall: boolean;
+  readonly writes: readonly ReleaseWrite[];
+}
+
+/** One object that a release sends, other than a hook. */
+export interface ReleaseWrite {
+  readonly object: ObjectKey;
+  readonly action: string;
+  readonly hasConflict: boolean;
+  /** Whether the write fails only when the server gets the update, and passes every check before that. */
+  readonly isRefusedUpdate: boolean;
+  /** Lazy, because only a rollback needs it. */
+  getSnapshot(): Snapshot | undefined;
+}
+
+export interface ReleaseOutcome {
+  /** What the tool leaves in the cluster after the predicted failure, as a sentence. Undefined if that is not known. */
+  readonly afterFailure: string | undefined;
+  /** What else the run needs to succeed, and is not predicted. Each is a clause that follows "if". */
+  readonly successConditions: readonly string[];
+  /** Set if the run deletes objects that are not the release's own, and that are not looked for. */
+  readonly otherDeletions:
+    | { readonly kinds: readonly string[]; readonly reason: string; readonly nextStep: string }
+    | undefined;
 }
 
 export interface HookRun {

@@ -53,7 +53,13 @@ export {
 } from "./fieldHandover.ts";
 export { parsePathGlob, parseSlashMatchingGlob } from "./globs.ts";
 export { helmCliDeployer } from "./helm/command.ts";
-export { listRefusableFlags, listSetFlags, type SkipOptions, toSkipOptions } from "./helm/commandOptions.ts";
+export {
+  listRefusableFlags,
+  listSetFlags,
+  readRunFlags,
+  type SkipOptions,
+  toSkipOptions,
+} from "./helm/commandOptions.ts";
 export { readConfiguredOptions } from "./helm/configuredFlags.ts";
 export { createReleaseUnit, describeOnlyRelease, findChartFile } from "./helm/discovery.ts";
 export { type RunningHook, readRunningHook } from "./helm/hooks.ts";
@@ -80,7 +86,7 @@ export {
   type TrackingUnit,
 } from "./otherUnit.ts";
 export { adjustApplierForDeployer, findUnitApplier, resolveApplyPolicy, resolvePrunedObjects } from "./policy.ts";
-export type { HookRun, InstalledCrd, LiveReleaseObject, SkippedCrd } from "./preflight.ts";
+export type { HookRun, InstalledCrd, LiveReleaseObject, ReleaseWrite, SkippedCrd } from "./preflight.ts";
 export {
   deployers,
   disablesSubstitution,

@@ -10,8 +10,9 @@ import { createSourceTexts } from "./sourceTexts.ts";
 
 export interface PlanFragment
   extends Partial<
-    Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes" | "chart">
-  > {
+      Pick<Plan, "objects" | "findings" | "gaps" | "leftOut" | "warnings" | "rewrites" | "notes" | "chart">
+    >,
+    Pick<Plan, "afterFailure" | "successConditions"> {
   /** The texts that the fragment's locations refer to, by file. */
   readonly texts?: ReadonlyMap<string, string>;
 }
@@ -31,6 +32,8 @@ export function assemblePlan(unit: ApplyUnit, fragments: readonly PlanFragment[]
     unit,
     objects,
     chart: fragments.find(({ chart }) => chart !== undefined)?.chart,
+    afterFailure: fragments.find(({ afterFailure }) => afterFailure !== undefined)?.afterFailure,
+    successConditions: fragments.flatMap(({ successConditions = [] }) => successConditions),
     forceDamage: findForceDamage(objects.flatMap(({ findings }) => findings)),
     rewrites: fragments.flatMap(({ rewrites = [] }) => rewrites),
     findings: fragments.flatMap(({ findings = [] }) => findings),

@@ -27,6 +27,7 @@ import type { PlanContext, PlanFragment } from "./fragment.ts";
 import { identifyChart, reportLastRelease } from "./lastRelease.ts";
 import { planChartCrds } from "./planChartCrds.ts";
 import { planFile } from "./planFile.ts";
+import { planReleaseOutcome } from "./releaseOutcome.ts";
 
 export function planUnitRendering(context: PlanContext, build: UnitBuild, options: PlanOptions): PlanFragment {
   const { objects, files } = build.rendering;
@@ -48,8 +49,10 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
   const leftOut = rendering.leftOut?.filter(({ isUpgradeOnly }) => !(isUpgradeOnly && isFirstInstall)) ?? [];
   const findings = listUnitFindings(context.sources, build);
   const renderGaps = listRenderGaps({ ...build, rendering: { ...build.rendering, leftOut } }, findings);
+  const outcome = planReleaseOutcome(context, build, members);
   return {
     ...fragment,
+    ...outcome,
     objects: [...planChartCrds(context, build, members, options), ...plannedObjects],
     findings,
     chart: identifyChart(context, build),
@@ -66,6 +69,7 @@ export function planUnitRendering(context: PlanContext, build: UnitBuild, option
       ...listPreflightGaps(build, context.sources),
       ...listOmittedObjectGaps(build),
       ...releaseReport.gaps,
+      ...(outcome.gaps ?? []),
     ],
   };
 }
@@ -113,7 +117,7 @@ function noteOtherHelmMajor(
   );
   const { applier } = changedObject ?? {};
   if (helmMajor === undefined || !applier?.decided || release?.upgradeFlags?.serverSide !== undefined) return [];
-  const releaseMajor = applier.with === "helm3" ? 3 : 4;
+  const releaseMajor = applier.with === "server-side" ? 4 : 3;
   if (releaseMajor === helmMajor) return [];
   return [
     `Helm ${helmMajor} rendered the chart, but release ${release?.name} looks like Helm ${releaseMajor}'s, and the two can render differently. If Helm ${releaseMajor} upgrades it, name that program in ${toolPathEnvVariables.helm}`,

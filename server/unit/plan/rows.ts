@@ -8,13 +8,20 @@ import type { PlanFinding } from "../types/findings.ts";
 import type { PlannedObject } from "../types/plannedObject.ts";
 
 /** The rows were predicted for the object alone. A later stage may have found that it is left alone or recreated. */
-export function listRows({ action, rows = [], findings, differsFromBase }: PlannedObject): readonly PlanRow[] {
+export function listRows({
+  action,
+  rows = [],
+  findings,
+  differsFromBase,
+  notChecked,
+}: PlannedObject): readonly PlanRow[] {
   if (action === "update" || action === "fail" || differsFromBase) return rows;
   if (action === "replace") return rows.filter((row) => !staysAsLive(row));
   if (action === "unchanged") return rows.filter(staysAsLive);
-  return action === "notChecked"
-    ? rows.filter(({ path }) => findings.some((finding) => isAboutField(finding, path)))
-    : [];
+  if (action !== "notChecked") return [];
+  // An option that is not modelled may well remove what an ordinary apply leaves.
+  const certainRows = notChecked?.cause === "unsupported" ? rows.filter((row) => !staysAsLive(row)) : rows;
+  return certainRows.filter(({ path }) => findings.some((finding) => isAboutField(finding, path)));
 }
 
 const getFields = memoize(({ path, fields = [path] }: PlanFinding) => fieldSetFromPaths(fields.map(toStoredPath)));

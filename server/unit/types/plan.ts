@@ -93,6 +93,10 @@ export interface Plan {
   readonly isUnaffected?: true;
   /** Set by `hidePlan`: its decision, for what a command predicts from the plan's snapshots. */
   readonly hiding?: Hiding;
+  /** What the deployer leaves in the cluster after the predicted failure of an object, as a sentence. */
+  readonly afterFailure?: string | undefined;
+  /** What else the apply needs to succeed, and is not predicted. Each is a clause that follows "if". */
+  readonly successConditions?: readonly string[] | undefined;
   /** Set if the unit is a Helm release. */
   readonly chart?: PlannedChart | undefined;
   /** The arguments that Helm rendered with. Present where `PlanOptions.snapshots` asks for it. */

@@ -110,7 +110,7 @@ test.each(["./bin/helm3", "C:\\tools\\helm.exe", "$BIN/helm"])("%s is Helm", (pr
 
 describe("unknown words", () => {
   test("stay unknown as values", () => {
-    expect(parse("helm upgrade $NAME chart --namespace=$NS -f $(A,B) --set tag=$TAG --atomic=$X")).toMatchObject({
+    expect(parse("helm upgrade $NAME chart --namespace=$NS -f $(A,B) --set tag=$TAG --debug=$X")).toMatchObject({
       release: unknown("$NAME"),
       namespace: unknown("$NS"),
       valuesFiles: [unknown("$(A,B)")],

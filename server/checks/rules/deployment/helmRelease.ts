@@ -87,7 +87,7 @@ export const releaseTooLarge: UnitRule = { code: "release-too-large", severity: 
  * Helm refuses a flag that was given to the check. Helm 4 refuses `--force` with server-side apply, which it keeps
  * using once a release was applied that way, and `--force-conflicts` without it. Helm 3 lacks Helm 4's new flags, and
  * Helm 4 lacks `--recreate-pods`. Both refuse a malformed value such as `--timeout 300`, a reserved key in `--labels`,
- * and `--hide-secret` without a dry run.
+ * `--hide-secret` without a dry run, and `--verify` with a chart's folder.
  *
  * It is a warning where the pipeline may have another Helm than the check. A command after `--` names its Helm.
  *

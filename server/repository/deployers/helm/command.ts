@@ -15,6 +15,7 @@ import { helmForceFlags } from "../../../../shared/ownership/owners/managerTable
 import { type ApplyRequest, type Deployer, isSameTrackingOwner, type TrackingOwner } from "../deployer.ts";
 import { findProgramMajor, isServerSideRequested } from "./commandOptions.ts";
 import { helmHooks } from "./hooks.ts";
+import { predictHelmOutcome } from "./outcome.ts";
 import { runHelmPreflight } from "./preflight.ts";
 
 export const helmCliDeployer: Deployer = {
@@ -22,12 +23,16 @@ export const helmCliDeployer: Deployer = {
   manager: "helm",
   matchesApplier: ({ manager, with: method }) => method === "helm3" || isHelmManager(manager),
   preflight: runHelmPreflight,
+  predictOutcome: predictHelmOutcome,
   failsOnPendingRelease: true,
   hooks: helmHooks,
-  chooseApply: (request, inferredMethod) => ({
-    method: chooseApplyMethod(request, inferredMethod),
-    isForced: request.upgradeFlags?.forceConflicts === true,
-  }),
+  chooseApply(request, inferredMethod) {
+    const method = chooseApplyMethod(request, inferredMethod);
+    return {
+      method: method !== "server-side" && findReplaceFlag(request) !== undefined ? "replace" : method,
+      isForced: request.upgradeFlags?.forceConflicts === true,
+    };
+  },
   policy: createApplyPolicy,
   getPrunePolicy: ({ release }, live) => ({
     tool: "Helm",
@@ -55,6 +60,11 @@ function describeLossForAdopter(release: TrackingOwner | undefined, liveObject: 
   return {
     cause: `release ${adopter.name} has adopted it, but release ${release.name} still lists it and deletes it for both`,
   };
+}
+
+/** With this flag, a client-side upgrade sends each manifest as the whole object. Counterpart in Go: `replaceResource`. */
+function findReplaceFlag({ upgradeFlags }: ApplyRequest): string | undefined {
+  return upgradeFlags?.passed?.find((flag) => flag === "--force" || flag === "--force-replace");
 }
 
 function chooseApplyMethod(
@@ -87,6 +97,7 @@ function wasAppliedClientSide({ lastRelease, releaseMethod, live }: ApplyRequest
 function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPolicy {
   const { release, upgradeFlags, live } = request;
   const migratesToServerSide = method === "server-side" && wasAppliedClientSide(request);
+  const replaceOption = findReplaceFlag(request);
   const clientSideCause =
     upgradeFlags?.serverSide === false ? "with --server-side=false" : "if the release was last applied client-side";
   return {
@@ -102,10 +113,9 @@ function createApplyPolicy(request: ApplyRequest, method: ApplyMethod): ApplyPol
     managerAdoption:
       migratesToServerSide && readReleaseAnnotations(live?.object) !== undefined ? serverSideMigration : undefined,
     advice: upgradeFlags?.isSetByHelmfile ? adviseForHelmfile(release?.name) : adviceForHelm,
-    ...(method === "helm3" &&
-      upgradeFlags?.passed?.some((flag) => /^--force(?:-replace)?$/.test(flag)) && {
-        unmodelled: ["--force replaces the whole object"],
-      }),
+    ...(method === "replace" && replaceOption && { replaceOption, dropsUnknownFields: true }),
+    // The user has named a method that the release does not have, so the flag was not followed.
+    ...(method === "helm3" && replaceOption && { unmodelled: [`${replaceOption} replaces the whole object`] }),
     ...(upgradeFlags?.forceConflicts &&
       method === "helm3" && { unmodelled: [`Helm rejects --force-conflicts ${clientSideCause}`] }),
   };

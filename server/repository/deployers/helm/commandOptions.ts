@@ -2,7 +2,8 @@
 
 import type { GivenFlag, HelmFields } from "../../../../shared/deployCommand/command.ts";
 import { findWord, isOn } from "../../../../shared/deployCommand/fields.ts";
-import type { Release } from "../../render/public.ts";
+import { parseFlagBoolean } from "../../../../shared/deployCommand/flagSyntax.ts";
+import type { Release, UpgradeFlags } from "../../render/public.ts";
 
 export type SkipOptions = Pick<Release, "skipsCrds" | "skipsHooksOn" | "skipSchemaValidation">;
 
@@ -17,6 +18,18 @@ export function toSkipOptions({ skipsCrds, skipsHooks, skipsSchemaValidation }: 
 /** Leaves out `--set-file`, whose files are not read. */
 export function listSetFlags({ setValues }: HelmFields): readonly string[] {
   return setValues.flatMap(({ flag, assignments }) => (flag === "set-file" ? [] : `--${flag}=${assignments.text}`));
+}
+
+/** Reads the flags that say what Helm does around its writes. Those that are off are left out. */
+export function readRunFlags(flags: readonly GivenFlag[]): UpgradeFlags {
+  const waitStrategy = flags.findLast(({ flag }) => flag.name === "wait")?.value.text ?? "hookOnly";
+  return {
+    ...((isOn(flags, "atomic") || isOn(flags, "rollback-on-failure")) && { rollsBackOnFailure: true }),
+    ...(isOn(flags, "cleanup-on-fail") && { cleansUpOnFailure: true }),
+    ...(waitStrategy !== "hookOnly" && parseFlagBoolean(waitStrategy) !== false && { waits: true }),
+    ...(isOn(flags, "verify") && { verifiesChart: true }),
+    ...(isOn(flags, "recreate-pods") && { recreatesPods: true }),
+  };
 }
 
 /** Lists the passed flags that Helm may refuse, depending on its version or on the other flags. */

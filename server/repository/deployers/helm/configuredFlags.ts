@@ -3,7 +3,7 @@
 import { parseStoredFlags } from "../../../../shared/deployCommand/storedFlags.ts";
 import type { ConfiguredRelease } from "../../../io/files/public.ts";
 import { type Release, splitDottedKeys } from "../../render/public.ts";
-import { listRefusableFlags, listSetFlags, type SkipOptions, toSkipOptions } from "./commandOptions.ts";
+import { listRefusableFlags, listSetFlags, readRunFlags, type SkipOptions, toSkipOptions } from "./commandOptions.ts";
 
 type ConfiguredOptions = Pick<Release, "values" | "flags" | "valuesPolicy" | "upgradeFlags"> & SkipOptions;
 
@@ -20,6 +20,7 @@ export function readConfiguredOptions({ values, helmFlags, unknownValues }: Conf
       createNamespace: command.createsNamespace,
       forceConflicts: command.forcesConflicts === true,
       serverSide: command.isServerSide,
+      ...readRunFlags(command.flags),
       passed: listRefusableFlags(command.flags),
     },
     ...(valuesPolicy && { valuesPolicy }),

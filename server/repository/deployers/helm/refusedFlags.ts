@@ -21,6 +21,7 @@ const helm4OnlyFlags: ReadonlyMap<string, string | undefined> = new Map([
 export function findRefusedFlags({
   upgradeFlags,
   lastMethod,
+  release,
   rendering,
 }: PreflightRequest): readonly UnitRuleFinding[] {
   const { passed: flags = [], refusedValue } = upgradeFlags;
@@ -36,6 +37,9 @@ export function findRefusedFlags({
   ];
   if (refusedValue !== undefined)
     return refuse(`Helm takes ${refusedValue.flag} only with ${refusedValue.expected}`, "Correct the flag, or drop it");
+  const isChartFolder = release.remote === undefined && !/\.(?:tgz|tar\.gz)$/.test(release.chart);
+  if (upgradeFlags.verifiesChart && isChartFolder && !upgradeFlags.isSetByHelmfile)
+    return refuse("Helm takes --verify only with a packed chart", "Drop it, or deploy the signed archive");
   const helmMajor = programMajor ?? rendering.helmMajor;
   // Without a command, the local Helm may differ from the pipeline's, which has Helm 4 if it applied server-side. Users
   // also pass the flags that have no equivalent to predict a move to Helm 4.

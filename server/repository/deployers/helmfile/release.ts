@@ -164,6 +164,11 @@ export async function renderRelease(
       takeOwnership: getOption("takeOwnership") === true || valueAt(settings, "helmDefaults", "takeOwnership") === true,
       forceConflicts: getOption("forceConflicts") === true,
       serverSide,
+      rollsBackOnFailure: getOption("atomic") === true || getOption("rollbackOnFailure") === true,
+      cleansUpOnFailure: getOption("cleanupOnFail") === true,
+      waits: getOption("wait") === true,
+      verifiesChart: getOption("verify") === true,
+      recreatesPods: getOption("recreatePods") === true,
       isSetByHelmfile: true,
     },
   });

@@ -197,6 +197,21 @@ export async function loadChart(
       );
   }
 
+  /** A dependency with a range is rendered as it is locked or vendored, whereas an update takes its newest version. */
+  function reportUpdatedDependencies(
+    { files: chartFiles }: ChartContents,
+    dependencies: readonly ChartDependency[],
+    missingNames: readonly string[],
+  ): void {
+    const isLocked = readChartLock(chartFiles, dependencies)?.versions !== undefined;
+    for (const { name, repository, version, declaredAt } of dependencies) {
+      const mayMove =
+        repository !== "" && !repository.startsWith("file://") && !/^v?\d+\.\d+\.\d[\w.+-]*$/.test(version);
+      if (mayMove && (isLocked || !missingNames.includes(name)))
+        addDependencyProblem(declaredAt, `--dependency-update may fetch a newer ${name} than the one that was checked`);
+    }
+  }
+
   function addDependencyProblem({ file, range }: DeclarationLocation, message: string): void {
     leftOut.push({ code: "helm", message, file, range, nextStep: updateDependenciesAdvice, kinds: [] });
   }
@@ -220,7 +235,10 @@ export async function loadChart(
       );
     const missingDependencies = listMissingDependencies(contents, dependencies);
     const missingNames = [...new Set(missingDependencies.map(({ name }) => name))];
-    if (isHelmCommand && depth === 0 && contents.remoteDeclaration === undefined && missingNames.length > 0)
+    const lacksOwnDependency = depth === 0 && contents.remoteDeclaration === undefined && missingNames.length > 0;
+    if (lacksOwnDependency && release.updatesDependencies)
+      reportUpdatedDependencies(contents, dependencies, missingNames);
+    else if (lacksOwnDependency && isHelmCommand)
       notes.push(`charts/ lacks ${formatList(missingNames)}: run "helm dependency build" before the upgrade`);
     // Read all at once, so that one consent prompt covers all their hosts.
     const subcharts = await Promise.all(missingDependencies.map((dependency) => readDependency(dependency, contents)));

@@ -41,6 +41,8 @@ export interface Release {
   readonly includeCrds?: boolean;
   /** What an upgrade does with `crds/`, as set by Flux's option. Helm itself skips them. */
   readonly upgradesCrds?: "create" | "replace";
+  /** `--dependency-update`: if `charts/` lacks a dependency, Helm resolves all of them anew, whatever is locked. */
+  readonly updatesDependencies?: boolean;
   /** A first install leaves `crds/` out, as with `--skip-crds`. */
   readonly skipsCrds?: boolean;
   /**
@@ -103,6 +105,13 @@ export interface UpgradeFlags {
   readonly forceConflicts?: boolean;
   /** Undefined for `--server-side=auto`, which keeps the method of the last release. */
   readonly serverSide?: boolean | undefined;
+  /** `--atomic`, which Helm 4 calls `--rollback-on-failure`. */
+  readonly rollsBackOnFailure?: boolean;
+  readonly cleansUpOnFailure?: boolean;
+  /** Helm waits until the objects are ready, and fails if they are not. */
+  readonly waits?: boolean;
+  readonly verifiesChart?: boolean;
+  readonly recreatesPods?: boolean;
   /** Set if helmfile runs Helm. It has settings for some of these flags, and passes the others on. */
   readonly isSetByHelmfile?: true;
   /** `helm install` fails if the release exists, and `helm upgrade` without `--install` if it does not. */
