@@ -81,7 +81,10 @@ async function chooseAndApply({ name, image, tolerations, replicas, deployComman
     `5 registry.example.com/${name}:1.0.1 dedicated spot`,
   );
   await vscode.commands.executeCommand("fieldOwnership.refresh");
-  await eventually("an empty Problems panel", () => assert.deepEqual(listProblems(), []));
+  // The user's toleration stays in the removed list. That remains a note if the apply has left no trace.
+  const listOthers = (): readonly string[] =>
+    listProblems().filter((message) => !/tolerations.* stays too/.test(message));
+  await eventually("no other problem", () => assert.deepEqual(listOthers(), []));
   await picture(`bulb-${name}-applied`);
 }
 

@@ -1,8 +1,8 @@
 /** Reduces an object's ledger to the rows that a plan shows, which outlive the snapshot. */
 
 import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
-import { listAt, type Value } from "../../../../shared/fieldpath/value.ts";
-import { differsOnlyInNotation } from "../../../../shared/ownership/model/compareValues.ts";
+import { isCollection, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
+import { differsOnlyInNotation, findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findConflict, listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { joinRows, type RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
@@ -21,12 +21,13 @@ import {
 } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { getsNewValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
+import { describeNestedNotation } from "../../../../shared/ownership/wording/changeText.ts";
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatOwnerNames } from "../../../../shared/ownership/wording/words.ts";
 import type { SchemaType } from "../../../../shared/schema/model.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { isDeclaredElsewhere, needsWholeFile, rateRow } from "./severity.ts";
+import { isDeclaredElsewhere, leavesOwnItems, needsWholeFile, rateRow } from "./severity.ts";
 
 /**
  * - `conflicts`: the apply fails on this field.
@@ -116,7 +117,8 @@ function findEffect(snapshot: Snapshot, row: LedgerRow): RowEffect | undefined {
   const severity = rateRow(snapshot, row);
   const outcome = judgeRow(snapshot, row);
   if (!row.isChanged) {
-    if (outcome === "not-arriving" && severity === "warning") return "not-arriving";
+    const isLost = severity === "warning" || (severity === "information" && leavesOwnItems(snapshot, row));
+    if (outcome === "not-arriving" && isLost) return "not-arriving";
     const isExplained = severity !== undefined || row.admission?.recurs || listOtherHolders(snapshot, row).length > 0;
     return row.isUnmet && isExplained ? "stays" : undefined;
   }
@@ -155,8 +157,12 @@ function toPlanRows(
 /** The stored result may have the live spelling, so a row of equal values shows that of the file. */
 function describeContest(snapshot: Snapshot, row: LedgerRow): Partial<PlanRow> {
   const base = findLastApplied(snapshot, row);
-  const isSameValue = differsOnlyInNotation(snapshot, { path: row.path, live: row.theirs, sent: row.written });
-  return isSameValue ? { base, after: row.written, isSameValue } : { base };
+  const { path, theirs = null, written = null } = row;
+  if (!differsOnlyInNotation(snapshot, { path, live: row.theirs, sent: row.written })) return { base };
+  if (!isCollection(theirs)) return { base, after: written, isSameValue: true };
+  // A diff would show a default as a removal.
+  const notation = describeNestedNotation(findNotationDifferences(snapshot, path, theirs, written) ?? []);
+  return { before: undefined, after: undefined, isSameValue: true, summary: `${notation}; force changes no value` };
 }
 
 function findLastApplied(snapshot: Snapshot, row: LedgerRow): Value | undefined {

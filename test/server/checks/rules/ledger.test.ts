@@ -3,6 +3,7 @@
 import { assert, describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { listDraftsOfRules } from "../../../../server/checks/rules/check.ts";
+import { listPlanRows } from "../../../../server/checks/rules/ledger/planRows.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { historyOf, shallowHistoryOf } from "../../../support/commitHistory.ts";
 import { check, read, record, settings, summarize, withCommits } from "./ledgerFixtures.ts";
@@ -235,6 +236,7 @@ describe("a removed list or map that another manager has changed", () => {
     const snapshot = remove("[10.0.0.1, 10.0.0.2]", "[10.0.0.1, 10.0.0.3]", owner);
     expect(check(snapshot)).toEqual([`information ${code} .spec.externalIPs`]);
     expect(checkSnapshot(snapshot)[0]?.message).toContain("Your 10.0.0.1 stays too");
+    expect(listPlanRows(snapshot)).toMatchObject([{ effect: "not-arriving", before: ["10.0.0.1", "10.0.0.3"] }]);
   });
 
   test("is a hint if nothing of the user's is left in it", () =>

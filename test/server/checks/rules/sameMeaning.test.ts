@@ -4,6 +4,7 @@ import { assert, describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
 import { mayFollowUnasked } from "../../../../server/checks/resolutions/recommendation.ts";
+import { listPlanRows } from "../../../../server/checks/rules/ledger/planRows.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { setUp } from "../../../support/resolve.ts";
 import { check, read, record, withCommits } from "./ledgerFixtures.ts";
@@ -65,6 +66,27 @@ describe("an empty field inside an atomic value", () => {
     const snapshot = readCustom("", `{steps: ${file}}`, `spec:\n  steps: ${live} # @kubectl-patch=Update`);
     expect(listRecommended(snapshot)).toEqual(["keep-mine"]);
   });
+});
+
+test("a conflict over a default inside an atomic value changes no value, and restarts no pod", async () => {
+  const toSpec = (reference: string, owner = ""): string => `spec:
+  selector: {matchLabels: {app: web}}${owner}
+  template:${owner}
+    metadata: {labels: {app: web}}
+    spec:
+      containers:
+      - name: app
+        image: app:1
+        env: [{name: SPACE, valueFrom: {fieldRef: {${reference}}}}]
+`;
+  const manifest = `kind: Deployment\n${toSpec("fieldPath: metadata.namespace")}`;
+  const live = toSpec("apiVersion: v1, fieldPath: metadata.namespace", " # @ci=Update");
+  expect(listPlanRows(read("", manifest, live))).toMatchObject([
+    { effect: "conflicts", summary: expect.stringMatching(/only in defaults.*changes no value/) },
+  ]);
+  const [object] = (await setUp(manifest, live).runJson("check")).units[0].objects;
+  expect(object.action).toBe("fail");
+  expect(object.restartsPods).toBeFalsy();
 });
 
 describe("a zero value that is missing in the cluster", () => {
