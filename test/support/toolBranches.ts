@@ -8,7 +8,7 @@ export const toolBranchesByReason: Readonly<Record<string, readonly string[]>> =
     "server/checks/rules/removals/leftBehind.ts",
     "server/editor/setup/releaseQuestions.ts",
     "shared/ownership/owners/deployers.ts",
-    "shared/ownership/prediction/contestedFields.ts",
+    "shared/ownership/prediction/otherHolders.ts",
     "shared/ownership/prediction/fields/leftovers.ts",
     "shared/ownership/owners/managerTable.ts",
     "shared/ownership/owners/managers.ts",

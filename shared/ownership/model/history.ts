@@ -71,3 +71,12 @@ export interface HistoryRequest {
    */
   readonly fieldWords?: readonly string[];
 }
+
+/** The versions of an object that the checked-out branch has had since some time. */
+export interface BranchVersions {
+  /** Newest first. Undefined unless all have been read, with all their inputs. */
+  readonly manifests: readonly Value[] | undefined;
+  /** Names the oldest version's commit if the default branch has it, so that other branches start from it too. */
+  readonly evidence: string | undefined;
+  readonly unreadCommits: readonly string[];
+}

@@ -10,7 +10,7 @@ import { fieldPath } from "../../fieldpath/pathElement.ts";
 import { has } from "../../fieldpath/set.ts";
 import type { ConfigurableRole, PathRule } from "../../manifest/pathRules.ts";
 import { groupBy } from "../../util/collections.ts";
-import type { ApplyMethod, ManagerNameSettings } from "../model/snapshot.ts";
+import type { Applier, ApplyMethod, ManagerNameSettings } from "../model/snapshot.ts";
 import type { ForceConflictsOption, ManagerKind, ManagerProfile, ManagerTrait } from "./managerTable.ts";
 import {
   argoSetManager,
@@ -134,6 +134,15 @@ export function getManagerDisplayName(
   const displayName = alias === undefined ? row?.displayName : aliases[alias];
   const name = (alias === undefined ? findOperatorName(owner) : undefined) ?? owner.manager;
   return displayName?.replace("*", () => name) ?? `"${name}"`;
+}
+
+/** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
+export function getClientSideToolName(applier: Applier, nameSettings: Pick<ManagerNameSettings, "aliases">): string {
+  if (!applier.decided || applier.with === "helm3") return "Helm 3";
+  const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
+  return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace"
+    ? getManagerDisplayName(identity, nameSettings)
+    : "kubectl apply";
 }
 
 type LabelledManager = ManagerIdentity & Pick<ManagedFieldsEntry, "managedBy">;

@@ -32,9 +32,8 @@ import { computeFieldSet } from "../../typed/toFieldSet.ts";
 import { memoize } from "../../util/collections.ts";
 import { copyFieldsFromLive, listIgnoredPaths, removeFieldsAt } from "../model/ignoredFields.ts";
 import { getLikelyReleasedManifest, getReleasedManifest, isReleaseInstalled } from "../model/releaseState.ts";
-import type { Applier, LiveObject, ManagerNameSettings, Snapshot } from "../model/snapshot.ts";
+import type { LiveObject, Snapshot } from "../model/snapshot.ts";
 import { getTrackingLabelManager } from "../owners/deployers.ts";
-import { findKnownManager, getManagerDisplayName } from "../owners/managers.ts";
 import { findAppliersManagedFieldsEntry, readLastAppliedObject } from "../owners/owners.ts";
 import { withOwnedValues } from "./history/ownedValues.ts";
 import { dropsUnknownFields, findValidationErrors, getValidationErrorPath } from "./schemaProblems.ts";
@@ -240,15 +239,6 @@ function countCharacters(value: Value): number {
   if (isMap(value)) for (const [key, child] of value) count += 1 + key.length + countCharacters(child);
   else if (isList(value)) for (const item of value) count += countCharacters(item);
   return count;
-}
-
-/** The name of the client that computes the patch: "kubectl apply", "Argo CD", "Helm 3". */
-export function getClientSideToolName(applier: Applier, nameSettings: Pick<ManagerNameSettings, "aliases">): string {
-  if (!applier.decided || applier.with === "helm3") return "Helm 3";
-  const identity = { manager: applier.manager, operation: "Update", apiVersion: "", subresource: "" } as const;
-  return findKnownManager(identity)?.kind === "deployer" || applier.with === "replace"
-    ? getManagerDisplayName(identity, nameSettings)
-    : "kubectl apply";
 }
 
 export const serverSideFlag = "--server-side";

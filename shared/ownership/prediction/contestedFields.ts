@@ -1,6 +1,5 @@
 /** Lists the fields of other managers that an apply conflicts on, or takes from them silently. */
 
-import type { ManagedFieldsEntry } from "../../apply/model.ts";
 import { isListMergedByPatch } from "../../clientside/patching.ts";
 import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
@@ -10,14 +9,10 @@ import { findExistingPathPrefix, valueAtPath } from "../../typed/atPath.ts";
 import { memoize } from "../../util/collections.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../model/compareValues.ts";
 import type { Snapshot } from "../model/snapshot.ts";
-import { getManagerDisplayName } from "../owners/managers.ts";
-import { argoDefaultManager, argoManager } from "../owners/managerTable.ts";
-import { isEntryOfApplier } from "../owners/owners.ts";
-import { getClientSideToolName } from "./clientSideApply.ts";
 import { overwritesOnlyEmptyTemplates } from "./generatorTemplates.ts";
 import { findBase } from "./history/base.ts";
-import type { LedgerRow } from "./ledger/rows.ts";
 import { listLedgerRows } from "./ledger/rows.ts";
+import { listOtherHolders } from "./otherHolders.ts";
 import { maySendLiveValue } from "./placeholderValues.ts";
 import { type FieldConflict, predict } from "./predict.ts";
 
@@ -38,20 +33,6 @@ function findOverwrittenFields(snapshot: Snapshot): readonly FieldConflict[] {
   return listLedgerRows(snapshot).flatMap(({ conflict }) =>
     conflict !== undefined && listOtherHolders(snapshot, { holders: conflict.managers }).length > 0 ? conflict : [],
   );
-}
-
-/** A row's holders apart from this deployer, under any of its names. */
-export function listOtherHolders(
-  snapshot: Snapshot,
-  { holders }: Pick<LedgerRow, "holders">,
-): readonly ManagedFieldsEntry[] {
-  const { applier, names } = snapshot;
-  // Compare display names too, because Argo CD writes RBAC roles under a second field manager name.
-  const isSameTool = (entry: ManagedFieldsEntry): boolean =>
-    applier.decided && applier.with === "server-side"
-      ? applier.manager === argoManager && entry.manager === argoDefaultManager
-      : entry.subresource === "" && getManagerDisplayName(entry, names) === getClientSideToolName(applier, names);
-  return holders.filter((entry) => !isEntryOfApplier(snapshot, entry) && !isSameTool(entry));
 }
 
 /** Whether the field's managers are not this applier, and have a value that means something else than the file's. */

@@ -4,7 +4,7 @@ import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathEle
 import { isCollection, listAt, type Value } from "../../../../shared/fieldpath/value.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../../../../shared/ownership/model/compareValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { findConflict, listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { findConflict } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { joinRows, type RowField } from "../../../../shared/ownership/prediction/fields/rowFields.ts";
 import {
   type DifferingField,
@@ -19,6 +19,7 @@ import {
   listLedgerRows,
   predictStoredResult,
 } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { getsNewValue } from "../../../../shared/ownership/prediction/unknownInputs.ts";
 import { describeNestedNotation } from "../../../../shared/ownership/wording/changeText.ts";

@@ -9,7 +9,6 @@ import { isSimulated } from "../../../../shared/ownership/model/snapshot.ts";
 import { restartAnnotationPath } from "../../../../shared/ownership/owners/deployers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
 import { classifyManager, hasDeployedManifest } from "../../../../shared/ownership/owners/roles.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   podTemplatePath,
   rollsOutTemplateChanges,
@@ -18,6 +17,7 @@ import { isNewerThanLastApply } from "../../../../shared/ownership/prediction/fi
 import { readEntryTime } from "../../../../shared/ownership/prediction/history/lastWrite.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { predictObjectAfterApply } from "../../../../shared/ownership/prediction/predict.ts";
 import { admissionDoubt } from "../../../../shared/ownership/wording/admissionText.ts";
 import { compareCollections } from "../../../../shared/ownership/wording/changeText.ts";

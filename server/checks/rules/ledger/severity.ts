@@ -25,7 +25,6 @@ import {
   isPartialManifest,
   wasEverWritten,
 } from "../../../../shared/ownership/prediction/completeness.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { listRemovalsInDoubt } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { lacksOnlyDroppedZeroValues } from "../../../../shared/ownership/prediction/fields/droppedZeroValues.ts";
 import { isInjectedCertificate } from "../../../../shared/ownership/prediction/fields/injectedCertificates.ts";
@@ -48,6 +47,7 @@ import type { RowOutcome } from "../../../../shared/ownership/prediction/ledger/
 import { judgeRow, restoresRemovedValue } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf, readRowValue } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { isAddedByDeployer } from "../../../../shared/ownership/prediction/sentObject.ts";
 import { type FieldValueChange, listLiveOnlyFields } from "../../../../shared/ownership/wording/changeText.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";

@@ -2,7 +2,7 @@ import { equalPaths, type FieldPath } from "../../../../shared/fieldpath/pathEle
 import { hasPlaceholderAtOrBelow } from "../../../../shared/manifest/placeholders.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../../../shared/ownership/model/snapshot.ts";
-import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
+import { getClientSideToolName } from "../../../../shared/ownership/owners/managers.ts";
 import { findRowsOf, listLedgerRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
 import {

@@ -3,10 +3,10 @@ import { parseLastApplied } from "../../../../shared/clientside/lastApplied.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { isMap, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { isDeployerDeclared } from "../../../../shared/ownership/model/standing.ts";
+import { getClientSideToolName } from "../../../../shared/ownership/owners/managers.ts";
 import { readLastAppliedObject } from "../../../../shared/ownership/owners/owners.ts";
 import {
   findAnnotationSizeError,
-  getClientSideToolName,
   getServerSideOptionName,
 } from "../../../../shared/ownership/prediction/clientSideApply.ts";
 import { toLastAppliedEffect } from "../advice/lastApplied.ts";

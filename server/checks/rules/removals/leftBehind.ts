@@ -11,7 +11,6 @@ import {
 } from "../../../../shared/ownership/owners/managers.ts";
 import { ownsLastAppliedAnnotation } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole, hasCopiedManifest } from "../../../../shared/ownership/owners/roles.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import {
   findDeployerLeftovers,
@@ -24,6 +23,7 @@ import { isOnlyNormalized } from "../../../../shared/ownership/prediction/histor
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { listOmittedRows } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { findExclusiveFieldPairs } from "../../../../shared/ownership/refusals/excludedFields.ts";
 import { describeFieldGroup, type NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { isBuiltInKind } from "../../../../shared/schema/bundled.ts";

@@ -8,7 +8,6 @@ import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { isEntryAdoptedByApplier } from "../../../../shared/ownership/owners/deployers.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
 import { getManagerRole } from "../../../../shared/ownership/owners/roles.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   describeRemovals,
   findDroppedExceptRekeyed,
@@ -19,6 +18,7 @@ import { memoizeByHistory } from "../../../../shared/ownership/prediction/histor
 import { judgeRow } from "../../../../shared/ownership/prediction/ledger/outcome.ts";
 import type { LedgerRow } from "../../../../shared/ownership/prediction/ledger/rows.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { hasUnpassedPatch } from "../../../../shared/ownership/prediction/patchedFields.ts";
 import { mayKeepEstimatedRemovals } from "../../../../shared/ownership/prediction/unreadRelease.ts";
 import {

@@ -14,7 +14,6 @@ import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.
 import { getUpToDateLiveObject, isSimulated, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
 import { isManualEdit } from "../../../../shared/ownership/owners/roles.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import {
   findRekeyedItems,
   listItemsOnlyInManifest,
@@ -23,6 +22,7 @@ import { findLeftovers, type Leftover } from "../../../../shared/ownership/predi
 import { findBase } from "../../../../shared/ownership/prediction/history/base.ts";
 import { findFieldBase } from "../../../../shared/ownership/prediction/history/fieldBase.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { getDecisiveSnapshot } from "../../../../shared/ownership/refusals/decisiveWrite.ts";
 import { findInvalidFields } from "../../../../shared/ownership/refusals/validation/invalidFields.ts";
 import {

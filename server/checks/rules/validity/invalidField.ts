@@ -8,9 +8,10 @@ import {
   assumeCompleteManifest,
   getManifestCompleteness,
 } from "../../../../shared/ownership/prediction/completeness.ts";
-import { findContestedField, listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
 import { findDroppedFields, findRekeyedItems } from "../../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findRowsOf } from "../../../../shared/ownership/prediction/ledger/rows.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { getSchemaErrorCertainty } from "../../../../shared/ownership/prediction/schemaProblems.ts";
 import {
   findClashesWithAdmission,

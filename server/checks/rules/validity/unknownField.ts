@@ -1,7 +1,7 @@
 import { type FieldPath, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { valueAt } from "../../../../shared/fieldpath/value.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { getClientSideToolName } from "../../../../shared/ownership/prediction/clientSideApply.ts";
+import { getClientSideToolName } from "../../../../shared/ownership/owners/managers.ts";
 import {
   dropsUnknownFields,
   findValidationErrors,

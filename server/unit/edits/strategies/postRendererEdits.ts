@@ -20,7 +20,7 @@ import {
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { listOwnersAtOrBelow } from "../../../../shared/ownership/owners/owners.ts";
-import { listOtherHolders } from "../../../../shared/ownership/prediction/contestedFields.ts";
+import { listOtherHolders } from "../../../../shared/ownership/prediction/otherHolders.ts";
 import { getPostRendererFiles, toSlashes } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import { digestChartValues, getToolProfile, readPatchEffect } from "../../../repository/deployers/public.ts";

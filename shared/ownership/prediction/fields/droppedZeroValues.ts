@@ -14,11 +14,11 @@ import { isGoZeroValue } from "../../model/compareValues.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 import { isManualEdit } from "../../owners/roles.ts";
-import { listOtherHolders } from "../contestedFields.ts";
 import { findFieldBase } from "../history/fieldBase.ts";
 import { findLastWrite, readEntryTime } from "../history/lastWrite.ts";
 import { listStoredHunks } from "../history/storedHunks.ts";
 import type { LedgerRow } from "../ledger/rows.ts";
+import { listOtherHolders } from "../otherHolders.ts";
 
 /** Whether the live value is the last applied one, or else the file's, without the zero values that the controller omits. */
 export function lacksOnlyDroppedZeroValues(snapshot: Snapshot, row: LedgerRow): boolean {

@@ -13,9 +13,9 @@ import { replicasPath } from "../../model/defaults.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
 import { getUpToDateLiveObject } from "../../model/snapshot.ts";
 import type { NonEmptyArray } from "../../wording/groupByAncestor.ts";
-import { listOtherHolders } from "../contestedFields.ts";
 import type { LedgerRow } from "../ledger/rows.ts";
 import { findRowsOf, getWrittenObject } from "../ledger/rows.ts";
+import { listOtherHolders } from "../otherHolders.ts";
 import type { FieldConflict } from "../predict.ts";
 /** A field with its rows. `managers` are the holders other than this deployer, and may be empty. */
 export interface RowField extends FieldConflict {

@@ -7,7 +7,7 @@
 
 import type { ManagedFieldsEntry } from "../../../apply/model.ts";
 import type { Value } from "../../../fieldpath/value.ts";
-import type { CommitHistory, HistoryCommit, HistoryRequest } from "../../model/history.ts";
+import type { BranchVersions, CommitHistory, HistoryCommit, HistoryRequest } from "../../model/history.ts";
 import { isSimulated, type Snapshot } from "../../model/snapshot.ts";
 import { isEntryOfApplier } from "../../owners/owners.ts";
 import { findLastWrite, fitsLastWrite, type LastWrite, readEntryTime } from "./lastWrite.ts";
@@ -58,14 +58,6 @@ export interface AppliedVersions {
   readonly findVersionBefore: (entry: ManagedFieldsEntry) => Value | undefined;
   /** What the checked-out branch has had since before an entry's write. Undefined if Git does not reach back so far. */
   readonly findBranchSince: (entry: ManagedFieldsEntry) => BranchVersions | undefined;
-}
-
-export interface BranchVersions {
-  /** Newest first. Undefined unless all have been read, with all their inputs. */
-  readonly manifests: readonly Value[] | undefined;
-  /** Names the oldest version's commit if the default branch has it, so that other branches start from it too. */
-  readonly evidence: string | undefined;
-  readonly unreadCommits: readonly string[];
 }
 
 /** The state of a search through one object's Git history. It collects the commits that are needed but not read yet. */

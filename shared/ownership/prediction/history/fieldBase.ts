@@ -17,6 +17,7 @@ import { typeAtPath } from "../../../typed/atPath.ts";
 import { memoize } from "../../../util/collections.ts";
 import { findNotationDifferences } from "../../model/compareValues.ts";
 import { compareLiveValueWithDefault, findDefaultOfLiveField, wasSentEmpty } from "../../model/defaults.ts";
+import type { BranchVersions } from "../../model/history.ts";
 import { findIgnoredField } from "../../model/ignoredFields.ts";
 import { findFailedRevision, isInLastRelease } from "../../model/releaseState.ts";
 import type { Snapshot } from "../../model/snapshot.ts";
@@ -29,8 +30,7 @@ import {
   isAppliersSecondaryEntry,
   isAtomicCollection,
 } from "../../owners/owners.ts";
-import { listOtherHolders } from "../contestedFields.ts";
-import type { BranchVersions } from "./appliedCommits.ts";
+import { listOtherHolders } from "../otherHolders.ts";
 import { findBase } from "./base.ts";
 import { listKnownValues, listReplacedValues, listValuesAtLastWrite, readStoredValue } from "./earlierVersions.ts";
 import { findFormerItemPath } from "./formerKeys.ts";
