@@ -1,7 +1,7 @@
 /** Changes the text of a block scalar in place, so that its header, comment and indentation stay. */
 
 import type { Value } from "../fieldpath/value.ts";
-import type { YamlNode } from "../yaml/node.ts";
+import { isBlockScalar, type YamlNode } from "../yaml/node.ts";
 import { endOfLine } from "./lineIndex.ts";
 import type { TextEdit } from "./model.ts";
 import { detectNewline } from "./writeValues.ts";
@@ -12,8 +12,7 @@ import { detectNewline } from "./writeValues.ts";
  * indentation.
  */
 export function buildBlockScalarEdit(source: string, node: YamlNode, value: Value): TextEdit | undefined {
-  if (node.kind !== "scalar" || typeof value !== "string") return undefined;
-  if (node.style !== "literal" && node.style !== "folded") return undefined;
+  if (node.kind !== "scalar" || !isBlockScalar(node) || typeof value !== "string") return undefined;
   const oldContent = trimLineBreaks(node.text);
   const content = trimLineBreaks(value);
   const hasSameEnding = node.text.length - oldContent.length === value.length - content.length;

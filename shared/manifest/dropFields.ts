@@ -2,16 +2,18 @@
  * Removes fields from a manifest's text.
  * Invariants: the result parses to the old value minus these fields and any emptied parents. All occurrences of a
  * duplicated field are removed. Text shared through an anchor is never edited. Other lines are unchanged, except for a
- * comma that would become trailing. Comments on removed lines, or indented below a removed entry, are removed too.
+ * comma that would become trailing. Comments on removed lines, or indented below a removed entry, are removed too, and
+ * so is an entry's own comment above it.
  */
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import type { SchemaType } from "../schema/model.ts";
 import { getOrCompute } from "../util/collections.ts";
-import type { CollectionEntry, CollectionNode, YamlNode } from "../yaml/node.ts";
+import { type CollectionEntry, type CollectionNode, isBlockScalar, type YamlNode } from "../yaml/node.ts";
 import { endOfLine, findNextLineStart, startOfLine } from "./lineIndex.ts";
 import { type FieldOccurrence, findFieldOccurrences, findKeyEntries, getEntryRange } from "./locate.ts";
 import type { ManifestObject, Range, TextEdit } from "./model.ts";
+import { includeOwnComment } from "./ownComment.ts";
 
 export interface FieldRemovalResult {
   /** The text edits that remove the fields, in text order and without overlaps. Computed lazily. */
@@ -160,7 +162,9 @@ function findAnchorUsedOutsideEntry(entry: CollectionEntry): string | undefined 
 /** Builds the text edits that delete the removed entries from a YAML tree, in text order and without overlaps. */
 function buildRemovalEdits(text: string, root: YamlNode, { entriesByContainer }: RemovedEntryTracker): TextEdit[] {
   const ranges: Range[] = [];
+  const blockScalars: YamlNode[] = [];
   const visit = (node: YamlNode): void => {
+    if (isBlockScalar(node)) blockScalars.push(node);
     if (node.kind === "scalar" || node.kind === "alias") return;
     const removed = entriesByContainer.get(node);
     const listDeletionRanges = node.flow ? listFlowStyleDeletionRanges : listBlockStyleDeletionRanges;
@@ -168,7 +172,27 @@ function buildRemovalEdits(text: string, root: YamlNode, { entriesByContainer }:
     for (const entry of node.entries) if (!removed?.has(entry)) visit(entry.value);
   };
   visit(root);
-  return mergeRanges(ranges).map((range) => ({ range: preserveMissingFinalNewline(text, range), newText: "" }));
+  const deletions = includeAbsorbedLines(text, mergeRanges(ranges), blockScalars);
+  return deletions.map((range) => ({ range: preserveMissingFinalNewline(text, range), newText: "" }));
+}
+
+/**
+ * Extends a deletion that follows a `|+` text over the blank lines below it, which would otherwise become a part of
+ * that text.
+ */
+function includeAbsorbedLines(text: string, ranges: readonly Range[], blockScalars: readonly YamlNode[]): Range[] {
+  const keepsBlankLines = ({ start }: YamlNode): boolean =>
+    /^(?:[&!]\S*\s+)*[|>]\d?\+/.test(text.slice(start, endOfLine(text, start)));
+  const absorbingOffsets = new Set(blockScalars.filter(keepsBlankLines).map(({ end }) => findNextLineStart(text, end)));
+  const extendedRanges = ranges.map(({ start, end }) => {
+    if (!absorbingOffsets.has(start)) return { start, end };
+    let lineStart = end;
+    while (lineStart < text.length && isBlankText(text.slice(lineStart, endOfLine(text, lineStart))))
+      lineStart = findNextLineStart(text, lineStart);
+    absorbingOffsets.add(lineStart);
+    return { start, end: lineStart };
+  });
+  return mergeRanges(extendedRanges);
 }
 
 /** Builds the text edits that delete some, but not all entries of one collection. */
@@ -200,7 +224,7 @@ function listBlockStyleDeletionRanges(
     const end = findEndAfterComments(text, entry, entry.start - lineStart);
     const prefix = text.slice(lineStart, entry.start);
     if (isBlankText(prefix)) {
-      ranges.push({ start: lineStart, end });
+      ranges.push(includeOwnComment(text, { start: lineStart, end }, entry.name ?? "", index < entries.length - 1));
       continue;
     }
     const nextKeptEntry = entries
@@ -234,7 +258,8 @@ function listFlowStyleDeletionRanges(
       isBlankText(text.slice(lineStart, entry.start)) &&
       /^[ \t]*(?:#.*)?$/.test(text.slice(end, endOfLine(text, end)))
     ) {
-      ranges.push({ start: lineStart, end: findNextLineStart(text, end) });
+      const lines = { start: lineStart, end: findNextLineStart(text, end) };
+      ranges.push(includeOwnComment(text, lines, entry.name ?? "", nextEntry !== undefined));
     } else if (nextEntry !== undefined) {
       ranges.push({ start: entry.start, end: isBlankText(text.slice(end, nextEntry.start)) ? nextEntry.start : end });
     } else {

@@ -8,7 +8,6 @@ import { listValueChildren } from "../typed/atPath.ts";
 import type { YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
 import { computeRemovalEdits } from "./dropFields.ts";
-import { includeOwnComment } from "./ownComment.ts";
 import { type KeyPath, parseYamlDocumentAt, valueAtKeyPath } from "./setValue.ts";
 
 /** The key path of a field; undefined if the value lacks the field. */
@@ -57,9 +56,5 @@ export function removeValueFromYamlText(fileText: string, offset: number, keys: 
   );
   const { edits, refused } = computeRemovalEdits({ source: { text, root } }, [{ path }], deducedType);
   if (refused.length > 0) return undefined;
-  const widenedEdits = edits.map((edit) => ({
-    ...edit,
-    range: includeOwnComment(text, edit.range, String(keys.at(-1))),
-  }));
-  return fileText.slice(0, start) + applyEdits(text, widenedEdits) + fileText.slice(start + text.length);
+  return fileText.slice(0, start) + applyEdits(text, edits) + fileText.slice(start + text.length);
 }

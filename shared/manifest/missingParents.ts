@@ -1,34 +1,13 @@
-/**
- * Handles writes to fields whose parent map or list is missing from the manifest, by combining them into one write of
- * the whole parent.
- */
+/** Builds the parent maps and list items around values whose parents the manifest lacks. */
 
 import type { FieldPath } from "../fieldpath/pathElement.ts";
 import { printPath } from "../fieldpath/printPath.ts";
 import { asMap, type Value } from "../fieldpath/value.ts";
-import type { SchemaType } from "../schema/model.ts";
-import { findExistingPathPrefix } from "../typed/atPath.ts";
 import { groupBy } from "../util/collections.ts";
-import type { ManifestObject } from "./model.ts";
 
 interface Write {
   readonly path: FieldPath;
   readonly value: Value;
-}
-
-export function addMissingParents(
-  object: ManifestObject,
-  writes: readonly Write[],
-  type: SchemaType,
-): readonly Write[] {
-  const getTarget = ({ path }: Write): FieldPath =>
-    path.slice(0, findExistingPathPrefix(object.value, path, type).length + 1);
-  return [...groupBy(writes, (write) => printPath(getTarget(write))).values()].flatMap((group) => {
-    const target = getTarget(group[0]);
-    return group.every(({ path }) => path.length === target.length)
-      ? group
-      : { path: target, value: nestValues(group, target.length) };
-  });
 }
 
 /** Builds one nested value that contains all of these writes. Their paths must share the first `depth` elements. */

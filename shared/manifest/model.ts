@@ -83,6 +83,11 @@ export interface ManifestObject {
   readonly substituted?: boolean;
   /** The texts that are sent as written, even if they look like placeholders. */
   readonly literalTexts?: ReadonlySet<string> | "all";
+  /**
+   * The variables in the object's texts, such as `${TAG}`, that its live object lacks. They are placeholders if that
+   * object shows that they `areFilled` in. In doubt they are compared as text, but no edit replaces them.
+   */
+  readonly unappliedVariables?: { readonly names: ReadonlySet<string>; readonly areFilled: boolean };
 }
 
 /** Applier settings declared in manifest comments. */

@@ -9,8 +9,7 @@ import type { Range } from "./model.ts";
  * Extends the line range of a removed entry to include the comment above it, if that comment names the key or can
  * describe no other entry.
  */
-export function includeOwnComment(text: string, range: Range, key: string): Range {
-  if (range.start !== startOfLine(text, range.start)) return range;
+export function includeOwnComment(text: string, range: Range, key: string, hasNextEntry: boolean): Range {
   const readLine = (lineStart: number): string => text.slice(lineStart, endOfLine(text, lineStart));
   const column = readLine(range.start).search(/\S/);
   let start = range.start;
@@ -26,7 +25,7 @@ export function includeOwnComment(text: string, range: Range, key: string): Rang
     .toLowerCase();
   const namesKey = firstWord !== undefined && text.slice(start, range.start).toLowerCase().includes(firstWord);
   const nextLine = readLine(range.end);
-  const headsOtherKeys = nextLine.search(/\S/) === column && nextLine[column] !== "#";
+  const headsOtherKeys = hasNextEntry && nextLine.search(/\S/) === column && nextLine[column] !== "#";
   return namesKey || (start > 0 && !headsOtherKeys) ? { start, end: range.end } : range;
 }
 

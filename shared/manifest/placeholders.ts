@@ -37,7 +37,9 @@ export function mayResolveToLiveValue(
   if (!hasPlaceholderAtOrBelow(object, path, type)) return false;
   if (object.hasMaskedValues === true || pathHasPlaceholderKey(object, path)) return true;
   const sentValue = valueAtPath(object.value, path, type);
-  return sentValue === undefined || (liveValue !== undefined && canSubstitutionYieldLiveValue(sentValue, liveValue));
+  return (
+    sentValue === undefined || (liveValue !== undefined && canSubstitutionYieldLiveValue(object, sentValue, liveValue))
+  );
 }
 
 /** Whether the object contains any placeholder. */
@@ -66,19 +68,47 @@ const wholeValuePlaceholderPattern = /^(?:\$\{\w[^{}]*\}|<[A-Za-z][\w .-]*>|__[A
 const helmExpressionPattern =
   /\{\{-?[ \t]*(?:\$?\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|(?:include|template|tpl)[ \t])/;
 const variablePattern = /\$\{\w[^{}]*\}/;
-/** Also matches the extra `$` that escapes a variable for Flux. */
-const escapableVariablePattern = /\$?\$\{\w[^{}]*\}/g;
+/**
+ * The variables of envsubst and the markers for sed inside a text: `${VAR}`, `$VAR`, `__VAR__` and `<VAR>`. Also
+ * matches the extra `$` that escapes a variable for Flux.
+ */
+const embeddedVariablePattern =
+  /\$?\$\{\w[^{}]*\}|(?<![\w$])\$[A-Z][A-Z\d_]+\b|(?<!\w)__[A-Z]\w*__\b|<[A-Z][A-Z\d_-]+>/g;
 
 /**
- * Whether a string value has a placeholder. An embedded `${VAR}` counts only if Flux substitutes variables in the
- * object, or in an `image` field, where it cannot be literal.
+ * Whether a string value has a placeholder. A variable in part of it counts if the live object shows that it is filled
+ * in. `${VAR}` also counts if Flux substitutes variables in the object, or in an `image` field, where it cannot be
+ * literal.
  */
 export function stringHasPlaceholder(object: ManifestObject, text: string, fieldName: string | undefined): boolean {
   const looksLikePlaceholder =
     wholeValuePlaceholderPattern.test(text.trim()) ||
     hasHelmExpression(text) ||
-    ((object.substituted === true || fieldName === "image") && containsVariable(text));
+    ((object.substituted === true || fieldName === "image") && containsVariable(text)) ||
+    (object.unappliedVariables?.areFilled === true && listVariables(text).some((name) => isFilledIn(object, name)));
   return looksLikePlaceholder && !isKnownLiteral(object, text);
+}
+
+/** Lists what may be a variable in a text, with its delimiters. */
+export function listVariables(text: string): readonly string[] {
+  return text.match(embeddedVariablePattern)?.filter((variable) => !variable.startsWith("$$")) ?? [];
+}
+
+/** The object as it is if the variables in doubt are placeholders too. */
+export function withFilledVariables(object: ManifestObject): ManifestObject {
+  const { unappliedVariables } = object;
+  return unappliedVariables === undefined
+    ? object
+    : { ...object, unappliedVariables: { ...unappliedVariables, areFilled: true } };
+}
+
+function isFilledIn({ unappliedVariables }: ManifestObject, variable: string): boolean {
+  return unappliedVariables?.areFilled === true && unappliedVariables.names.has(variable);
+}
+
+/** Lists the actions in a text that only Helm can have meant, such as `{{ .Release.Name }}`. */
+export function listHelmExpressions(text: string): readonly string[] {
+  return text.match(/\{\{[^{}]*\}\}/g)?.filter((action) => helmExpressionPattern.test(action)) ?? [];
 }
 
 export function containsVariable(text: string): boolean {
@@ -136,37 +166,41 @@ function pathHasPlaceholderKey(object: ManifestObject, path: FieldPath): boolean
 }
 
 /** Whether substitution could turn the sent value into the live one. Extra live map keys may be defaults. */
-export function canSubstitutionYieldLiveValue(sentValue: Value, liveValue: Value): boolean {
+export function canSubstitutionYieldLiveValue(object: ManifestObject, sentValue: Value, liveValue: Value): boolean {
   if (isMap(sentValue))
     return (
       isMap(liveValue) &&
       [...sentValue].every(
         ([key, value]) =>
-          nameContainsPlaceholder(key) || canSubstitutionYieldLiveValue(value, liveValue.get(key) ?? null),
+          nameContainsPlaceholder(key) || canSubstitutionYieldLiveValue(object, value, liveValue.get(key) ?? null),
       )
     );
   if (isList(sentValue))
     return (
       isList(liveValue) &&
       sentValue.length === liveValue.length &&
-      sentValue.every((item, index) => canSubstitutionYieldLiveValue(item, liveValue[index] ?? null))
+      sentValue.every((item, index) => canSubstitutionYieldLiveValue(object, item, liveValue[index] ?? null))
     );
   if (typeof sentValue !== "string" || equalValues(sentValue, liveValue)) return equalValues(sentValue, liveValue);
   if (wholeValuePlaceholderPattern.test(sentValue.trim())) return true;
   return (
     !isMap(liveValue) &&
     !isList(liveValue) &&
-    readFilledTexts(String(liveValue), splitAroundPlaceholders(sentValue)) !== undefined
+    readFilledTexts(String(liveValue), splitAroundPlaceholders(sentValue, object)) !== undefined
   );
 }
 
-/** The literal parts around the placeholders. */
-export function splitAroundPlaceholders(text: string): readonly string[] {
+/** The literal parts around the placeholders. Unless `object` knows its variables, each `${VAR}` is one. */
+export function splitAroundPlaceholders(text: string, object?: ManifestObject): readonly string[] {
   if (hasHelmExpression(text)) return [text.slice(0, text.indexOf("{{")), text.slice(text.lastIndexOf("}}") + 2)];
   const parts = [""];
   let end = 0;
-  for (const { 0: variableText, index } of text.matchAll(escapableVariablePattern)) {
+  for (const { 0: variableText, index } of text.matchAll(embeddedVariablePattern)) {
     const isEscaped = variableText.startsWith("$$");
+    const isPlaceholder = object?.unappliedVariables?.areFilled
+      ? isFilledIn(object, variableText)
+      : containsVariable(variableText);
+    if (!isEscaped && !isPlaceholder) continue;
     parts[parts.length - 1] += text.slice(end, index) + (isEscaped ? variableText.slice(1) : "");
     if (!isEscaped) parts.push("");
     end = index + variableText.length;
@@ -206,5 +240,5 @@ export function mayHavePlaceholder({ source, literalTexts }: ManifestObject): bo
 
 const mayTextHavePlaceholder = memoize((source: ManifestObject["source"]): boolean => {
   const { start, end } = source.printedRange ?? source.root;
-  return /\$\{|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(start, end));
+  return /\$[{A-Z]|<[A-Za-z]|__[A-Za-z]|\{\{|\*\w/.test(source.text.slice(start, end));
 });

@@ -7,7 +7,7 @@ import { asMap, isList, isMap, type Value } from "../fieldpath/value.ts";
 import { YamlError, type YamlNode } from "../yaml/node.ts";
 import { applyEdits } from "./applyEdits.ts";
 import { evaluateTrees, parseDocumentTrees, splitDocuments } from "./documents.ts";
-import { hasEntries, listNextEdits } from "./entryEdits.ts";
+import { type EditStyle, hasEntries, listNextEdits } from "./entryEdits.ts";
 import type { TextEdit } from "./model.ts";
 import { printYaml } from "./printYaml.ts";
 import { detectNewline } from "./writeValues.ts";
@@ -88,28 +88,36 @@ export function setValueInYamlText(fileText: string, offset: number, keys: KeyPa
       : setValueInYamlText(fileText, offset, keys.slice(0, embeddedYamlDepth), editedEmbeddedYaml);
   }
   const { start, text } = yamlDocument;
-  const expectedValue = withValueAtKeyPath(yamlDocument.value, keys, value);
-  const editedText =
-    rewriteDocument(yamlDocument, expectedValue, true) ?? rewriteDocument(yamlDocument, expectedValue, false);
+  const editedText = rewriteDocument(yamlDocument, withValueAtKeyPath(yamlDocument.value, keys, value));
   return editedText === undefined
     ? undefined
     : fileText.slice(0, start) + editedText + fileText.slice(start + text.length);
 }
 
+/** Returns the document's text, edited until it has this value. An anchor is edited only if all its uses change alike. */
+export function rewriteDocument(document: ParsedYamlDocument, value: Value): string | undefined {
+  for (const editsAnchors of document.text.includes("&") ? [false, true] : [false])
+    for (const allowsBlocks of [true, false]) {
+      const editedText = rewriteInStyle(document, value, { allowsBlocks, editsAnchors });
+      if (editedText !== undefined) return editedText;
+    }
+  return undefined;
+}
+
 /**
  * The most rounds of edits for one document, since each round parses the document again. Each nesting level that
- * changes takes up to three rounds.
+ * changes takes up to four rounds.
  */
 const maxRounds = 24;
 
-function rewriteDocument(original: ParsedYamlDocument, value: Value, allowsBlocks: boolean): string | undefined {
+function rewriteInStyle(original: ParsedYamlDocument, value: Value, style: EditStyle): string | undefined {
   let document: ParsedYamlDocument | undefined = original;
   for (let round = 0; round < maxRounds && document !== undefined; round++) {
     const { text, root }: ParsedYamlDocument = document;
     if (equalValues(document.value, value)) return text;
     const edits: readonly TextEdit[] | undefined =
       root !== undefined && hasEntries(root)
-        ? listNextEdits({ text, root, allowsBlocks }, root, value)
+        ? listNextEdits({ text, root, ...style }, root, value)
         : [buildEmptyDocumentEdit(document, value)];
     if (edits === undefined || edits.length === 0) return undefined;
     const editedText = applyEdits(text, edits);

@@ -1,25 +1,13 @@
-/**
- * Writes values into a manifest's text, in place of a scalar or a list, or as new keys and items at the end of their
- * map or list. Invariants: the result is parsed again, and offered only if it contains these values; text that an
- * anchor shares is never touched.
- */
+/** Prints new values, keys and items in the style of the text around them, and places them. */
 
-import { equalValues } from "../fieldpath/compare.ts";
 import { printJson, printJsonString } from "../fieldpath/json.ts";
 import type { FieldPath } from "../fieldpath/pathElement.ts";
-import { isList, isMap, type Value, type ValueList } from "../fieldpath/value.ts";
-import type { SchemaType } from "../schema/model.ts";
-import { valueAtPath } from "../typed/atPath.ts";
-import { groupBy } from "../util/collections.ts";
+import type { Value } from "../fieldpath/value.ts";
 import type { CollectionEntry, CollectionNode, ListNode, YamlNode } from "../yaml/node.ts";
-import { applyEdits } from "./applyEdits.ts";
 import { findEndAfterComments } from "./dropFields.ts";
 import { endOfLine, startOfLine } from "./lineIndex.ts";
-import { findFieldLocations, nodeAt, scalarAt } from "./locate.ts";
-import { addMissingParents } from "./missingParents.ts";
-import type { ManifestObject, TextEdit } from "./model.ts";
+import type { TextEdit } from "./model.ts";
 import { followItemsOf } from "./neighbourStyle.ts";
-import { parseDocument } from "./parseDocument.ts";
 import {
   isJsonText,
   printFlowStyleEntry,
@@ -34,68 +22,6 @@ import {
 export interface FieldValueWrite {
   readonly path: FieldPath;
   readonly value: Value;
-  /** The path to verify afterwards, if different: changing a merge key changes the item's path. */
-  readonly readAt?: FieldPath;
-}
-
-/** Builds the text edits that write the values into a manifest; undefined if any of them cannot be written in place. */
-export function buildValueWriteEdits(
-  object: ManifestObject,
-  writes: readonly FieldValueWrite[],
-  type: SchemaType,
-): readonly TextEdit[] | undefined {
-  const edits = buildUnverifiedWriteEdits(object, writes, type);
-  return edits !== undefined && editsYieldIntendedValues(object, writes, edits, type) ? edits : undefined;
-}
-
-function buildUnverifiedWriteEdits(
-  object: ManifestObject,
-  writes: readonly FieldValueWrite[],
-  type: SchemaType,
-): readonly TextEdit[] | undefined {
-  const edits: TextEdit[] = [];
-  for (const write of addMissingParents(object, writes, type)) {
-    const edit = buildValueWriteEdit(object, write, type);
-    if (edit === undefined) return undefined;
-    const sameRangeIndex = edits.findIndex(
-      ({ range }) => range.start === edit.range.start && range.end === edit.range.end,
-    );
-    const existingEdit = edits[sameRangeIndex];
-    if (existingEdit === undefined) edits.push(edit);
-    else edits[sameRangeIndex] = { ...existingEdit, newText: existingEdit.newText + edit.newText };
-  }
-  return edits;
-}
-
-function buildValueWriteEdit(
-  object: ManifestObject,
-  { path, value }: FieldValueWrite,
-  type: SchemaType,
-): TextEdit | undefined {
-  const existingScalar = scalarAt(object, path, type);
-  if (existingScalar !== undefined) {
-    const { node, isSharedByAnchor } = existingScalar;
-    if (
-      isSharedByAnchor ||
-      isMap(value) ||
-      isList(value) ||
-      node.style === "absent" ||
-      node.style === "literal" ||
-      node.style === "folded"
-    )
-      return undefined;
-    const newText = isJsonText(object.source.text) ? printJson(value) : printInQuoteStyle(node.style, value);
-    return { range: { start: node.start, end: node.end }, newText };
-  }
-  // The field already exists, so inserting it would duplicate the key.
-  if (findFieldLocations(object, path, type).length > 0) {
-    const existingCollection = isList(value) ? collectionAt(object, path, type) : undefined;
-    return existingCollection?.kind === "list" && isList(value)
-      ? buildListRewriteEdit(object.source, existingCollection, value)
-      : undefined;
-  }
-  const parent = collectionAt(object, path.slice(0, -1), type);
-  return parent === undefined ? undefined : buildAppendEntryEdit(object.source, parent, path, value);
 }
 
 /** Prints a value in the original quoting style, if that style can represent it. */
@@ -106,46 +32,87 @@ export function printInQuoteStyle(style: string, value: Value): string {
     : JSON.stringify(value);
 }
 
-/** The YAML map or list at a path; undefined if there is none, or if an anchor shares it with other fields. */
-function collectionAt(object: ManifestObject, path: FieldPath, type: SchemaType): CollectionNode | undefined {
-  const target = nodeAt(object, path, type);
-  return target === undefined || target.isSharedByAnchor || target.node.kind === "scalar" ? undefined : target.node;
+/** A key with its value, or a list item, which has no name. */
+export interface NewEntry {
+  readonly name?: string;
+  readonly value: Value;
 }
 
-/** The edit that appends an entry to a map or list. */
-export function buildAppendEntryEdit(
+/** The edit that appends entries to a map or list. */
+export function buildAppendEdit(
   source: YamlSource,
   parent: CollectionNode,
-  path: FieldPath,
-  value: Value,
+  entries: readonly NewEntry[],
 ): TextEdit | undefined {
   const { text } = source;
-  const lastElement = path.at(-1);
   const [firstEntry] = parent.entries;
   const lastEntry = parent.entries.at(-1);
-  if (
-    lastElement === undefined ||
-    firstEntry === undefined ||
-    lastEntry === undefined ||
-    (parent.kind === "map") !== (lastElement.kind === "field")
-  )
-    return undefined;
-  const name = lastElement.kind === "field" ? lastElement.name : "";
+  if (firstEntry === undefined || lastEntry === undefined) return undefined;
   if (parent.flow) {
-    const insertOffset = lastEntry.commaOffset === undefined ? lastEntry.value.end : lastEntry.commaOffset;
-    const linePrefix = text.slice(startOfLine(text, lastEntry.start), lastEntry.start);
-    const separator = linePrefix.trim() === "" ? `,${detectNewline(text)}${linePrefix}` : ", ";
-    const entryText = parent.kind === "list" ? printFlowItem(text, parent, value) : printFlowOrJson(text, name, value);
-    return { range: { start: insertOffset, end: insertOffset }, newText: `${separator}${entryText}` };
+    const texts = entries.map(({ name, value }) =>
+      parent.kind === "list" ? printFlowItem(text, parent, value) : printFlowOrJson(text, name, value),
+    );
+    return buildFlowAppendEdit(text, lastEntry, texts);
   }
   const indent = firstEntry.start - startOfLine(text, firstEntry.start);
   const valueEnd = endOfLine(text, lastEntry.value.end);
   const at = parent.kind === "map" ? skipTrailingComments(source, parent, valueEnd, indent) : valueEnd;
-  const lines =
+  const blocks = entries.map(({ name = "", value }) =>
     parent.kind === "list"
       ? printBlockItem(source, parent, value, indent)
-      : printIndentedBlock(source, new Map([[name, value]]), indent);
-  return { range: { start: at, end: at }, newText: `${detectNewline(text)}${lines}` };
+      : printIndentedBlock(source, new Map([[name, value]]), indent),
+  );
+  return { range: { start: at, end: at }, newText: blocks.map((block) => detectNewline(text) + block).join("") };
+}
+
+/** A comment after the last entry stays beside that entry. */
+function buildFlowAppendEdit(text: string, lastEntry: CollectionEntry, texts: readonly string[]): TextEdit {
+  const start = lastEntry.commaOffset ?? lastEntry.value.end;
+  const separator = detectFlowSeparator(text, lastEntry);
+  const [ending = "", comma = "", comment = ""] =
+    /^(,?)([ \t]+#.*)/.exec(text.slice(start, endOfLine(text, start))) ?? [];
+  return comment === "" || !separator.includes("\n")
+    ? { range: { start, end: start }, newText: separator + texts.join(separator) }
+    : {
+        range: { start, end: start + ending.length },
+        newText: `,${comment}${separator.slice(1)}${texts.join(separator)}${comma}`,
+      };
+}
+
+/** What stands between an entry of a flow collection and a new neighbour. */
+function detectFlowSeparator(text: string, { start }: CollectionEntry): string {
+  const linePrefix = text.slice(startOfLine(text, start), start);
+  return linePrefix.trim() === "" ? `,${detectNewline(text)}${linePrefix}` : ", ";
+}
+
+/** The edit that inserts items into a list, before the one at `nextIndex`, or else at the end. */
+export function buildInsertionEdit(
+  source: YamlSource,
+  list: ListNode,
+  nextIndex: number,
+  items: readonly Value[],
+): TextEdit | undefined {
+  const { text } = source;
+  const next = list.entries[nextIndex];
+  if (next === undefined)
+    return buildAppendEdit(
+      source,
+      list,
+      items.map((value) => ({ value })),
+    );
+  const insertAt = (start: number, newText: string): TextEdit => ({ range: { start, end: start }, newText });
+  if (list.flow)
+    return insertAt(
+      next.start,
+      items.map((item) => printFlowItem(text, list, item) + detectFlowSeparator(text, next)).join(""),
+    );
+  const indent = next.start - startOfLine(text, next.start);
+  const lines = items.map((item) => printBlockItem(source, list, item, indent) + detectNewline(text)).join("");
+  const previous = list.entries[nextIndex - 1];
+  // The first item may share its line with the dash of an outer list.
+  return previous === undefined
+    ? insertAt(next.start, lines.trimStart() + " ".repeat(indent))
+    : insertAt(findEndAfterComments(text, previous, indent), lines);
 }
 
 /**
@@ -231,78 +198,35 @@ function detectYamlIndentation(text: string, root: YamlNode): YamlLayout {
   return { indent: mapIndent, indentSeq: listIndent > 0 };
 }
 
-/** Whether the edited text parses to the intended values. */
-function editsYieldIntendedValues(
-  object: ManifestObject,
-  writes: readonly FieldValueWrite[],
-  edits: readonly TextEdit[],
-  type: SchemaType,
-): boolean {
-  const text = applyEdits(object.source.text, edits);
-  const editedObject = parseDocument(text).objects.find(
-    ({ kind, name, namespace }) => kind === object.kind && name === object.name && namespace === object.namespace,
-  );
-  if (editedObject === undefined) return false;
-  return writes.every(({ path, value, readAt = path }) => {
-    const parsedValue = valueAtPath(editedObject.value, readAt, type);
-    return parsedValue !== undefined && equalValues(parsedValue, value);
-  });
-}
-
 /**
- * The edit that replaces a list's items; undefined if it cannot be done item by item. Retained items keep their text
- * and surrounding comments, even when they move.
+ * The edit that puts a list's items in the `order` of their present indexes. Each keeps its text and its comments.
+ * Undefined for a flow list with comments, and for a list that starts on the line of an outer list's dash.
  */
-export function buildListRewriteEdit(source: YamlSource, list: ListNode, items: ValueList): TextEdit | undefined {
-  if (list.anchor !== undefined || list.tag !== undefined || list.entries.length === 0 || items.length === 0)
-    return undefined;
-  return list.flow ? rewriteFlowList(source.text, list, items) : rewriteBlockList(source, list, items);
+export function buildReorderEdit(text: string, list: ListNode, order: readonly number[]): TextEdit | undefined {
+  return list.flow ? reorderFlowList(text, list, order) : reorderBlockList(text, list, order);
 }
 
-function rewriteFlowList(text: string, list: ListNode, items: ValueList): TextEdit | undefined {
+function reorderFlowList(text: string, list: ListNode, order: readonly number[]): TextEdit | undefined {
   const [firstEntry, secondEntry] = list.entries;
   const lastEntry = list.entries.at(-1);
-  if (firstEntry === undefined || lastEntry === undefined || /(^|\s)#/.test(text.slice(list.start, list.end)))
-    return undefined;
-  const separator = secondEntry === undefined ? ", " : text.slice(firstEntry.value.end, secondEntry.start);
-  const getText = (entry: CollectionEntry): string => text.slice(entry.start, entry.value.end);
-  const newText = reuseOrPrintItemTexts(list, items, getText, (item) => printFlowItem(text, list, item)).join(
-    /^\s*,\s*$/.test(separator) ? separator : ", ",
-  );
+  if (!firstEntry || !secondEntry || !lastEntry || /\s#/.test(text.slice(list.start, list.end))) return undefined;
+  const texts = list.entries.map((entry) => text.slice(entry.start, entry.value.end));
+  const newText = order.map((index) => texts[index]).join(text.slice(firstEntry.value.end, secondEntry.start));
   return { range: { start: firstEntry.start, end: lastEntry.value.end }, newText };
 }
 
-/** Rewrites a block-style list. */
-function rewriteBlockList(source: YamlSource, list: ListNode, items: ValueList): TextEdit | undefined {
-  const { text } = source;
+function reorderBlockList(text: string, list: ListNode, order: readonly number[]): TextEdit | undefined {
   const start = startOfLine(text, list.entries[0]?.start ?? 0);
   const indent = (list.entries[0]?.start ?? 0) - start;
   const newline = detectNewline(text);
   if (text.slice(start, start + indent).trim() !== "") return undefined;
-  const textsByEntry = new Map<CollectionEntry, string>();
+  const texts: string[] = [];
   let end = start;
   for (const entry of list.entries) {
     const entryEnd = findEndAfterComments(text, entry, indent);
-    textsByEntry.set(entry, text.slice(end, entryEnd).replace(/\r?\n$/, ""));
+    texts.push(text.slice(end, entryEnd).replace(/\r?\n$/, ""));
     end = entryEnd;
   }
-  const getText = (entry: CollectionEntry): string => textsByEntry.get(entry) ?? "";
-  const lines = reuseOrPrintItemTexts(list, items, getText, (item) => printBlockItem(source, list, item, indent)).join(
-    newline,
-  );
+  const lines = order.map((index) => texts[index]).join(newline);
   return { range: { start, end }, newText: text.slice(start, end).endsWith("\n") ? `${lines}${newline}` : lines };
-}
-
-/** The text of each item in the new order, reusing each existing item's source at most once. */
-function reuseOrPrintItemTexts(
-  list: ListNode,
-  items: ValueList,
-  getText: (entry: CollectionEntry) => string,
-  printNewItem: (item: Value) => string,
-): readonly string[] {
-  const unusedIndexesByJson = groupBy([...list.entries.keys()], (index) => printJson(list.value?.[index] ?? null));
-  return items.map((item) => {
-    const existingEntry = list.entries[unusedIndexesByJson.get(printJson(item))?.shift() ?? -1];
-    return existingEntry === undefined ? printNewItem(item) : getText(existingEntry);
-  });
 }

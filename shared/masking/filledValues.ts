@@ -89,7 +89,9 @@ function maskFields(
       return maskFields(walk, writtenItem, item, child?.type, undefined);
     });
   const masked = maskValue(walk, written, live, name);
-  return masked === live || canSubstitutionYieldLiveValue(written, live) || isSubsetOf(written, masked) ? live : masked;
+  return masked === live || canSubstitutionYieldLiveValue(walk.object, written, live) || isSubsetOf(written, masked)
+    ? live
+    : masked;
 }
 
 function maskValue(walk: Walk, written: Value | undefined, live: Value, name: string | undefined): Value {
@@ -99,7 +101,7 @@ function maskValue(walk: Walk, written: Value | undefined, live: Value, name: st
   if (typeof written !== "string" || isCollection(live) || live === null) return live;
   // An image holds no password, and a finding about it is useless without its name.
   if (typeof live !== "string" || name === "image")
-    return canSubstitutionYieldLiveValue(written, live) ? written : live;
+    return canSubstitutionYieldLiveValue(walk.object, written, live) ? written : live;
   return maskSequence(walk, written.split("\n"), live.split("\n")).join("\n");
 }
 
@@ -192,7 +194,8 @@ function splitTemplate(
 ): readonly string[] | undefined {
   if (text.includes(unknownValueText)) return text.split(unknownValueText);
   if (!stringHasPlaceholder(object, text, name)) return undefined;
-  return text.includes("${") || text.includes("{{") ? splitAroundPlaceholders(text) : ["", ""];
+  const parts = splitAroundPlaceholders(text, object);
+  return parts.length > 1 || text.includes("${") ? parts : ["", ""];
 }
 
 function containsTemplate(walk: Walk, value: Value, name: string | undefined): boolean {

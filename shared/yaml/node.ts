@@ -81,6 +81,16 @@ export function resolveAlias(node: YamlNode): ScalarNode | CollectionNode {
   return currentNode;
 }
 
+export function isBlockScalar(node: YamlNode): boolean {
+  return node.kind === "scalar" && (node.style === "literal" || node.style === "folded");
+}
+
+/** The last scalar, alias or empty collection of a node's text. */
+export function findLastLeaf(node: YamlNode): YamlNode {
+  const lastEntry = "entries" in node ? node.entries.at(-1) : undefined;
+  return lastEntry === undefined ? node : findLastLeaf(lastEntry.value);
+}
+
 /** A parse error at a text range. Callers of the parser must catch it. */
 export class YamlError extends Error {
   readonly code: "syntax" | "bad-value" | "too-deep" | "excessive-aliasing";

@@ -16,7 +16,7 @@ export function proposeDisputeFix(target: FindingToFix): readonly IdentifiedFixP
   if (dispute === undefined || proposal === undefined) return [];
   const fix = { preferred: true, isSkippedOnSave: !proposal.isSafeOnSave };
   const [write] = proposal.writes ?? [];
-  if (write !== undefined) return [{ ...fix, id: useLiveValue.id, title: "Use the live spelling", replacement: write }];
+  if (write !== undefined) return [{ ...fix, id: useLiveValue.id, title: "Use the live spelling", writes: [write] }];
   const fieldRemovals = [{ path: toWrittenPath(snapshot, dispute.field.path) }];
   return [{ ...fix, id: leaveFieldId, title: `${removalLabel} the field`, fieldRemovals }];
 }

@@ -83,8 +83,6 @@ interface FixMechanics {
    * edited that way.
    */
   readonly writes?: readonly FieldValueWrite[];
-  /** Like `writes`, for one value that replaces the file's as a whole, even a map or a text of several lines. */
-  readonly replacement?: FieldValueWrite;
   /** All findings that the fix resolves, if there are more than the requested one. */
   readonly resolves?: ObjectFix["resolves"];
 }

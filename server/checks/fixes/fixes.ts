@@ -8,7 +8,7 @@ import type { TextEdit } from "../../../shared/manifest/model.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { findWriteRefusal } from "../resolutions/editGate.ts";
 import { breaksObjectCreation, causesNewError, resolvesFinding, simulateEdits } from "../resolutions/simulateEdits.ts";
-import { buildLiveValueEdits, buildOrderedWriteEdits } from "../resolutions/writeLiveValue.ts";
+import { buildLiveValueEdits } from "../resolutions/writeLiveValue.ts";
 import { findNextRunHarm } from "../rules/commands/harm.ts";
 import { declareFieldManager, declarePartialOrComplete } from "./applyAs.ts";
 import { removeServerSetFields } from "./cleanExport.ts";
@@ -161,16 +161,8 @@ function toObjectFixes(
 }
 
 /** Undefined if the proposal writes no value. Empty if the gate refuses one, or the text cannot be edited that way. */
-function buildWriteEdits(
-  snapshot: Snapshot,
-  { writes, replacement }: IdentifiedFixProposal,
-): readonly TextEdit[] | undefined {
-  const values = replacement === undefined ? writes : [replacement];
-  if (values === undefined) return undefined;
-  if (findWriteRefusal(snapshot, values) !== undefined) return [];
-  const edits =
-    replacement === undefined
-      ? buildOrderedWriteEdits(snapshot, values)
-      : buildLiveValueEdits(snapshot, { path: replacement.path, live: replacement.value });
-  return edits ?? [];
+function buildWriteEdits(snapshot: Snapshot, { writes }: IdentifiedFixProposal): readonly TextEdit[] | undefined {
+  if (writes === undefined) return undefined;
+  if (findWriteRefusal(snapshot, writes) !== undefined) return [];
+  return buildLiveValueEdits(snapshot, ...writes.map(({ path, value }) => ({ path, live: value }))) ?? [];
 }

@@ -1,7 +1,6 @@
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { equalPaths, type FieldPath, field } from "../../../shared/fieldpath/pathElement.ts";
-import { valueAt } from "../../../shared/fieldpath/value.ts";
-import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
+import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { asMap, type Value, valueAt } from "../../../shared/fieldpath/value.ts";
 import { findRekeyedItems } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { findIncompleteMergeKeys } from "../../../shared/ownership/prediction/fields/partialKeys.ts";
 import { formatShortValue } from "../../../shared/ownership/wording/words.ts";
@@ -24,9 +23,14 @@ export const restoreMergeKey: FixProvider = {
       valueAtPath(snapshot.object.value, liveItemPath, snapshot.kind.type) !== undefined
     )
       return [];
-    const writes = listMergeKeyWrites(target, liveItemPath);
-    if (writes.length === 0) return [];
-    const keysText = formatList(writes.map(({ name, value }) => `${name}: ${formatShortValue(value, 30)}`));
+    const keys = listDifferingKeys(target, liveItemPath);
+    if (keys.length === 0) return [];
+    // The keys are written in one step, since each of them changes the item's path.
+    const item = asMap(valueAtPath(snapshot.object.value, target.path, snapshot.kind.type));
+    const writes = [
+      { path: target.path, value: new Map([...item, ...keys.map(({ name, value }) => [name, value] as const)]) },
+    ];
+    const keysText = formatList(keys.map(({ name, value }) => `${name}: ${formatShortValue(value, 30)}`));
     const isMoved = code === "moved-item";
     const title = fitTextIntoTitle(keysText, (text) =>
       isMoved ? `Use the live ${text}` : `Add the live ${text} to the file`,
@@ -43,11 +47,11 @@ function findLiveItemPath({ snapshot, code, path }: FindingToFix): FieldPath | u
   return partialKey && [...path.slice(0, -1), partialKey.other];
 }
 
-/** Lists the writes for the merge keys that differ. Empty if the file's item has a key that the live item lacks. */
-function listMergeKeyWrites(
+/** Lists the live merge keys that differ. Empty if the file's item has a key that the live item lacks. */
+function listDifferingKeys(
   { snapshot, path }: FindingToFix,
   liveItemPath: FieldPath,
-): readonly (FieldValueWrite & { name: string })[] {
+): readonly { readonly name: string; readonly value: Value }[] {
   const fileElement = path.at(-1);
   const liveElement = liveItemPath.at(-1);
   if (
@@ -60,6 +64,6 @@ function listMergeKeyWrites(
   return liveElement.keys.flatMap(({ name, value }) => {
     const fileValue = fileElement.keys.find((key) => key.name === name)?.value ?? valueAt(item, name);
     if (fileValue !== undefined && equalValues(fileValue, value)) return [];
-    return [{ name, path: [...path, field(name)], value, readAt: [...liveItemPath, field(name)] }];
+    return [{ name, value }];
   });
 }

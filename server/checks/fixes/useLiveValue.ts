@@ -49,7 +49,7 @@ export const useLiveValue: FixProvider = {
       shortTitle: useLiveValueName,
       link: useLiveValueName,
       preferred,
-      replacement: { path, value: live },
+      writes: [{ path, value: live }],
     };
   },
 };

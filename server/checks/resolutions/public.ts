@@ -72,6 +72,7 @@ export { describeContestedField, identifyDispute } from "./offers.ts";
 export { explainRefusedProposal, explainUnkeptExclusion, listProposals } from "./proposals.ts";
 export { findHarmlessForce, mayFollowUnasked, orderIntents } from "./recommendation.ts";
 export { findRemovalCost, isRemoval, needsOwnClick, type RemovalCost, removesAccessRule } from "./removal.ts";
+export { explainUneditableText } from "./sharedTexts.ts";
 export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";

@@ -8,15 +8,14 @@ import { type FieldPath, fieldPath, isAtOrBelow, serializePathElement } from "..
 import { asMap, isList, type Value } from "../../../shared/fieldpath/value.ts";
 import { findKeyPathAtOffset, toKeyPath } from "../../../shared/manifest/keyPaths.ts";
 import { nestValues } from "../../../shared/manifest/missingParents.ts";
-import type { TextEdit } from "../../../shared/manifest/model.ts";
+import { shiftEdits, type TextEdit } from "../../../shared/manifest/model.ts";
 import {
   parseYamlDocumentAt,
-  setValueInYamlText,
+  rewriteDocument,
   valueAtKeyPath,
   withoutKeyPath,
   withValueAtKeyPath,
 } from "../../../shared/manifest/setValue.ts";
-import { buildValueWriteEdits, type FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import type { SchemaType } from "../../../shared/schema/model.ts";
 import { findExistingPathPrefix, listValueChildren, typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
@@ -33,29 +32,9 @@ export interface FieldChange {
 
 /** Builds the text edits that make these changes in the manifest; undefined if its text cannot be edited that way. */
 export function buildLiveValueEdits(
-  snapshot: Snapshot,
+  { object, kind, live }: Pick<Snapshot, "object" | "kind" | "live">,
   ...changes: readonly FieldChange[]
 ): readonly TextEdit[] | undefined {
-  return buildChangeEdits(snapshot, changes);
-}
-
-/** Like `buildValueWriteEdits`, but a new list item goes to its live position. */
-export function buildOrderedWriteEdits(
-  snapshot: Snapshot,
-  writes: readonly FieldValueWrite[],
-): readonly TextEdit[] | undefined {
-  const { object, kind } = snapshot;
-  const addsItem = writes.some(({ path }) => {
-    const newElement = path[findExistingPathPrefix(object.value, path, kind.type).length];
-    return newElement !== undefined && newElement.kind !== "field";
-  });
-  if (!addsItem) return buildValueWriteEdits(object, writes, kind.type);
-  const changes = writes.map(({ path, value }) => ({ path, live: value }));
-  return buildChangeEdits(snapshot, changes);
-}
-
-function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): readonly TextEdit[] | undefined {
-  const { object, kind, live } = snapshot;
   const { text, root } = object.source;
   const document = parseYamlDocumentAt(text, root.start);
   if (document?.root === undefined || document.start + document.root.end < root.end) return undefined;
@@ -63,13 +42,13 @@ function buildChangeEdits(snapshot: Snapshot, changes: readonly FieldChange[]): 
   // from the text, because the snapshot's value may have masked Secret data.
   const keys = findKeyPathAtOffset(document.root, root.start - document.start);
   const editedObject = changes
-    .flatMap((change) => listWrittenChanges(snapshot, change))
+    .flatMap((change) => listWrittenChanges({ object, kind }, change))
     .reduce(
       (value, writtenChange) => withLiveValue(value, writtenChange, kind.type, getUpToDateLiveObject(live)),
       valueAtKeyPath(document.value, keys) ?? null,
     );
-  const editedText = setValueInYamlText(text, root.start, keys, editedObject);
-  return editedText === undefined ? undefined : computeTextEdits(text, editedText);
+  const editedText = rewriteDocument(document, withValueAtKeyPath(document.value, keys, editedObject));
+  return editedText === undefined ? undefined : shiftEdits(computeTextEdits(document.text, editedText), document.start);
 }
 
 /**

@@ -42,7 +42,7 @@ interface ContestedFieldsHost {
   onChange(uri: string): void;
 }
 
-type CurrentOffers = Pick<FieldOffers, "offers" | "removalObstacle">;
+type CurrentOffers = Pick<FieldOffers, "offers" | "removalObstacle"> & Partial<Pick<TriedField, "takeTheirsObstacle">>;
 
 interface KnownTrial extends CurrentOffers {
   readonly signature: string;
@@ -75,8 +75,13 @@ export function createContestedFields({ enqueue, getVersion, onChange }: Contest
     const tried = await session.tryField(uri, toFocus(finding));
     if (tried === undefined) return undefined;
     const shown = JSON.stringify(getOffers(finding));
-    const { offers, removalObstacle } = tried;
-    trialsByField.set(getKey(finding), { signature: getSignature(finding), offers, removalObstacle });
+    const { offers, removalObstacle, takeTheirsObstacle } = tried;
+    trialsByField.set(getKey(finding), {
+      signature: getSignature(finding),
+      offers,
+      removalObstacle,
+      takeTheirsObstacle,
+    });
     if (JSON.stringify(offers) !== shown) onChange(uri);
     return tried;
   }

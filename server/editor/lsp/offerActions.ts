@@ -2,7 +2,7 @@
 
 import { type CodeAction, CodeActionKind, type CodeActionParams, CodeActionTriggerKind } from "vscode-languageserver";
 import type { TextDocument } from "vscode-languageserver-textdocument";
-import { formatOfferTitle, type Offer } from "../../../shared/intents.ts";
+import { formatOfferTitle, labelIntent, type Offer } from "../../../shared/intents.ts";
 import { selectRequiredCommands } from "../../../shared/ownership/model/finding.ts";
 import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeResolutionTitle } from "../../unit/queries/public.ts";
@@ -12,6 +12,7 @@ import { type ContestedFinding, isContestedFinding } from "./contestedFields.ts"
 import type { LspHandlerContext } from "./feature.ts";
 import { selectDiagnostics } from "./fixActions.ts";
 import { toOfferCommand } from "./offers.ts";
+import { toRefusedAction } from "./refusedActions.ts";
 import { toRefusedRemoval } from "./removalActions.ts";
 import { toCodeActionEdit } from "./workspaceEdits.ts";
 
@@ -54,7 +55,7 @@ export async function listOfferActions(
   const actions: CodeAction[] = [];
   for (const finding of findings) {
     const tried = skipsTrial ? undefined : await contestedFields.tryNow(session, uri, finding);
-    const { offers, removalObstacle } = contestedFields.describe(finding);
+    const { offers, removalObstacle, takeTheirsObstacle } = contestedFields.describe(finding);
     for (const offer of offers) {
       const resolution = tried?.resolutions.find(({ intent }) => intent === offer.intent);
       const effect = toEffect(finding, offer, resolution);
@@ -73,6 +74,8 @@ export async function listOfferActions(
         ...effect,
       });
     }
+    if (takeTheirsObstacle !== undefined && clientAbilities.supportsDisabledActions)
+      actions.push(toRefusedAction(labelIntent("take-theirs") + describePlace(finding, findings), takeTheirsObstacle));
     if (removalObstacle !== undefined && clientAbilities.supportsDisabledActions)
       actions.push(toRefusedRemoval(finding.path, removalObstacle, describePlace(finding, findings)));
   }

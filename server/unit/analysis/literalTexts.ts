@@ -1,8 +1,16 @@
 /** Decides which strings that look like template placeholders, such as `${VAR}`, are sent to the cluster literally. */
 
 import type { ManifestObject } from "../../../shared/manifest/model.ts";
-import { collectTexts, containsPlaceholder, mayHavePlaceholder } from "../../../shared/manifest/placeholders.ts";
-import type { LiveLookupResult, LiveObject } from "../../../shared/ownership/model/snapshot.ts";
+import {
+  collectTexts,
+  containsPlaceholder,
+  listVariables,
+  mayHavePlaceholder,
+  readFilledTexts,
+  splitAroundPlaceholders,
+  withFilledVariables,
+} from "../../../shared/manifest/placeholders.ts";
+import { isSimulated, type LiveLookupResult, type LiveObject } from "../../../shared/ownership/model/snapshot.ts";
 import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { unknownValuePlaceholder } from "../../repository/render/public.ts";
@@ -14,11 +22,50 @@ import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {
   if (!mayHavePlaceholder(object)) return object;
   if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };
-  return "live" in answer && containsPlaceholder(object)
-    ? { ...object, literalTexts: collectAppliedTexts(answer.live) }
+  if (!("live" in answer)) return object;
+  const compared = isSimulated(answer) ? object : withUnappliedVariables(object, answer.live);
+  return compared !== object || containsPlaceholder(object)
+    ? { ...compared, literalTexts: collectAppliedTexts(answer.live) }
     : object;
 }
 
 const collectAppliedTexts = memoize((live: LiveObject) =>
   collectTexts([live.object, readLastAppliedObject(live) ?? null]),
 );
+
+const collectAppliedVariables = memoize(
+  (live: LiveObject): ReadonlySet<string> => new Set([...collectAppliedTexts(live)].flatMap(listVariables)),
+);
+
+const listLiveLines = memoize(({ object }: LiveObject): readonly string[] => splitLines([...collectTexts([object])]));
+
+function splitLines(texts: readonly string[]): readonly string[] {
+  return [...new Set(texts.flatMap((text) => text.split("\n")))];
+}
+
+/** Beyond this, the remaining variables stay in doubt. */
+const maxLineComparisons = 100_000;
+
+/**
+ * A variable that never reached the cluster is either filled in, or new in a script. It is taken as filled in if a
+ * live line has other text in its place. A text in which another variable did arrive is a script, and proves nothing.
+ */
+function withUnappliedVariables(object: ManifestObject, live: LiveObject): ManifestObject {
+  const texts = [...collectTexts([object.value])];
+  const textsWithVariables = texts.filter((text) => listVariables(text).length > 0);
+  if (textsWithVariables.length === 0) return object;
+  const isUnapplied = (variable: string): boolean => !collectAppliedVariables(live).has(variable);
+  const names = new Set(textsWithVariables.flatMap(listVariables).filter(isUnapplied));
+  if (names.size === 0) return object;
+  const doubted = { ...object, unappliedVariables: { names, areFilled: false } };
+  const filled = withFilledVariables(doubted);
+  const writtenLines = new Set(splitLines(texts));
+  const newLines = listLiveLines(live).filter((line) => !writtenLines.has(line) && listVariables(line).length === 0);
+  const templates = splitLines(textsWithVariables.filter((text) => listVariables(text).every(isUnapplied)))
+    .map((line) => splitAroundPlaceholders(line, filled))
+    .filter((parts) => parts.length > 1);
+  const fitsNewLine = (parts: readonly string[]): boolean =>
+    newLines.some((line) => readFilledTexts(line, parts) !== undefined);
+  const affordableCount = Math.ceil(maxLineComparisons / Math.max(newLines.length, 1));
+  return templates.slice(0, affordableCount).some(fitsNewLine) ? filled : doubted;
+}

@@ -10,4 +10,4 @@
  */
 
 export { listEditedTexts, withFileText } from "./change.ts";
-export { approveUnrendered, joinChanges, noEdits } from "./judge/approve.ts";
+export { approveUndo, approveUnrendered, joinChanges, noEdits } from "./judge/approve.ts";

@@ -12,6 +12,7 @@ import { groupBy } from "../../../shared/util/collections.ts";
 import { formatList } from "../../../shared/util/text.ts";
 import {
   buildLiveValueEdits,
+  explainUneditableText,
   type FieldChange,
   findProposalRefusal,
   getIntentWords,
@@ -176,15 +177,12 @@ function editPlainFile(
   const { context, file } = object.scope;
   const path = getPlanFileName(file);
   const textBefore = texts.get(path) ?? file.text;
-  let text = textBefore;
   const changes = [choice, ...others].flatMap(listFieldChanges);
-  for (const step of others.length > 0 ? [changes] : changes.map((change) => [change])) {
-    const edited = simulateEditedFile(context.analysis, file, text)(object.located);
-    const edits = edited && buildLiveValueEdits(edited.snapshot, ...step);
-    if (edited === undefined || edits === undefined)
-      return { failure: "its place in the file cannot be edited safely, as with a YAML anchor" };
-    text = applyEdits(text, shiftEdits(edits, edited.documentStart));
-  }
+  const edited = simulateEditedFile(context.analysis, file, textBefore)(object.located);
+  if (edited === undefined) return { failure: "the earlier edits have changed its document" };
+  const edits = buildLiveValueEdits(edited.snapshot, ...changes);
+  if (edits === undefined) return { failure: explainUneditableText(edited.snapshot, changes) };
+  const text = applyEdits(textBefore, shiftEdits(edits, edited.documentStart));
   return {
     proposal,
     editText: describeEdit(choice),

@@ -119,7 +119,8 @@ export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
       ? undefined
       : predictObjectAfterApply(retrySnapshot);
   }
-  if (verdict !== "conflict" || predictWithForce === undefined) return result?.object ?? undecidedObject;
+  // A conflict that depends on a placeholder leaves the verdict open, but not what becomes of the other fields.
+  if (predictWithForce === undefined) return result?.object ?? undecidedObject;
   const outcome = predictWithForce();
   return outcome.verdict === "accepted" ? outcome.object : undefined;
 }

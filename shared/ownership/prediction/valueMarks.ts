@@ -16,6 +16,8 @@ import {
   nameContainsPlaceholder,
   readFilledTexts,
   splitAroundPlaceholders,
+  stringHasPlaceholder,
+  withFilledVariables,
 } from "../../manifest/placeholders.ts";
 import type { FieldValueWrite } from "../../manifest/writeValues.ts";
 import { maxSearches } from "../../masking/filledValues.ts";
@@ -53,7 +55,10 @@ export function isLiveValueMarked(snapshot: Snapshot, path: FieldPath): boolean 
   const value = valueAtPath(getUpToDateLiveObject(live), path, kind.type);
   if (value === undefined) return false;
   if (holdsPrivateValue(snapshot, value)) return true;
-  return hasPlaceholderAtOrBelow(object, path, kind.type) || findValueMark(snapshot, { path, value }) !== undefined;
+  return (
+    hasPlaceholderAtOrBelow(withFilledVariables(object), path, kind.type) ||
+    findValueMark(snapshot, { path, value }) !== undefined
+  );
 }
 
 /** Whether the value holds one from an input that must stay out of Git, such as an ignored values file. */
@@ -71,13 +76,16 @@ export function mayFieldHoldSecret({ object, kind }: Snapshot, { path, value }: 
   return someString(value, () => true);
 }
 
-function replacesPlaceholder({ object, kind }: Snapshot, { path, value }: FieldValueWrite): boolean {
+function replacesPlaceholder({ object: written, kind }: Snapshot, { path, value }: FieldValueWrite): boolean {
+  const object = withFilledVariables(written);
   // A placeholder may stand for a whole map or list around the field.
   const existingPath = findExistingPathPrefix(object.value, path, kind.type);
   const existing = valueAtPath(object.value, existingPath, kind.type);
   const replacedPath = isCollection(existing) ? path : existingPath;
   if (!hasPlaceholderAtOrBelow(object, replacedPath, kind.type)) return false;
-  const placeholders = [...collectLines(valueAtPath(object.value, path, kind.type))].filter(nameContainsPlaceholder);
+  const placeholders = [...collectLines(valueAtPath(object.value, path, kind.type))].filter(
+    (line) => nameContainsPlaceholder(line) || stringHasPlaceholder(object, line, undefined),
+  );
   const lines = collectLines(value);
   return placeholders.length === 0 || placeholders.some((line) => !lines.has(line));
 }
@@ -106,7 +114,8 @@ function hasOrHadPlaceholder(snapshot: Snapshot, path: FieldPath): boolean {
 }
 
 /** Whether only the live object has the field, and only the file has a sibling with a placeholder. */
-function mayBeRenamedPlaceholder({ object, kind, live }: Snapshot, path: FieldPath): boolean {
+function mayBeRenamedPlaceholder({ object: written, kind, live }: Snapshot, path: FieldPath): boolean {
+  const object = withFilledVariables(written);
   const parentPath = path.slice(0, -1);
   if (valueAtPath(object.value, path, kind.type) !== undefined) return false;
   if (!hasPlaceholderAtOrBelow(object, parentPath, kind.type)) return false;
@@ -123,7 +132,7 @@ function mayBeRenamedPlaceholder({ object, kind, live }: Snapshot, path: FieldPa
 function fitsAnyTemplate(lines: readonly string[], templates: readonly string[]): boolean {
   if (lines.length * templates.length > maxSearches) return true;
   return templates
-    .map(splitAroundPlaceholders)
+    .map((template) => splitAroundPlaceholders(template))
     .some((parts) => lines.some((line) => readFilledTexts(line, parts) !== undefined));
 }
 

@@ -63,7 +63,7 @@ test("the result parses and equals the value without the dropped fields", () => 
       // Blank lines are kept, so one may end up last.
       if (!/\n\r?\n/.test(text)) expect(after.endsWith("\n")).toBe(text.endsWith("\n"));
       // Lines that no edit touches are there as they were, in order; a comment only goes with the lines of a dropped
-      // field.
+      // field, or from right above them.
       const lines = after.split("\n");
       let line = 0;
       for (const kept of untouchedLines(text, edits)) {
@@ -77,7 +77,9 @@ test("the result parses and equals the value without the dropped fields", () => 
         const offset = text.split("\n").findIndex((line) => line.trim() === comment);
         const start = text.split("\n").slice(0, offset).join("\n").length + 1;
         expect(
-          gone.some((entry) => entry.start < start && (start < entry.end || isTail(text, entry, start))),
+          gone.some((entry) =>
+            entry.start < start ? start < entry.end || isTail(text, entry, start) : isHead(text, entry, start),
+          ),
           `${comment} in\n${text}`,
         ).toBe(true);
       }
@@ -85,6 +87,12 @@ test("the result parses and equals the value without the dropped fields", () => 
     runs,
   );
 });
+
+/** Whether only comment lines lead from an offset down to the entry. */
+function isHead(text: string, entry: { readonly start: number }, offset: number): boolean {
+  const lines = text.slice(offset, entry.start).split("\n");
+  return lines.pop()?.trim() === "" && lines.every((line) => line.trim().startsWith("#"));
+}
 
 /** The topmost fields that are gone. */
 function gonePaths(value: Value, at: FieldPath, dropped: readonly FieldPath[]): FieldPath[] {

@@ -22,7 +22,7 @@ const cases: readonly {
     name: "a scalar between siblings, with its trailing comment",
     paths: [fieldPath("spec", "replicas")],
     before: "spec:\n  # how many\n  replicas: 3 # held by the HPA\n  # which\n  selector: {}\n",
-    after: "spec:\n  # how many\n  # which\n  selector: {}\n",
+    after: "spec:\n  # which\n  selector: {}\n",
   },
   {
     name: "the last field of a parent removes the parent too",
@@ -69,7 +69,7 @@ const cases: readonly {
     before:
       "spec:\n  template:\n    spec:\n      containers:\n        # main\n        - name: app\n          image: a:1\n        # helper\n        - name: proxy\n          image: p:1\n",
     after:
-      "spec:\n  template:\n    spec:\n      containers:\n        # main\n        # helper\n        - name: proxy\n          image: p:1\n",
+      "spec:\n  template:\n    spec:\n      containers:\n        # helper\n        - name: proxy\n          image: p:1\n",
   },
   {
     name: "an item of a set",
@@ -99,7 +99,13 @@ const cases: readonly {
     name: "flow map over several lines, with comments",
     paths: [fieldPath("spec", "b"), fieldPath("spec", "d")],
     before: "spec: {\n  a: 1,\n  # about b\n  b: 2, # two\n  # about c\n  c: [1,\n    2],\n  d: 4\n}\n",
-    after: "spec: {\n  a: 1,\n  # about b\n  # about c\n  c: [1,\n    2]\n}\n",
+    after: "spec: {\n  a: 1,\n  # about c\n  c: [1,\n    2]\n}\n",
+  },
+  {
+    name: "keys after a |+ text take the blank lines that it would absorb",
+    paths: [fieldPath("spec", "b"), fieldPath("spec", "c")],
+    before: "spec:\n  a: |+\n    x\n\n  b: 1\n\n  c: 1\n\n  d: 1\n",
+    after: "spec:\n  a: |+\n    x\n\n  d: 1\n",
   },
   {
     name: "a duplicate key is removed twice",

@@ -1,7 +1,5 @@
 import { expect, test } from "vitest";
-import { fieldPath } from "../../../shared/fieldpath/pathElement.ts";
-import { buildValueWriteEdits } from "../../../shared/manifest/writeValues.ts";
-import { bundledType, objectIn, withEdits } from "./support.ts";
+import { setValueInYamlText } from "../../../shared/manifest/setValue.ts";
 
 const value = new Map([["options", [new Map([["name", "ndots"]])]]]);
 
@@ -28,12 +26,7 @@ test.each([
   ],
 ])("new values follow the surrounding layout: %s", (_, spec, written) => {
   const text = `apiVersion: v1\nkind: Pod\nmetadata: {name: web}\n${spec}`;
-  const edits = buildValueWriteEdits(
-    objectIn(text),
-    [{ path: fieldPath("spec", "dnsConfig"), value }],
-    bundledType("v1", "Pod"),
-  );
-  expect(withEdits(text, edits ?? [])).toBe(
+  expect(setValueInYamlText(text, 0, ["spec", "dnsConfig"], value)).toBe(
     written.startsWith("spec") ? text.replace(spec, written) : `${text}${written}`,
   );
 });

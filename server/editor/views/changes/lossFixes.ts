@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import { createLineIndex } from "../../../../shared/manifest/lineIndex.ts";
 import { type Range, rangesTouch } from "../../../../shared/manifest/model.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { approveUnrendered } from "../../../unit/edits/public.ts";
+import { approveUndo, approveUnrendered } from "../../../unit/edits/public.ts";
 import { findRestatedLosses, listOccurrences, losesData } from "../../../unit/plan/public.ts";
 import type {
   FileEdits,
@@ -47,7 +47,8 @@ export function listLossFixes(
     .filter((shown) => shown.object !== undefined);
   const undoSteps = [...new Set(losses.flatMap(({ lossFixes }) => lossFixes?.undo ?? []))];
   const toFix = (id: string, title: string, steps: readonly FixStep[]): readonly FileFix[] => {
-    const fix = approveUnrendered({ id, title, version, preferred: false, findings, files: runSteps(steps) });
+    const approveSteps = steps.some((step) => undoSteps.includes(step)) ? approveUndo : approveUnrendered;
+    const fix = approveSteps({ id, title, version, preferred: false, findings, files: runSteps(steps) });
     return fix === undefined || fix.files.length === 0 ? [] : [fix];
   };
   const keep = combineKeepFixes(

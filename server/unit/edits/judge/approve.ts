@@ -9,7 +9,7 @@ import type { Approved, EditPolicy, FileEdits } from "../../types/change.ts";
 import type { PlanFix } from "../../types/findings.ts";
 import type { Effect } from "./policy.ts";
 import { findRefusedEffect } from "./policy.ts";
-import { judgeTexts } from "./texts.ts";
+import { judgeForbiddenWrites, judgeTexts } from "./texts.ts";
 
 export const noEdits: Approved = markApproved([]);
 
@@ -30,14 +30,25 @@ export function approve(
   return { files: markApproved(files.filter(isWritten)), effects };
 }
 
-/**
- * Approves a fix that is not rendered: the undo of an edit, or the repair of a patch or a reference. Undefined if its
- * texts forbid it.
- */
+/** Approves a fix that is not rendered, such as the repair of a patch or a reference. Undefined if its texts forbid it. */
 export function approveUnrendered<Proposed extends Pick<PlanFix, "files">>(
   fix: Proposed,
-): (Omit<Proposed, "files"> & { readonly files: Approved }) | undefined {
-  const approval = approve(fix.files, judgeTexts(fix.files), "quickFix");
+): ApprovedFix<Proposed> | undefined {
+  return approveByEffects(fix, judgeTexts(fix.files));
+}
+
+/** Like `approveUnrendered`, for a fix that restores the user's earlier text, with its comments and its style. */
+export function approveUndo<Proposed extends Pick<PlanFix, "files">>(fix: Proposed): ApprovedFix<Proposed> | undefined {
+  return approveByEffects(fix, judgeForbiddenWrites(fix.files));
+}
+
+type ApprovedFix<Proposed> = Omit<Proposed, "files"> & { readonly files: Approved };
+
+function approveByEffects<Proposed extends Pick<PlanFix, "files">>(
+  fix: Proposed,
+  effects: readonly Effect[],
+): ApprovedFix<Proposed> | undefined {
+  const approval = approve(fix.files, effects, "quickFix");
   return "failure" in approval ? undefined : { ...fix, files: approval.files };
 }
 

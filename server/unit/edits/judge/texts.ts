@@ -1,18 +1,42 @@
 /** The judge's first stage: what can be told from the edited files alone, without rendering. */
 
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";
+import { findTextDamage } from "../../../../shared/manifest/editCheck.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
 import { formatList } from "../../../../shared/util/text.ts";
 import { getPostRendererFiles } from "../../../io/files/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
-import type { Rendering } from "../../../repository/render/public.ts";
+import type { FieldSource, Rendering } from "../../../repository/render/public.ts";
 import { flagValuesName } from "../../../repository/render/public.ts";
 import type { FileEdits } from "../../types/change.ts";
 import type { Candidate, CandidateTexts } from "../candidate.ts";
 import type { Effect } from "./policy.ts";
 
-/** Finds the files and values that no edit may write. The unit's `renderings` have its private inputs. */
+/** Finds what no edit may do to a text. The unit's `renderings` have its private inputs. */
 export function judgeTexts(files: readonly FileEdits[], ...renderings: readonly Rendering[]): readonly Effect[] {
+  const forbidden = judgeForbiddenWrites(files, ...renderings);
+  if (forbidden.length > 0) return forbidden;
+  for (const { path, text, edits } of files) {
+    if (path === flagValuesName || edits.length === 0) continue;
+    const damage = findTextDamage(text, applyEdits(text, edits));
+    if (damage !== undefined && !renderings.some((rendering) => isReadAsText(rendering, path)))
+      return [{ hazard: "overreach", text: `the edit would ${damage}` }];
+  }
+  return [];
+}
+
+/** Whether a file's whole text is a value, as a generator's input is. What looks like a comment belongs to that value. */
+function isReadAsText({ objects }: Rendering, path: string): boolean {
+  const isWholeFile = ({ file, isText, key, value }: FieldSource): boolean =>
+    file === path && isText && key === undefined && value.start === 0;
+  return objects.some(({ sources }) => [...sources.values()].some(isWholeFile));
+}
+
+/** Finds the files and values that no edit may write. */
+export function judgeForbiddenWrites(
+  files: readonly FileEdits[],
+  ...renderings: readonly Rendering[]
+): readonly Effect[] {
   const written = files.filter(({ path, edits }) => path !== flagValuesName && edits.length > 0);
   const generated = written.find(({ text }) => isGeneratedFile(text));
   if (generated !== undefined) return [{ hazard: "forbiddenFile", text: explainGeneratedFile(generated.path) }];

@@ -5,10 +5,10 @@
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
 import { isList, type Value } from "../../../../shared/fieldpath/value.ts";
 import { shiftEdits, type TextEdit } from "../../../../shared/manifest/model.ts";
-import { printFlowStyleYaml } from "../../../../shared/manifest/printYaml.ts";
 import { valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { buildValueWriteEdits } from "../../../../shared/manifest/writeValues.ts";
+import { printInQuoteStyle } from "../../../../shared/manifest/writeValues.ts";
 import { jsonPointerToFieldPath, valueAtPath } from "../../../../shared/typed/atPath.ts";
+import { buildLiveValueEdits } from "../../../checks/resolutions/public.ts";
 import { findObjectOrPatchInFile, listRenderedObjectIndexes } from "../../builds/sourceLocations.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
 import {
@@ -57,15 +57,15 @@ function replaceScalarInSource(
     )
   )
     return undefined;
-  const isQuoted = typeof sourceValue === "string" && file.text[start] === '"' && end - start < file.text.length;
-  const newText = isQuoted
-    ? JSON.stringify(sourceValue)
-    : source.isText
-      ? String(sourceValue)
-      : printFlowStyleYaml(sourceValue);
+  const oldText = file.text.slice(start, end);
+  const anchor = source.isText ? "" : (/^&\S+\s+/.exec(oldText)?.[0] ?? "");
+  const quote = end - start < file.text.length ? oldText[anchor.length] : undefined;
+  const style = quote === '"' ? "double" : quote === "'" && !source.isText ? "single" : "plain";
+  const isRaw = source.isText && !(style === "double" && typeof sourceValue === "string");
+  const newText = anchor + (isRaw ? String(sourceValue) : printInQuoteStyle(style, sourceValue));
   // A generator's input file is the value itself, however many lines it has.
   const isWholeFile = source.isText && start === 0 && end === file.text.length;
-  return file.text.slice(start, end).includes("\n") && !isWholeFile ? undefined : [{ range: source.value, newText }];
+  return oldText.includes("\n") && !isWholeFile ? undefined : [{ range: source.value, newText }];
 }
 
 /**
@@ -93,11 +93,11 @@ function addValuesToSource(
         value.length < renderedValue.length &&
         object.sources.get("")?.file !== file.path;
       return value !== undefined && equalValues(valueInFile, renderedValue) && !losesItems
-        ? [{ path, value }]
+        ? [{ path, live: value }]
         : undefined;
     }),
   );
-  const edits = fieldWrites && buildValueWriteEdits(written, fieldWrites, type);
+  const edits = fieldWrites && buildLiveValueEdits({ ...snapshot, object: written }, ...fieldWrites);
   return edits && shiftEdits(edits, part.start);
 }
 

@@ -2,6 +2,7 @@
 
 import type { FieldOffers } from "../../../../shared/intents.ts";
 import type { ReviewFocus } from "../../../../shared/protocol/review.ts";
+import { toSanitizedLine } from "../../../../shared/util/text.ts";
 import type { Dispute } from "../../../checks/resolutions/public.ts";
 import { hasSameElements } from "../../../io/caching/graph.ts";
 import type { OpenFile } from "../../openFiles/openFile.ts";
@@ -10,7 +11,10 @@ import type { QueryContext } from "../context.ts";
 import { findFieldDispute } from "./fieldDispute.ts";
 import { type ResolvedDispute, resolveDispute } from "./resolveDispute.ts";
 
-export interface TriedField extends FieldOffers, Pick<DisputeReport, "resolutions"> {}
+export interface TriedField extends FieldOffers, Pick<DisputeReport, "resolutions"> {
+  /** Why the live value cannot be written. Sanitized. It is unset for a Secret, whose values are never written. */
+  readonly takeTheirsObstacle: string | undefined;
+}
 
 /** Caches trials while their texts are unchanged, since editors ask for quick fixes whenever the cursor moves. */
 const trialsByDispute = new WeakMap<
@@ -55,5 +59,6 @@ export async function tryField(
   const offers = contested.offers.map((offer) =>
     offer.isRemoval && leavesElsewhere ? { ...offer, needsReview: true } : offer,
   );
-  return { ...contested, offers, resolutions };
+  const failure = target.dispute.snapshot.object.kind === "Secret" ? undefined : dispute.failures.get("take-theirs");
+  return { ...contested, offers, resolutions, takeTheirsObstacle: failure && toSanitizedLine(failure) };
 }

@@ -23,7 +23,6 @@ import { isList, isMap, type Value, type ValueList } from "../../../../shared/fi
 import type { Offer } from "../../../../shared/intents.ts";
 import { toKeyPath } from "../../../../shared/manifest/keyPaths.ts";
 import { withValueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
-import { buildValueWriteEdits } from "../../../../shared/manifest/writeValues.ts";
 import type { Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
 import { findAtomicAncestor } from "../../../../shared/ownership/owners/owners.ts";
 import { predict } from "../../../../shared/ownership/prediction/predict.ts";
@@ -108,7 +107,7 @@ function applyFix(snapshot: Snapshot, { edits }: Pick<ObjectFix, "edits">): Snap
 
 /** Edits the text, and records the text before the edit in one of the places that a base comes from. */
 function edit(snapshot: Snapshot, path: FieldPath, value: Value, base: "earlier" | "committed" | "released"): Snapshot {
-  const edits = buildValueWriteEdits(snapshot.object, [{ path, value }], snapshot.kind.type);
+  const edits = buildLiveValueEdits(snapshot, { path, live: value });
   fc.pre(edits !== undefined);
   const before = snapshot.object.value;
   const evidence = {

@@ -1,0 +1,18 @@
+/** Builds the disabled quick fix that stands in for a choice, and says why it is not offered. */
+
+import { type CodeAction, CodeActionKind } from "vscode-languageserver";
+import type { RefusedFixData } from "../../../shared/protocol/review.ts";
+import { capitalize, lowerFirst, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
+
+const maxTitleLength = 90;
+
+/** `action` is an imperative, such as "Remove replicas". `obstacle` is phrased to follow it after a colon. */
+export function toRefusedAction(action: string, obstacle: string): CodeAction {
+  const title = truncate(toSanitizedLine(`${action}: ${obstacle}`), maxTitleLength);
+  return {
+    title,
+    data: { refusal: `Can't ${lowerFirst(title)}` } satisfies RefusedFixData,
+    kind: CodeActionKind.QuickFix,
+    disabled: { reason: toSanitizedLine(capitalize(obstacle)) },
+  };
+}
