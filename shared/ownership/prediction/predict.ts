@@ -16,7 +16,9 @@ import { endsInMergeKey, type FieldPath, fieldPath, isAtOrBelow } from "../../fi
 import { printPath } from "../../fieldpath/printPath.ts";
 import { emptySet, fieldSetFromPaths, iteratePaths, leaves } from "../../fieldpath/set.ts";
 import { isList, isMap, stringAt, type Value, valueAt } from "../../fieldpath/value.ts";
+import { toKeyPath } from "../../manifest/keyPaths.ts";
 import { containsPlaceholder, hasPlaceholderAtOrBelow } from "../../manifest/placeholders.ts";
+import { withValueAtKeyPath } from "../../manifest/setValue.ts";
 import { findBundledKind } from "../../schema/bundled.ts";
 import type { SchemaType } from "../../schema/model.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
@@ -120,10 +122,32 @@ export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
       : predictObjectAfterApply(retrySnapshot);
   }
   // A conflict that depends on a placeholder leaves the verdict open, but not what becomes of the other fields.
-  if (predictWithForce === undefined) return result?.object ?? undecidedObject;
+  const isForceKnown = verdict === "conflict" || snapshot.kind.schemaSource !== "deduced";
+  if (!isForceKnown || predictWithForce === undefined) return result?.object ?? undecidedObject ?? predictWithLiveTypes(snapshot);
   const outcome = predictWithForce();
   return outcome.verdict === "accepted" ? outcome.object : undefined;
 }
+
+/**
+ * The object after an apply whose manifest has placeholders that fit their type only once they are filled in, such as
+ * `replicas: ${COUNT}`. Each is taken for its live value, or is left out if it has none.
+ */
+const predictWithLiveTypes = memoize((snapshot: Snapshot): Value | undefined => {
+  const { object, kind } = snapshot;
+  const liveObject = getUpToDateLiveObject(snapshot.live);
+  const paths = liveObject === undefined ? [] : findMistypedPlaceholders(snapshot);
+  if (paths.length === 0) return undefined;
+  let value = object.value;
+  const pathsWithoutLive: FieldPath[] = [];
+  for (const path of paths) {
+    const live = valueAtPath(liveObject, path, kind.type);
+    const keys = toKeyPath(value, path, kind.type);
+    if (live === undefined || keys === undefined) pathsWithoutLive.push(widenMergeKeyToListItem(path));
+    else value = withValueAtKeyPath(value, keys, live);
+  }
+  const typed = { ...snapshot, object: { ...object, value: withoutFields(value, pathsWithoutLive, kind.type) } };
+  return findMistypedPlaceholders(typed).length === 0 ? predictObjectAfterApply(typed) : undefined;
+});
 
 function computePrediction(
   snapshot: Snapshot,
