@@ -15,15 +15,23 @@ import { readLastAppliedObject } from "../../../shared/ownership/owners/owners.t
 import { memoize } from "../../../shared/util/collections.ts";
 import { unknownValuePlaceholder } from "../../repository/render/public.ts";
 
-/**
- * Records on the object which of its placeholder-like strings are sent literally. `isFinal` means that the object is
- * rendered exactly as its deployer sends it, so that no later step can substitute anything.
- */
-export function withLiteralTexts(object: ManifestObject, answer: LiveLookupResult, isFinal: boolean): ManifestObject {
+interface Delivery {
+  /** Whether the object is rendered exactly as its deployer sends it, so that no later step can substitute anything. */
+  readonly isFinal: boolean;
+  /** Whether Flux or Argo CD reads the file from Git, so that no pipeline runs envsubst on it. */
+  readonly hasDeployer: boolean;
+}
+
+/** Records on the object which of its placeholder-like strings are sent literally. */
+export function withLiteralTexts(
+  object: ManifestObject,
+  answer: LiveLookupResult,
+  { isFinal, hasDeployer }: Delivery,
+): ManifestObject {
   if (!mayHavePlaceholder(object)) return object;
   if (isFinal && !object.source.text.includes(unknownValuePlaceholder)) return { ...object, literalTexts: "all" };
   if (!("live" in answer)) return object;
-  const compared = isSimulated(answer) ? object : withUnappliedVariables(object, answer.live);
+  const compared = isSimulated(answer) ? object : withUnappliedVariables(object, answer.live, hasDeployer);
   return compared !== object || containsPlaceholder(object)
     ? { ...compared, literalTexts: collectAppliedTexts(answer.live) }
     : object;
@@ -50,7 +58,7 @@ const maxLineComparisons = 100_000;
  * A variable that never reached the cluster is either filled in, or new in a script. It is taken as filled in if a
  * live line has other text in its place. A text in which another variable did arrive is a script, and proves nothing.
  */
-function withUnappliedVariables(object: ManifestObject, live: LiveObject): ManifestObject {
+function withUnappliedVariables(object: ManifestObject, live: LiveObject, hasDeployer: boolean): ManifestObject {
   const texts = [...collectTexts([object.value])];
   const textsWithVariables = texts.filter((text) => listVariables(text).length > 0);
   if (textsWithVariables.length === 0) return object;
@@ -58,6 +66,7 @@ function withUnappliedVariables(object: ManifestObject, live: LiveObject): Manif
   const names = new Set(textsWithVariables.flatMap(listVariables).filter(isUnapplied));
   if (names.size === 0) return object;
   const doubted = { ...object, unappliedVariables: { names, areFilled: false } };
+  if (hasDeployer) return doubted;
   const filled = withFilledVariables(doubted);
   const writtenLines = new Set(splitLines(texts));
   const newLines = listLiveLines(live).filter((line) => !writtenLines.has(line) && listVariables(line).length === 0);

@@ -35,7 +35,7 @@ export function resolvePlaceholders(
   const object =
     isRenderedWithVariables || (isFileSubstituted && hasVariable)
       ? { ...writtenObject, substituted: true }
-      : withLiteralTexts(writtenObject, live, isFinal);
+      : withLiteralTexts(writtenObject, live, { isFinal, hasDeployer: deployers.length > 0 });
   return {
     object: rendered === undefined ? object : withKeptValues(object, live),
     ...maskLiveObject({ object, kind, live }),

@@ -43,10 +43,16 @@ test("variables are placeholders below the Kustomization's path", async () => {
 test.each([
   ["nowhere", {}],
   ["elsewhere", { "apps.yaml": kustomization(`path: ./infrastructure\n  ${substitutes}`) }],
-  ["by nobody", { "apps.yaml": kustomization("path: ./apps") }],
-])("variables are literal text if they are substituted %s", async (_, tree) =>
-  expect(await codesOf(tree, "web.example.test/x")).toEqual(["apply-conflict"]),
-);
+])("if Flux substitutes %s, the live object shows whether a pipeline fills variables in", async (_, tree) => {
+  expect(await codesOf(tree, "web.example.test/x")).toEqual([]);
+  expect(await codesOf(tree, "api.example.test/x")).toEqual(["apply-conflict"]);
+  expect(await codesOf(tree, `"web.example.test/\${HOME}"`)).toEqual(["apply-conflict"]);
+});
+
+test("variables are literal text if Flux applies the file and substitutes nothing", async () => {
+  const tree = { "apps.yaml": kustomization("path: ./apps") };
+  expect(await codesOf(tree, "web.example.test/x")).toEqual(["apply-conflict"]);
+});
 
 test("variables are literal text with substitute: disabled", async () => {
   const tree = { "apps.yaml": kustomization(`path: ./apps\n  ${substitutes}`) };
