@@ -123,7 +123,8 @@ export function predictObjectAfterApply(snapshot: Snapshot): Value | undefined {
   }
   // A conflict that depends on a placeholder leaves the verdict open, but not what becomes of the other fields.
   const isForceKnown = verdict === "conflict" || snapshot.kind.schemaSource !== "deduced";
-  if (!isForceKnown || predictWithForce === undefined) return result?.object ?? undecidedObject ?? predictWithLiveTypes(snapshot);
+  if (!isForceKnown || predictWithForce === undefined)
+    return result?.object ?? undecidedObject ?? predictWithLiveTypes(snapshot);
   const outcome = predictWithForce();
   return outcome.verdict === "accepted" ? outcome.object : undefined;
 }
