@@ -14,6 +14,7 @@ import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import { repositoryIn } from "../support/repository.ts";
+import { checkingAddedEntries } from "./addedEntries.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -72,11 +73,13 @@ async function installProject({ chart, values = "team: books\n", isPacked = true
     countStarts: (): number => readFileSync(startLog, "utf8").length,
     kubectl: (line: string, target = namespace): Promise<string> => must("kubectl", [...line.split(" "), "-n", target]),
     run: (command: string) =>
-      cli(`${command} ${inputs}`, {
-        cwd: root,
-        client: createCluster(),
-        variables: { ...createSourceEnvironment(countingHelm), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath },
-      }),
+      checkingAddedEntries(root, "web", () =>
+        cli(`${command} ${inputs}`, {
+          cwd: root,
+          client: createCluster(),
+          variables: { ...createSourceEnvironment(countingHelm), KUBECTL_OWNERSHIP_KUBECTL: cluster.kubectlPath },
+        }),
+      ),
   };
 }
 
@@ -697,43 +700,35 @@ ${data}{{- end }}
   });
   const setMode = (name: string, mode: string): string =>
     `patch configmap/${name} --field-manager=manager -p {"data":{"mode":"${mode}"}}`;
-  const readModes = "get configmap/red configmap/blue -o jsonpath={.items[*].data.mode}";
-  const chooseForBoth = (intent: string): string =>
-    `resolve --choose ConfigMap/red:data.mode=${intent} --choose ConfigMap/blue:data.mode=${intent} --write`;
 
-  test("a line in a loop is left for all its objects", async () => {
-    const { kubectl, run, upgrade } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
+  test.each(["leave", "take-theirs"])("%s patches a line in a loop after rendering", async (intent) => {
+    const chart = settings("  mode: passive\n");
+    const { kubectl, run, read } = await installProject({ chart, isPacked: false });
     for (const name of ["red", "blue"]) await kubectl(setMode(name, "active"));
-    expect(await run(chooseForBoth("leave"))).toMatchObject({ code: 0 });
-    await upgrade();
-    await kubectl(setMode("red", "paused"));
-    await upgrade();
-    expect(await kubectl(readModes)).toBe("paused active");
+    const { stdout } = await run(`resolve --choose-all manager=${intent} --write`);
+    expect(stdout).toContain("+++ web-prod-post-renderer/patches.yaml");
+    expect(read("web/templates/settings.yaml")).toBe(chart["templates/settings.yaml"]);
   });
 
-  test("a literal in a branch of a loop takes the live value", async () => {
+  const single = (data: string): Files => ({
+    "templates/settings.yaml": `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: red\ndata:\n  region: north\n${data}`,
+  });
+
+  test("a literal in a branch takes the live value", async () => {
     const branches =
       "  {{- if $.Values.isTest }}\n  mode: test\n  {{- else }}\n  mode: passive # at first\n  {{- end }}\n";
-    const { kubectl, run, read, upgrade } = await installProject({ chart: settings(branches), isPacked: false });
-    for (const name of ["red", "blue"]) await kubectl(setMode(name, "active"));
-    expect(await run(chooseForBoth("take-theirs"))).toMatchObject({ code: 0 });
+    const { kubectl, run, read, upgrade } = await installProject({ chart: single(branches), isPacked: false });
+    await kubectl(setMode("red", "active"));
+    expect(await run("resolve --choose mode=take-theirs --write")).toMatchObject({ code: 0 });
     expect(read("web/templates/settings.yaml")).toBe(
-      settings(branches.replace("passive", "active"))["templates/settings.yaml"],
+      single(branches.replace("passive", "active"))["templates/settings.yaml"],
     );
     await upgrade();
-    expect(await kubectl(readModes)).toBe("active active");
-  });
-
-  test("an edit that also changes an uncontested object says so, and is not recommended", async () => {
-    const { kubectl, run } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
-    await kubectl(setMode("red", "active"));
-    const { stdout } = await run("resolve --yes");
-    expect(stdout).toMatch(/\[leave\] .*also changes data\.mode of ConfigMap blue/);
-    expect(stdout).toContain("Choose for 1 open field");
+    expect(await kubectl("get configmap/red -o jsonpath={.data.mode}")).toBe("active");
   });
 
   test("a live value never becomes template code", async () => {
-    const { kubectl, run } = await installProject({ chart: settings("  mode: passive\n"), isPacked: false });
+    const { kubectl, run } = await installProject({ chart: single("  mode: passive\n"), isPacked: false });
     await kubectl(setMode("red", "{{.Release.Name}}"));
     const { stdout } = await run("resolve --choose mode=take-theirs");
     expect(stdout).toContain("+++ web-prod-post-renderer/patches.yaml");

@@ -18,6 +18,7 @@ import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
 import { listResolutions, type MenuEntry } from "../support/menu.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
+import { checkingAddedEntries } from "./addedEntries.ts";
 import { applyAsArgo } from "./repositories/deployers.ts";
 import { type Programs, programsIn } from "./repositories/programs.ts";
 import { runProgram } from "./runProgram.ts";
@@ -353,7 +354,7 @@ test.each(setups)(
     );
     const fix = menu.find(({ id }) => id === "leave") ?? expect.unreachable();
     expect(fix === menu[0]).toBe(setup.lacksEvidence !== true);
-    writeFix(fix);
+    await checkingAddedEntries(root, "web", async () => writeFix(fix));
     const fixedFiles = readFiles(root, files);
     expect(
       Object.keys(files)
@@ -417,7 +418,7 @@ test.each([
     );
     const [fix = expect.unreachable()] = await listMenuOf(root, "web/templates/web.yaml", namespace);
     expect(fix.resolution?.editTexts).toEqual([expect.stringContaining("inside {{- if .Release.IsInstall }}")]);
-    writeFix(fix);
+    await checkingAddedEntries(root, "web", async () => writeFix(fix));
     expect([await deploy(namespace), await deploy(namespace), await deploy(`${namespace}-new`)]).toEqual([
       "Fail",
       "Fail",

@@ -151,7 +151,7 @@ test("Helm 3 deletes a field that a patch removes, which is refused or announced
   const { shell, upgrade, runOnChart, followSteps } = await installRelease("helm3");
   await shell(fillCertificate);
   const refused = await runOnChart("resolve --choose server.key=leave");
-  expect(refused.stderr).toContain("Helm 3 would delete it from the cluster");
+  expect(refused.stderr).toContain("without it the next apply");
 
   const scale = (count: number): Promise<string> =>
     shell(

@@ -15,6 +15,7 @@ import { cli } from "../support/cli.ts";
 import { folderWith } from "../support/folder.ts";
 import { createSourceEnvironment } from "../support/remoteSources.ts";
 import { otherManagersPatches, readFilesBelow, sharedFieldFiles } from "../support/sharedFields.ts";
+import { checkingAddedEntries } from "./addedEntries.ts";
 import { programsIn } from "./repositories/programs.ts";
 import { sharedServer } from "./sharedServer.ts";
 
@@ -151,7 +152,7 @@ test.each(setups)(
       options,
     );
     expect(stderr).toMatch(heading);
-    expect(await fixInEditor(root, opened)).toMatch(heading);
+    expect(await checkingAddedEntries(root, "web", () => fixInEditor(root, opened))).toMatch(heading);
     const fixedFiles = readFilesBelow(root);
     expect(fixedFiles).toEqual(readFilesBelow(copy.root));
     expect(fixedFiles).toMatchObject(expected);

@@ -11,6 +11,5 @@ export { type ChosenField, listValuesSetByHand, type OmittedField, selectLiveFie
 export { isPathNamed } from "./keepLive/namedPaths.ts";
 export { listFieldsNotRecreated } from "./unowned/creation.ts";
 export { listPossibleAppliers } from "./unowned/possibleAppliers.ts";
-export { isPlainlyRemovable } from "./unowned/reviewTicks.ts";
 export { findUnownedFields, type UnownedField } from "./unowned/unownedFields.ts";
 export { isExportedFromCluster } from "./unowned/usersContent.ts";

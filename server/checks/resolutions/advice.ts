@@ -10,7 +10,7 @@ import type { ManagedFieldsEntry } from "../../../shared/apply/model.ts";
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import { areControllers, isNeededForCreation } from "../../../shared/ownership/consequences/controllers.ts";
+import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import { type Advice, type AdviceText, composeAdvice, warn } from "../../../shared/ownership/model/finding.ts";
 import { isAppliersSecondaryEntry } from "../../../shared/ownership/owners/owners.ts";
 import { classifyManager, listUnknownManagers } from "../../../shared/ownership/owners/roles.ts";
@@ -35,7 +35,13 @@ import { describeOptionStep, droppedEditWords, getIntentWords } from "./intentWo
 import { explainMergeObstacle } from "./mergeObstacle.ts";
 import type { ApplyOption, Dispute, Proposal } from "./model.ts";
 import { describeContestedField } from "./offers.ts";
-import { explainRefusedProposal, findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
+import {
+  explainRefusedProposal,
+  findForceObstacle,
+  findFormerManagerName,
+  judgeDisputedRemoval,
+  listProposals,
+} from "./proposals.ts";
 import {
   findHarmlessForce,
   isLastResort,
@@ -47,6 +53,7 @@ import { isImageSetAtRelease } from "./releasedImages.ts";
 import { isRemoval } from "./removal.ts";
 import { keepPolicyInstruction } from "./secretPlaceholders.ts";
 import { describeOption, planCommands } from "./steps.ts";
+import { mayWidenAccess } from "./widerAccess.ts";
 
 /**
  * Adapts the advice to where the field is set, such as a patch or a chart's values, and to the results of trying the
@@ -92,7 +99,8 @@ export function adviseOnDispute(dispute: Dispute, context: AdviceContext = {}): 
     recommended === undefined ? listUnknownManagers(dispute.snapshot, dispute.field.managers) : [];
   const harmlessForce = findHarmlessForce(dispute);
   const origin: Advice = {
-    isForceHarmless: harmlessForce && true,
+    // Such a conflict does not hold up a force that is chosen for another field.
+    isForceHarmless: harmlessForce === undefined || mayWidenAccess(dispute, "keep-mine") ? undefined : true,
     isFromResolutions: true,
     contested: describeContestedField(dispute, recommended, { failures: context.failures }),
     unknownManagers: unknownManagers.length > 0 ? unknownManagers : undefined,
@@ -337,7 +345,7 @@ function describeObstacles({ dispute, failures }: Speech, stated: readonly Inten
     return ["If a pipeline sets it, copy it before each apply, with kubectl ownership fix --keep-live image --write"];
   if (habit !== "rewrites") return [];
   const leavingFailure = failures?.get("leave");
-  if (isRuntimePlaceholder(snapshot, field) && snapshot.policy?.release && isNeededForCreation(snapshot, field.path))
+  if (isRuntimePlaceholder(snapshot, field) && snapshot.policy?.release && judgeDisputedRemoval(dispute).need)
     return [`The ${snapshot.object.kind} can't be created without this placeholder`, guide];
   if (leavingFailure !== undefined) return [`No edit leaves it to ${ownerNames}: ${leavingFailure}`, guide];
   const { advice, lacksIgnoreRules, correctsDrift, tool } = snapshot.policy ?? {};

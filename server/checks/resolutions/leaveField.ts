@@ -3,7 +3,7 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { equalPaths, type FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
 import { hasChildren } from "../../../shared/fieldpath/value.ts";
 import { areControllers, hasItemsToKeep } from "../../../shared/ownership/consequences/controllers.ts";
@@ -27,6 +27,11 @@ import { isLiveObjectEffect, simulateCommand } from "../rules/commands/simulateC
 
 /** A field of the manifest, with the other managers that own it. */
 export type FieldToLeave = Pick<FieldConflict, "path" | "managers">;
+
+/** Whether every cluster supplies the field, so that the files lose nothing with it. */
+export function isSuppliedByCluster(snapshot: Snapshot, { path, managers }: FieldToLeave): boolean {
+  return isFilledByClusterIfOmitted(snapshot, path, managers) || isAtOrBelow(path, fieldPath("status"));
+}
 
 /**
  * Whether the cluster or a known controller has set the field, so that it is no content of the user's in an export. A
@@ -67,7 +72,7 @@ export function needsIgnoreRule(snapshot: Snapshot, field: FieldToLeave): boolea
  * webhook.
  */
 export function listSameFields(snapshot: Snapshot, { path, managers }: FieldToLeave): readonly FieldPath[] {
-  const identify = (fieldPath: FieldPath): string => printPath(fieldPath.filter(({ kind }) => kind === "field"));
+  const identify = (at: FieldPath): string => printPath(at.filter(({ kind }) => kind === "field"));
   const namesakes = listContestedFields(snapshot).filter(
     (other) =>
       identify(other.path) === identify(path) &&

@@ -67,6 +67,8 @@ export interface Proposal {
    * `create-only`, the annotation in `writes` makes the tool create the object and never update it.
    */
   readonly leaving?: "removal" | "ignore-rule" | "lookup" | "install-only" | "object" | "create-only";
+  /** What a removal takes out of the files, if that is more than the disputed field: the variable of a value. */
+  readonly removedPath?: FieldPath;
   /**
    * Set for a removal that takes the user's own items along, or that leaves the field to nobody. It is never
    * recommended, and never made unasked.

@@ -28,7 +28,7 @@ const getOutcomes = memoize((_: Dispute) => new WeakMap<Proposal, Outcome | Simu
 function prepareObject({ snapshot, field }: Dispute, proposal: Proposal): Snapshot | undefined {
   const { leaving, writes = [], displaced = [] } = proposal;
   if (leaving === "ignore-rule") return withIgnoreRule(snapshot, field.path);
-  if (leaving !== undefined) return withoutManifestFields(snapshot, [field.path]);
+  if (leaving !== undefined) return withoutManifestFields(snapshot, [proposal.removedPath ?? field.path]);
   const { object, kind } = snapshot;
   const written = writes.reduce(
     (value, write) => withLiveValue(value, { path: write.path, live: write.value }, kind.type),

@@ -11,16 +11,10 @@ import { dropsOwnEdit } from "./dispute.ts";
 import { getDisputeWords } from "./disputeWords.ts";
 import { droppedEditWords, getIntentWords } from "./intentWords.ts";
 import type { Dispute, Proposal } from "./model.ts";
-import { listProposals } from "./proposals.ts";
+import { explainRemovalObstacle, listProposals } from "./proposals.ts";
+import { findReasonToAsk } from "./reasonToAsk.ts";
 import { findHarmlessForce, orderIntents } from "./recommendation.ts";
-import {
-  concernsRemoval,
-  findRemovalCost,
-  findRemovalObstacle,
-  isRemoval,
-  noRemovalCost,
-  removesAccessRule,
-} from "./removal.ts";
+import { concernsRemoval, findCostOfProposal, isRemoval, noRemovalCost } from "./removal.ts";
 import { composeRemovalTitle, fitFieldIntoTitle, fitTextIntoTitle } from "./titles.ts";
 
 /** A lens has about 70 characters, for the managers and three offers. */
@@ -80,12 +74,12 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
   const dropsEdit = dropsOwnEdit(dispute, intent, isRecommended);
   const { short, long } = getIntentWords(dispute, proposal);
   const describeAction = (dropsEdit && short?.actionDroppingEdit) || short?.action;
-  const cost = isRemoval(proposal) ? findRemovalCost(dispute.snapshot, dispute.field) : noRemovalCost;
+  const cost = isRemoval(proposal) ? findCostOfProposal(dispute, proposal) : noRemovalCost;
   const { lack } = cost;
   const keeper = isRecommended || lack === undefined ? (words.managers ?? "them") : undefined;
   const title =
     describeAction === undefined
-      ? composeRemovalTitle(dispute.field.path, { keeper, cost, dropsEdit })
+      ? composeRemovalTitle(proposal.removedPath ?? dispute.field.path, { keeper, cost, dropsEdit })
       : composeTitle(dispute, intent, (name) => describeAction(name, isEditedInPlace));
   const effects = [
     long.effect,
@@ -100,7 +94,7 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
     dropsEdit,
     isRemoval: isRemoval(proposal) || undefined,
     isNoOp: hasNoSteps(proposal),
-    needsReview: !onlyEditsFiles(proposal) || (!isRecommended && removesAccessRule(dispute, proposal)),
+    needsReview: !onlyEditsFiles(proposal) || findReasonToAsk({ dispute, intent }, "click") !== undefined,
   };
 }
 
@@ -108,7 +102,7 @@ function toOffer(dispute: Dispute, proposal: Proposal, isRecommended: boolean, i
 function explainMissingRemoval(dispute: Dispute, failures: TrialFacts["failures"]): string | undefined {
   if (!concernsRemoval(dispute)) return undefined;
   const wasTried = listProposals(dispute, "leave").some(isRemoval);
-  const obstacle = (wasTried ? failures?.get("leave") : undefined) ?? findRemovalObstacle(dispute);
+  const obstacle = (wasTried ? failures?.get("leave") : undefined) ?? explainRemovalObstacle(dispute);
   return obstacle && toSanitizedLine(obstacle);
 }
 

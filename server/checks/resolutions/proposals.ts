@@ -5,21 +5,17 @@
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
-import { equalPaths, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
 import { isCollection, isMap } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
 import type { FieldValueWrite } from "../../../shared/manifest/writeValues.ts";
-import {
-  areControllers,
-  hasItemsToKeep,
-  isNeededForCreation,
-} from "../../../shared/ownership/consequences/controllers.ts";
+import { hasItemsToKeep } from "../../../shared/ownership/consequences/controllers.ts";
 import { findDefaultOfLiveField } from "../../../shared/ownership/model/defaults.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { getTypicalKind, includesKnownInjector } from "../../../shared/ownership/owners/managers.ts";
 import { isApplyEntryOf } from "../../../shared/ownership/owners/owners.ts";
 import { isHelmReleaseMetadata } from "../../../shared/ownership/owners/releaseOwnership.ts";
-import { classifyManager, getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
+import { getManagerRole, hasDeployedManifest } from "../../../shared/ownership/owners/roles.ts";
 import { isPartialManifest } from "../../../shared/ownership/prediction/completeness.ts";
 import { findDroppedFields } from "../../../shared/ownership/prediction/fields/droppedFields.ts";
 import { isInjectedCertificate } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
@@ -60,17 +56,12 @@ import { describeRemovalHarm } from "../rules/retirement/protectedFields.ts";
 import { findDisputedKey, getItemToKeep } from "../rules/validity/changedKeys.ts";
 import { listCoupledWrites, listPartnersOfLiveValue } from "./coupledFields.ts";
 import { findProposalRefusal } from "./editGate.ts";
+import { isSuppliedByCluster } from "./leaveField.ts";
 import type { ApplyOption, Dispute, Proposal, WriterHabit } from "./model.ts";
-import {
-  canForgetRemovedField,
-  concernsRemoval,
-  findRemovalObstacle,
-  isSuppliedByCluster,
-  keepsLiveValueWithout,
-} from "./removal.ts";
+import { judgeRemoval, type Removability } from "./removability.ts";
+import { concernsRemoval } from "./removal.ts";
 import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
 import { withApplyOptions } from "./steps.ts";
-import { toWrittenPath } from "./writeLiveValue.ts";
 
 /** The proposals for one intent, best first. Memoized. */
 export function listProposals(dispute: Dispute, intent: Intent): readonly Proposal[] {
@@ -119,11 +110,14 @@ function isProgramHabit(habit: WriterHabit): boolean {
 }
 
 /** Whether a proposal only writes values, or is a removal that works with each tool. Any other step depends on the tool. */
-function isSameForEveryTool(dispute: Dispute, { writes, leaving, liveChange, options }: Proposal): boolean {
-  if ((liveChange ?? options) !== undefined) return false;
+function isSameForEveryTool(
+  dispute: Dispute,
+  { writes, leaving, liveChange, options, removedPath }: Proposal,
+): boolean {
+  if ((liveChange ?? options ?? removedPath) !== undefined) return false;
   return leaving === undefined
     ? writes !== undefined
-    : leaving === "removal" && findRemovalObstacle(dispute) === undefined;
+    : leaving === "removal" && explainRemovalObstacle(dispute) === undefined;
 }
 
 function editsChartValue(intent: Intent): boolean {
@@ -259,7 +253,7 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   const { snapshot, field } = dispute;
   const { path, live, sent } = field;
   if (isSuppliedByCluster(snapshot, field) || isInjectedCertificate(snapshot, path)) return [];
-  if (live === undefined) return isNeededForCreation(snapshot, path) ? [] : [{ leaving: "removal" }];
+  if (live === undefined) return judgeDisputedRemoval(dispute).need === undefined ? [{ leaving: "removal" }] : [];
   if (live === null || sent === undefined || equalValues(live, sent)) return [];
   return [withCoupledWrites({ path, value: live }, listPartnersOfLiveValue(dispute))];
 }
@@ -337,7 +331,7 @@ function proposeLeaving(dispute: Dispute): readonly Steps[] {
   const fellows = listFellowPlaceholders(dispute);
   if (fellows === undefined) return proposeLeavingField(dispute);
   const coupling = fellows.length > 0 && { coupled: fellows };
-  if (![field.path, ...fellows].some((path) => isNeededForCreation(snapshot, toWrittenPath(snapshot, path))))
+  if ([field.path, ...fellows].every((path) => judgeRemoval(snapshot, { ...field, path }).need === undefined))
     return proposeLeavingField(dispute).map((steps) => ({ ...steps, ...coupling }));
   if (!snapshot.policy?.release) return proposeLeavingField(dispute);
   const switchOff: Steps = { leaving: "object", liveChange: { kind: "keep-object" }, ...coupling };
@@ -351,7 +345,8 @@ function proposeLeaving(dispute: Dispute): readonly Steps[] {
  * Proposes how to stop setting the field. Removing it from the file is not always enough: a client-side apply and Helm
  * 3 delete a field that they sent before, even if another manager owns it now.
  */
-function proposeLeavingField({ snapshot, field, habit }: Dispute): readonly Steps[] {
+function proposeLeavingField(dispute: Dispute): readonly Steps[] {
+  const { snapshot, field, habit } = dispute;
   const { applier, policy } = snapshot;
   const { path, managers, live } = field;
   if (live === undefined || !applier.decided) return [];
@@ -361,9 +356,9 @@ function proposeLeavingField({ snapshot, field, habit }: Dispute): readonly Step
     (owner) => isAnonymous(snapshot, owner) || getManagerRole(snapshot, owner) === "own",
   );
   if (isAbandoned && !isScaleToZero(field)) return [];
-  const isRemovable =
-    isSuppliedByCluster(snapshot, field) || (!hasItemsToKeep(snapshot, path) && !isNeededForCreation(snapshot, path));
-  if (isRemovable && keepsLiveValueWithout(snapshot, field)) return [{ leaving: "removal" }];
+  const { need, loss } = judgeDisputedRemoval(dispute);
+  const isRemovable = need === undefined && (isSuppliedByCluster(snapshot, field) || !hasItemsToKeep(snapshot, path));
+  if (isRemovable && loss === undefined) return proposeRemoval(dispute);
   if (policy?.advice?.ignoreField !== undefined)
     return hasPendingEdit(snapshot, path) ? [] : [{ leaving: "ignore-rule" }];
   // Without the field, the next apply would delete a certificate that its writer may not inject again.
@@ -374,29 +369,39 @@ function proposeLeavingField({ snapshot, field, habit }: Dispute): readonly Step
   )
     return [{ leaving: "lookup" }];
   if (!isRemovable) return canBeLookedUp(snapshot, field, habit) ? [{ leaving: "lookup" }] : [];
-  if (canForgetRemovedField(snapshot)) return [{ leaving: "removal", liveChange: { kind: "forget", paths: [path] } }];
-  // If a manager is classified as an injector only because it wrote a `caBundle`, that write may have been a one-off
-  // patch. Nothing would then restore the value after the apply resets it.
-  const mayHaveWrittenOnce = managers
-    .map((owner) => classifyManager(snapshot, owner))
-    .some(({ kind, evidence }) => kind === "injector" && evidence !== undefined);
-  if (mayHaveWrittenOnce) return [];
-  // A null deletes the field with every apply, so one more reset costs nothing, whichever program wrote it.
-  const acceptsReset =
-    habit === "rewrites" || areControllers(snapshot, managers) || (habit === "unknown" && field.sent === null);
-  return acceptsReset ? [{ leaving: "removal", resetsOnce: true }] : [];
+  if (loss?.isPreventable) return proposeRemoval(dispute);
+  return loss?.refill === undefined ? [] : [{ leaving: "removal", resetsOnce: true }];
+}
+
+/** Memoized, since several proposals and the offers ask. */
+export const judgeDisputedRemoval: (dispute: Dispute) => Removability = memoize(({ snapshot, field }) =>
+  judgeRemoval(snapshot, field),
+);
+
+/** A variable goes whole if it can. A chart may have no edit for that, so its value alone is proposed too. */
+function proposeRemoval(dispute: Dispute): readonly Steps[] {
+  const { loss, variable } = judgeDisputedRemoval(dispute);
+  const remove = (path: FieldPath): Steps => ({
+    leaving: "removal",
+    ...(loss !== undefined && { liveChange: { kind: "forget", paths: [path] } }),
+  });
+  const removal = remove(dispute.field.path);
+  return variable === undefined ? [removal] : [{ ...remove(variable), removedPath: variable }, removal];
 }
 
 /** A removal that works is a choice even if the files lose items with it, or nobody is left to update the field. */
 function proposeRemovalAsLastResort(dispute: Dispute): readonly Steps[] {
-  const { snapshot, field } = dispute;
-  if (!concernsRemoval(dispute) || findRemovalObstacle(dispute) !== undefined) return [];
-  const removal: Steps = { leaving: "removal", isLastResort: true };
-  return [
-    keepsLiveValueWithout(snapshot, field)
-      ? removal
-      : { ...removal, liveChange: { kind: "forget", paths: [field.path] } },
-  ];
+  if (!concernsRemoval(dispute) || explainRemovalObstacle(dispute) !== undefined) return [];
+  return proposeRemoval(dispute).map((steps) => ({ ...steps, isLastResort: true }));
+}
+
+/** Why no removal of the disputed field keeps its live value, phrased to follow "Remove image: ". */
+export function explainRemovalObstacle(dispute: Dispute): string | undefined {
+  const { snapshot, field, possibleSnapshots = [] } = dispute;
+  if (!snapshot.applier.decided || possibleSnapshots.some((candidate) => judgeRemoval(candidate, field).loss))
+    return "it is not known who applies this file";
+  const { need, loss } = judgeDisputedRemoval(dispute);
+  return need ?? (loss?.isPreventable ? undefined : loss?.text);
 }
 
 /**

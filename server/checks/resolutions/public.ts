@@ -30,8 +30,9 @@
  * when typing pauses, and the squiggle, lens, hover and quick fixes are all printed from those that pass. `fixesAt`
  * computes no resolution.
  *
- * "Fix all", `fix`, `fix --unowned` and `fix --keep-live` choose their intents in `unasked.ts`. `explain` has its own
- * advice where it has only an error text, and so nothing to simulate.
+ * `removability.ts` alone says whether a field can be removed, and `reasonToAsk.ts` whether a choice needs a question
+ * of its own. "Fix all", `fix`, `fix --unowned` and `fix --keep-live` name their intents in `unasked.ts`. `explain`
+ * has its own advice where it has only an error text, and so nothing to simulate.
  */
 
 export { type Adoption, findAdoption } from "./adoption.ts";
@@ -63,17 +64,18 @@ export {
   listSameFields,
   mayBeControllersField,
   needsIgnoreRule,
-  withoutManifestFields,
 } from "./leaveField.ts";
 export { explainMergeObstacle } from "./mergeObstacle.ts";
 export type { ApplyOption, Dispute, DisputeChoice, LaterEdit, NextApply, Proposal } from "./model.ts";
 export { simulateOnObject } from "./objectTrial.ts";
 export { describeContestedField, identifyDispute } from "./offers.ts";
 export { explainRefusedProposal, explainUnkeptExclusion, listProposals } from "./proposals.ts";
-export { findHarmlessForce, mayFollowUnasked, orderIntents } from "./recommendation.ts";
-export { findRemovalCost, isRemoval, needsOwnClick, type RemovalCost, removesAccessRule } from "./removal.ts";
+export { findReasonToAsk } from "./reasonToAsk.ts";
+export { findHarmlessForce, orderIntents } from "./recommendation.ts";
+export { judgeRemoval } from "./removability.ts";
+export { findCostOfProposal, findRemovalCost, isRemoval, type RemovalCost } from "./removal.ts";
 export { explainUneditableText } from "./sharedTexts.ts";
-export { breaksObjectCreation, causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
+export { causesNewError, causesNewFailure, hasError, simulateEdits } from "./simulateEdits.ts";
 export type { Outcome, SimulationFailure } from "./simulation.ts";
 export { looksLikeSingleWrite, setConflictsAside, simulateResolution, withLiveValues } from "./simulation.ts";
 export type { OptionText } from "./steps.ts";
@@ -93,7 +95,8 @@ export {
   fitTextIntoTitle,
   maxTitleLength,
 } from "./titles.ts";
-export { chooseForUnowned, explainNotLeaving, startsTickedInReview } from "./unasked.ts";
+export { chooseForUnowned, startsTickedInReview } from "./unasked.ts";
+export { mayWidenAccess } from "./widerAccess.ts";
 export {
   buildLiveValueEdits,
   type FieldChange,

@@ -1,22 +1,17 @@
 /**
  * Orders a dispute's resolutions by who changed the field and by the other manager's habit.
  * Invariants: nothing is recommended unless the evidence decides. No recommendation loses an edit of the user's,
- * overwrites a Secret's value, deletes a claim, merges access rules or takes a restriction out of the file.
+ * overwrites a Secret's value, deletes a claim or may widen access.
  */
 
 import { equalValues } from "../../../shared/fieldpath/compare.ts";
 import { printPath } from "../../../shared/fieldpath/printPath.ts";
-import { hasChildren, isCollection, isTruthy } from "../../../shared/fieldpath/value.ts";
+import { hasChildren, isTruthy } from "../../../shared/fieldpath/value.ts";
 import type { Intent } from "../../../shared/intents.ts";
-import {
-  areControllers,
-  hasItemsToKeep,
-  includesAutoscaler,
-} from "../../../shared/ownership/consequences/controllers.ts";
-import { differsInAccessRules } from "../../../shared/ownership/model/accessRules.ts";
+import { hasItemsToKeep, includesAutoscaler } from "../../../shared/ownership/consequences/controllers.ts";
 import { differsOnlyInNotation, findNotationDifferences } from "../../../shared/ownership/model/compareValues.ts";
 import { isSelfConflict } from "../../../shared/ownership/owners/owners.ts";
-import { areAllAutomaticWriters, classifyManager } from "../../../shared/ownership/owners/roles.ts";
+import { classifyManager } from "../../../shared/ownership/owners/roles.ts";
 import { listOverwrittenFields } from "../../../shared/ownership/prediction/contestedFields.ts";
 import {
   endsInjection,
@@ -25,9 +20,7 @@ import {
 } from "../../../shared/ownership/prediction/fields/injectedCertificates.ts";
 import { findCurrentEntry, isNewerThanLastApply } from "../../../shared/ownership/prediction/fields/leftovers.ts";
 import { includesTheirChanges } from "../../../shared/ownership/prediction/history/authorship.ts";
-import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
 import { mayHaveUnappliedEdit } from "../../../shared/ownership/prediction/history/mergeBase.ts";
-import { movesOnlyAddedItem } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import { hasUnpassedPatch, hasUntestedPatch } from "../../../shared/ownership/prediction/patchedFields.ts";
 import { isBuiltInKind } from "../../../shared/schema/bundled.ts";
 import { memoize } from "../../../shared/util/collections.ts";
@@ -37,7 +30,6 @@ import { describeForceDamage, isInjectedValue } from "../rules/advice/force.ts";
 import { isWebhookFailurePolicy } from "../rules/advice/installOnly.ts";
 import { advisePlatformOptOut } from "../rules/advice/platforms.ts";
 import { isSecretData } from "../rules/advice/secrets.ts";
-import { describeLiftedRestrictions } from "../rules/consequences/liftedRestrictions.ts";
 import { isKeptHotfix } from "../rules/retirement/disownFields.ts";
 import { isAnonymous } from "../rules/retirement/planRetirement.ts";
 import { findChangedKey } from "../rules/validity/changedKeys.ts";
@@ -48,6 +40,7 @@ import { failsLedgerUntried } from "./ledgerGate.ts";
 import type { Dispute, HarmlessForce } from "./model.ts";
 import { findForceObstacle, findFormerManagerName, listProposals } from "./proposals.ts";
 import { needsSecretKeyInFile } from "./secretPlaceholders.ts";
+import { mayWidenAccess } from "./widerAccess.ts";
 
 /** The reasons not to recommend an intent that suits the dispute. The user can still choose it. */
 const vetoes: readonly ((dispute: Dispute, intent: Intent) => boolean)[] = [
@@ -73,39 +66,6 @@ export function recommendIntent(dispute: Dispute, isAvailable: (intent: Intent) 
   return listDecidedIntents(dispute).find(
     (intent) => !vetoes.some((veto) => veto(dispute, intent)) && isAvailable(intent),
   );
-}
-
-/**
- * Whether `--yes` may take this recommendation. Only a person overrules a known controller, moves an item that
- * somebody added, or adds an ignore rule for a field that the files lack.
- */
-export function mayFollowUnasked(dispute: Dispute, intent: Intent): boolean {
-  const { snapshot, kind, field } = dispute;
-  if (kind === "extra") return listProposals(dispute, intent)[0]?.leaving !== "ignore-rule";
-  const isMerged = intent === "keep-mine" && findHarmlessForce(dispute) === "includesTheirs";
-  if (isMerged && listFieldHunks(snapshot, field).some(movesOnlyAddedItem)) return false;
-  if (intent !== "keep-mine" || (kind !== "conflict" && kind !== "overwrite") || hasChildren(field.sent)) return true;
-  return !areControllers(snapshot, field.managers) || !areAllAutomaticWriters(snapshot, field.managers);
-}
-
-/**
- * Whether a resolution may leave the file with access rules that allow more than their author meant. Only the user can
- * choose such a resolution.
- */
-export function mayWidenAccess(dispute: Dispute, intent: Intent): boolean {
-  const { snapshot, field, habit } = dispute;
-  const { path, sent, live } = field;
-  const object = snapshot.object.value;
-  if (intent === "keep-mine" || intent === "take-over") return false;
-  if (!differsInAccessRules(object, path, sent, live)) return false;
-  if (intent === "merge") return true;
-  const [proposal] = listProposals(dispute, intent);
-  if (proposal?.leaving === "ignore-rule" || isInjectedValue(snapshot, field)) return false;
-  const written = proposal?.leaving === "removal" ? undefined : live;
-  if (describeLiftedRestrictions(object, { path, before: sent, after: written }).length > 0) return true;
-  // A new cluster gets the object without the removed field, and only a manager that rewrites it is known to fill it in.
-  const isSet = isCollection(sent) ? hasChildren(sent) : (sent ?? "") !== "";
-  return written === undefined && isSet && habit !== "rewrites";
 }
 
 /** Keeping a raised request, for example, leaves no valid way to apply the user's lower limit. */

@@ -2,7 +2,6 @@
 
 import type { Intent } from "../../../shared/intents.ts";
 import { formatList } from "../../../shared/util/text.ts";
-import { needsOwnClick } from "../../checks/resolutions/public.ts";
 import type { CliEnvironment } from "../model.ts";
 import { toCharacterSet } from "../plan/layout.ts";
 import type { Menu } from "../terminal/menu.ts";
@@ -70,11 +69,8 @@ function deletes({ finding, dispute }: DisputedField, intent: Intent | undefined
   return offers(other, intent) && deletedPaths.some((path) => identifyField({ ...finding, path }) === other.id);
 }
 
-/** A removal of the user's own items or of access rules gets a question of its own. */
 function canFollow({ dispute }: DisputedField, intent: Intent | undefined): boolean {
-  return dispute.resolutions.some(
-    (resolution) => resolution.intent === intent && !(resolution.removalCost && needsOwnClick(resolution.removalCost)),
-  );
+  return dispute.resolutions.some((resolution) => resolution.intent === intent && !resolution.needsOwnQuestion);
 }
 
 function offers({ dispute }: DisputedField, intent: Intent | undefined): boolean {

@@ -75,7 +75,7 @@ export async function listSingleRemovalActions(
   const choices = new Map(removal.fields.map(({ id }) => [id, id === field.id ? removeChoice : keepChoice]));
   const needsReview =
     field.command !== undefined ||
-    (cost.isAccessRule && clientAbilities.isOwnExtension) ||
+    (field.otherManagers.needsReview && clientAbilities.isOwnExtension) ||
     // In an overlay or a chart, an unticked field may need another edit, or serve other units.
     (removal.unitName !== undefined && field.state !== "ticked");
   // The review asks for a contested field's choice, which is not this removal.

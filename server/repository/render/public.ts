@@ -18,6 +18,7 @@ export { ownLineCondition, restoreOwnValues } from "./helm/lookedUpFields.ts";
 export { unservedApiAnswer } from "./helm/lookups.ts";
 export type { LookupRequest } from "./helm/model.ts";
 export { installsCrds, type Release, type UpgradeFlags, type ValuesSource } from "./helm/release.ts";
+export { findEditedRepeatedBlock } from "./helm/repeatedBlocks.ts";
 export { createSharedHelmRuns } from "./helm/sharedRuns.ts";
 export { listKeptFields } from "./helm/standIns.ts";
 export { adviseOnStoredValues } from "./helm/storedValues.ts";

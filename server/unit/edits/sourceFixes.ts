@@ -4,6 +4,7 @@
  */
 
 import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { applyEdits } from "../../../shared/manifest/applyEdits.ts";
 import { type Range, rangesTouch, type TextEdit } from "../../../shared/manifest/model.ts";
 import { groupBy } from "../../../shared/util/collections.ts";
 import { formatCount } from "../../../shared/util/text.ts";
@@ -17,6 +18,7 @@ import { pairFindingsWithSources } from "../builds/sourceLocations.ts";
 import type { OpenFile } from "../openFiles/openFile.ts";
 import type { FileFinding, ObjectFinding, ProposedFix } from "../types/findings.ts";
 import { withFileText } from "./change.ts";
+import { judgeTemplateEdits } from "./judge/templates.ts";
 import { judgeTexts } from "./judge/texts.ts";
 import { type OverlayOrValuesEdit, type RenderedObjectFix, toRenderedObjectFix } from "./renderedFix.ts";
 import { computeSourceFileEdits } from "./strategies/inPlace.ts";
@@ -101,6 +103,9 @@ function buildSourceFileFix(
 ): ProposedFix | undefined {
   const edits = computeAllowedEdits(renderedFix, file);
   if (edits === undefined) return undefined;
+  // The correction of a typo is right for every item of a loop, and a live value for only one.
+  const texts = new Map([[file.path ?? "", applyEdits(file.text, edits)]]);
+  if (isClusterSpecificFix(fix) && judgeTemplateEdits(renderedFix.build.rendering, texts).length > 0) return undefined;
   const writesNull = renderedFix.changes.some(
     ({ jsonPointer, value }) => value === undefined && renderedFix.object.sources.get(jsonPointer)?.isMerged,
   );

@@ -160,8 +160,11 @@ function listTextsThatPassPostRenderer({ proposal, object }: Choice): CandidateT
 }
 
 /** The writes come first, since a removal also takes away the parents that it empties. */
-function listFieldChanges({ dispute, proposal: { writes, displaced = [] } }: Choice): readonly FieldChange[] {
-  if (writes === undefined) return [{ path: dispute.field.path, live: undefined }];
+function listFieldChanges({
+  dispute,
+  proposal: { writes, displaced = [], removedPath },
+}: Choice): readonly FieldChange[] {
+  if (writes === undefined) return [{ path: removedPath ?? dispute.field.path, live: undefined }];
   return [
     ...writes.map(({ path, value }) => ({ path, live: value })),
     ...displaced.map((path) => ({ path, live: undefined })),
@@ -253,7 +256,7 @@ async function leaveByRendering(choice: Choice, earlierTexts: CandidateTexts): P
   if (isJointEdit && texts.size === 0) return { proposal, texts, textsBefore, effects: [] };
   // Fields that are left together get the same words, which are then said once.
   const fellows = isJointEdit || removalPlace !== undefined ? (proposal.coupled ?? []) : [];
-  const name = formatList([field.path, ...fellows].map(formatShortFieldPath).sort());
+  const name = formatList([proposal.removedPath ?? field.path, ...fellows].map(formatShortFieldPath).sort());
   const remark = drawback === undefined ? "" : ` (${drawback})`;
   const indirectEdit = isRemoval(written) ? `remove ${name}: ${instruction}` : `for ${name}, ${instruction}`;
   const edit = (removalPlace === undefined ? indirectEdit : `remove ${name} ${removalPlace}`) + remark;
@@ -292,12 +295,12 @@ async function searchLeaving(choice: Choice, unit: RenderedUnit, earlierTexts: C
         ? leaveWholeObject(scope, snapshot)
         : { reason: "the whole object must leave the release. Use resolve" };
     default:
-      return leaveFieldToOwner(scope, snapshot, field);
+      return leaveFieldToOwner(scope, snapshot, field, proposal.removedPath);
   }
 }
 
 function describeEdit({ dispute, proposal }: Choice): string {
-  const names = formatFieldPaths(proposal.writes ?? [dispute.field]);
+  const names = formatFieldPaths(proposal.writes ?? [{ path: proposal.removedPath ?? dispute.field.path }]);
   const edit = getIntentWords(dispute, proposal).long.edit?.(names) ?? `write ${names}`;
   const { displaced } = proposal;
   return displaced === undefined ? edit : `${edit} and remove ${formatList(displaced.map(formatShortFieldPath))}`;

@@ -77,6 +77,10 @@ export interface Resolution extends Preview {
   readonly isRemoval?: true;
   readonly removalCost?: RemovalCost;
   readonly isRecommended: boolean;
+  /** Whether the files or the cluster may then allow more than they do now. */
+  readonly mayWidenAccess: boolean;
+  /** Whether an answer for all fields of a manager leaves this one out. */
+  readonly needsOwnQuestion: boolean;
   /** Whether it discards an edit that the user made to the field. */
   readonly dropsEdit: boolean;
   /** Whether it would discard such an edit, which cannot be ruled out without the last applied value. */

@@ -144,6 +144,8 @@ export interface OtherManagers {
   readonly cost: RemovalCost;
   /** Whether "Remove all" starts with the field ticked, even if no command removes it unasked. */
   readonly isPlainlyRemovable: boolean;
+  /** Whether the light bulb must show more than a title before it removes the field. */
+  readonly needsReview: boolean;
 }
 
 export interface LocatedUnownedField

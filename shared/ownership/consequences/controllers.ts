@@ -4,14 +4,9 @@ import { equalValues } from "../../fieldpath/compare.ts";
 import type { FieldPath } from "../../fieldpath/pathElement.ts";
 import { hasChildren, isMap, type Value } from "../../fieldpath/value.ts";
 import { valueAtPath } from "../../typed/atPath.ts";
-import { findDefaultOfLiveField } from "../model/defaults.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../model/snapshot.ts";
 import { classifyManager, type ManagerEntry, type RoleContext } from "../owners/roles.ts";
 import { isEditedByUser } from "../prediction/history/mergeBase.ts";
-import { withoutFields } from "../prediction/predict.ts";
-import { isRequiredField } from "../prediction/withoutField.ts";
-import { listCreationProblems } from "../refusals/validation/creation.ts";
-import { isValidEdit } from "../refusals/validation/invalidFields.ts";
 
 /** Whether there are managers, and each is known to be a controller. */
 export function areControllers(context: RoleContext, managers: readonly ManagerEntry[]): boolean {
@@ -55,17 +50,4 @@ function isReplacedMap(sent: Value | undefined, live: Value | undefined): boolea
 /** Whether a map's key identifies one revision or instance, as the hash does that Argo Rollouts adds to a selector. */
 export function isInstanceKey(key: string): boolean {
   return /hash|uid$/.test(key);
-}
-
-/** Whether the object cannot be created without the field, by the rules of its built-in kind or by its CRD. */
-export function isNeededForCreation(snapshot: Snapshot, path: FieldPath): boolean {
-  const { object, kind } = snapshot;
-  if (isRequiredField(object, path)) return true;
-  if (typeof findDefaultOfLiveField(snapshot, path) === "object") return false;
-  const value = withoutFields(object.value, [path], kind.type);
-  // Simulating the creation takes as long as all other checks after a keystroke. So first validate only the changed
-  // parts of the manifest without the field, and skip the simulation if they are valid.
-  if (isValidEdit(snapshot, value)) return false;
-  const problems = listCreationProblems({ ...snapshot, object: { ...object, value } });
-  return problems.length > 0 && problems.some((problem) => !listCreationProblems(snapshot).includes(problem));
 }

@@ -59,13 +59,44 @@ const accessKeys: readonly string[] = [
   ...["authorization", "networkPolicy", "networkPolicyPeers", "pg_hba", "resourceNames", "verbs"],
 ];
 
+/** What a pod may do, besides its `securityContext`, and the cloud identities of a service account. */
+const privilegeKeys: readonly string[] = [
+  ...["hostNetwork", "hostPID", "hostIPC", "hostPath", "serviceAccountName", "automountServiceAccountToken"],
+  ...["eks.amazonaws.com/role-arn", "iam.gke.io/gcp-service-account", "azure.workload.identity/client-id"],
+];
+
+/**
+ * Whether an object's fields outside `metadata` grant access, as a role's or a network policy's do. A route or a
+ * webhook only directs requests.
+ */
+export function holdsGrants(object: Value): boolean {
+  const kind = stringAt(object, "kind") ?? "";
+  return findAccessTopic(object) === "permissions"
+    ? !kind.endsWith("WebhookConfiguration")
+    : /(?:Network|Authorization|Security)(?:Policy|Set)$|Firewall|SecurityGroup|Authorization$|Permission$|Grant$/.test(
+        kind,
+      );
+}
+
+/** Whether a field, a label or an annotation of this name grants access in an object of any kind. */
+export function isGrantKey(key: string): boolean {
+  return (
+    privilegeKeys.includes(key) ||
+    /^(?:pod-security\.kubernetes\.io\/enforce|rbac\.authorization\.k8s\.io\/aggregate-to-)/.test(key) ||
+    isRuleKey(key)
+  );
+}
+
 /** Whether a key holds access rules in an object of any kind. */
 function isAccessKey(key: string): boolean {
+  return isSelectorKey(key) || isRuleKey(key);
+}
+
+function isRuleKey(key: string): boolean {
   return (
-    isSelectorKey(key) ||
     accessKeys.includes(key) ||
     /^(?:allow|allowed|deny|denied)(?:$|[A-Z])/.test(key) ||
-    /(?:sourceRanges?|cidrs|cidrBlocks|(?:white|black|allow|deny)list)$/i.test(key)
+    /(?:source-?ranges?|cidrs|cidrBlocks|(?:white|black|allow|deny)list)$/i.test(key)
   );
 }
 
@@ -79,9 +110,10 @@ export function differsInAccessRules(
   if (isAtOrBelow(path, fieldPath("metadata")) || isAtOrBelow(path, fieldPath("status"))) return false;
   if (findAccessTopic(object) !== undefined) return true;
   if (path.some((step) => step.kind === "field" && isAccessKey(step.name))) return true;
-  if (isMultiLineText(value) && typeof otherValue === "string")
-    return differsInRuleText(object, path, value, otherValue);
-  return !equalValues(listNestedRules(value), listNestedRules(otherValue));
+  return (
+    differsInRuleText(object, path, value, otherValue) ||
+    !equalValues(listNestedRules(value), listNestedRules(otherValue))
+  );
 }
 
 /** The words that mark a configuration file, or a line of one, as being about access. */
@@ -89,7 +121,14 @@ const accessWords =
   /rbac|polic|acl(?![a-z])|auth|hba|role|users|sudoers|allow|deny|grant|permi|whitelist|firewall|verbs/i;
 
 /** Whether a text holds access rules by its name, as `aws-auth` and `policy.csv` do, or differs in one by its words. */
-function differsInRuleText(object: Value, path: FieldPath, text: string, otherText: string): boolean {
+export function differsInRuleText(
+  object: Value,
+  path: FieldPath,
+  text: Value | undefined,
+  otherText: Value | undefined,
+): boolean {
+  if (typeof text !== "string" || typeof otherText !== "string" || ![text, otherText].some(isMultiLineText))
+    return false;
   const key = path.at(-1);
   const names = [stringAt(object, "metadata", "name") ?? "", key?.kind === "field" ? key.name : ""];
   const lines = listLineChanges(text, otherText).flatMap(({ before, after }) => [...before.lines, ...after.lines]);

@@ -10,6 +10,7 @@ import { createDispute, findDisputeAt, findDisputeOfField } from "../../resoluti
 import type { Dispute, DisputeChoice, Proposal } from "../../resolutions/model.ts";
 import { explainRefusedProposal, listProposals } from "../../resolutions/proposals.ts";
 import { chooseForKeepLive } from "../../resolutions/unasked.ts";
+import { mayWidenAccess } from "../../resolutions/widerAccess.ts";
 
 /** A field whose live value the manifest lacks. */
 export interface LiveField {
@@ -27,10 +28,10 @@ export function chooseLiveValue(
   snapshot: Snapshot,
   field: LiveField,
   isNamed: (field: Pick<LiveField, "path">) => boolean,
-): DisputeChoice | { readonly refusal: string } | "dropsOwnEdit" | "setByCluster" {
+): DisputeChoice | { readonly refusal: string } | "dropsOwnEdit" | "widensAccess" | "setByCluster" {
   const dispute = findDisputeOfLiveValue(snapshot, field, isNamed(field));
   const intent = isNamed(field) ? "take-theirs" : chooseForKeepLive(dispute);
-  if (intent === undefined) return "dropsOwnEdit";
+  if (intent === undefined) return mayWidenAccess(dispute, "take-theirs") ? "widensAccess" : "dropsOwnEdit";
   const refusal = explainRefusedProposal(dispute, intent);
   if (refusal !== undefined) return { refusal };
   // A dispute proposes no write for a single field that the file lacks.

@@ -1,8 +1,8 @@
 /**
  * Chooses the live values that `fix --keep-live` copies into the manifest, and says why the other values are left out.
  *
- * Invariant: a value that a controller owns, or that would undo the user's edit, is chosen only if the user passed the
- * path of that field or of a field inside it.
+ * Invariant: a value that a controller owns, or that would undo the user's edit or may widen access, is chosen only if
+ * the user passed the path of that field or of a field inside it.
  */
 
 import { lastAppliedAnnotation } from "../../../../shared/apply/lastApplied.ts";
@@ -128,6 +128,8 @@ export function selectLiveFields(snapshot: Snapshot, pathTexts: readonly string[
       const choice = chooseLiveValue(snapshot, field, isNamed);
       if (choice === "dropsOwnEdit")
         omitted.push({ path, reason: `that may undo your own edit of this field. ${override}`, isWanted });
+      else if (choice === "widensAccess")
+        omitted.push({ path, reason: `that may allow more access. ${override}`, isWanted });
       else if (choice === "setByCluster") omitted.push({ path, reason: "every cluster sets it by itself", isWanted });
       else if ("refusal" in choice) omitted.push({ path, reason: choice.refusal, isWanted });
       else chosen.push({ ...field, ...choice });

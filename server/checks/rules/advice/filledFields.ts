@@ -6,9 +6,9 @@
  * written a field only once, as when it adds a finalizer with an update of the whole object.
  */
 
-import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
 import { hasAtOrBelow } from "../../../../shared/fieldpath/set.ts";
-import { isMap, isTruthy, listAt, valueAt } from "../../../../shared/fieldpath/value.ts";
+import { isMap, isTruthy, listAt, stringAt, valueAt } from "../../../../shared/fieldpath/value.ts";
 import { areControllers, isInstanceKey } from "../../../../shared/ownership/consequences/controllers.ts";
 import { replicasPath } from "../../../../shared/ownership/model/defaults.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
@@ -46,10 +46,16 @@ function isAutoscaledField(snapshot: Snapshot, field: FieldConflict): boolean {
 /** The manager of the field has also made its own object the controlling owner of this one. */
 function isHeldByControllingOwner(snapshot: Snapshot, { managers }: FieldConflict): boolean {
   const references = listAt(getUpToDateLiveObject(snapshot.live), "metadata", "ownerReferences");
-  return (
-    references.some((reference) => valueAt(reference, "controller") === true) &&
-    managers.some(({ fields }) => hasAtOrBelow(fields, fieldPath("metadata", "ownerReferences")))
+  const uid = stringAt(
+    references.find((reference) => valueAt(reference, "controller") === true),
+    "uid",
   );
+  if (uid === undefined) return false;
+  const referencePath: FieldPath = [
+    ...fieldPath("metadata", "ownerReferences"),
+    { kind: "key", keys: [{ name: "uid", value: uid }] },
+  ];
+  return managers.some(({ fields }) => hasAtOrBelow(fields, referencePath));
 }
 
 /** Whether the live map has a key that names one revision, as Argo Rollouts adds a hash to a selector at each rollout. */

@@ -28,7 +28,7 @@ export interface TextReplacement extends Range {
 }
 
 export const parseTemplate: (file: ChartFile) => readonly ParsedTemplateLine[] = memoize((file) =>
-  splitLines(getChartFileText(file)),
+  splitTemplateLines(getChartFileText(file)),
 );
 
 export const listTemplateActions: (file: ChartFile) => readonly TemplateAction[] = memoize((file) =>
@@ -40,7 +40,7 @@ const literalOrEndPattern = /"(?:[^"\\\n]|\\.)*"?|`[^`]*`?|'(?:[^'\\\n]|\\.)*'?|
 const nonPrintingActionPattern =
   /^\{\{-?\s*(?:(?:if|else|end|range|with|define|block|break|continue)\b|\$\w*\s*(?:,\s*\$\w+\s*)?:?=)/;
 
-function splitLines(text: string): readonly ParsedTemplateLine[] {
+export function splitTemplateLines(text: string): readonly ParsedTemplateLine[] {
   const lines: ParsedTemplateLine[] = [];
   let start = 0;
   let blankedText = "";

@@ -7,30 +7,24 @@ import { isDeepStrictEqual } from "node:util";
 import type { FieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import { printPath } from "../../../../shared/fieldpath/printPath.ts";
 import { explainGeneratedFile, isGeneratedFile } from "../../../../shared/manifest/generatedFiles.ts";
-import { areControllers } from "../../../../shared/ownership/consequences/controllers.ts";
-import { compareLiveValueWithDefault, findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
+import { findDefaultOfLiveField } from "../../../../shared/ownership/model/defaults.ts";
 import type { AdvisedCommand } from "../../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../../shared/ownership/model/snapshot.ts";
-import { includesKnownInjector } from "../../../../shared/ownership/owners/managers.ts";
 import { findContestedField } from "../../../../shared/ownership/prediction/contestedFields.ts";
-import { isFilledByClusterIfOmitted } from "../../../../shared/ownership/prediction/fields/injectedFields.ts";
-import { isRequiredField } from "../../../../shared/ownership/prediction/withoutField.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { valueAtPath } from "../../../../shared/typed/atPath.ts";
 import { getOrCompute, memoize } from "../../../../shared/util/collections.ts";
 import { formatCount, formatList } from "../../../../shared/util/text.ts";
 import {
-  breaksObjectCreation,
   type FieldToLeave,
   findResetPrevention,
   getInitialReplicas,
-  keepsLiveValue,
+  judgeRemoval,
   listSameFields,
   needsIgnoreRule,
   toWrittenPath,
-  withoutManifestFields,
 } from "../../../checks/resolutions/public.ts";
-import { describeRemovalHarm, isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
+import { isTightenedAfterInstall, isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
 import type { RenderedUnit } from "../../../repository/catalog/public.ts";
 import type { Rendering } from "../../../repository/render/public.ts";
 import { findSameObject } from "../../builds/sameObject.ts";
@@ -49,10 +43,12 @@ type LeavingResult = SearchResult<CandidateEdit & { readonly command: AdvisedCom
  */
 const getSearchCache = memoize((_rendering: Rendering) => new Map<string, Promise<SearchResult>>());
 
+/** `removedPath` is what the edit takes out, if that is more than the field. */
 export async function leaveFieldToOwner(
   scope: SearchScope,
   snapshot: Snapshot,
   field: FieldToLeave,
+  removedPath: FieldPath = field.path,
 ): Promise<LeavingResult> {
   const { knownUnit: unit, earlierTexts, policy } = scope;
   const { path, managers } = field;
@@ -62,7 +58,7 @@ export async function leaveFieldToOwner(
   );
   const request = {
     snapshot,
-    path: toWrittenPath(snapshot, path),
+    path: toWrittenPath(snapshot, removedPath),
     samePaths,
     reasonToKeep,
     mayPostRender: !isRefusedBy(policy, "needsFlags"),
@@ -70,7 +66,7 @@ export async function leaveFieldToOwner(
   };
   const { kind, namespace, name } = snapshot.object;
   const search = (): Promise<SearchResult> => searchOmittingEdit(scope, request);
-  const key = JSON.stringify([kind, namespace, name, printPath(path), reasonToKeep, policy]);
+  const key = JSON.stringify([kind, namespace, name, printPath(removedPath), reasonToKeep, policy]);
   const edit = await (earlierTexts.size === 0 ? getOrCompute(getSearchCache(unit.rendering), key, search) : search());
   if ("reason" in edit) return { reason: mentionGeneratedFiles(unit, snapshot, edit.reason) };
   if (edit.keepsField) return { ...edit, command };
@@ -121,39 +117,27 @@ interface RemovalPrediction {
 }
 
 function predictRemoval(snapshot: Snapshot, field: FieldToLeave): RemovalPrediction {
-  const { applier, object } = snapshot;
-  const withoutField = withoutManifestFields(snapshot, [toWrittenPath(snapshot, field.path)]);
-  if (isRequiredField(object, field.path) || breaksObjectCreation(snapshot, withoutField))
-    return { reasonToKeep: "the object cannot be created without it" };
-  // The field was removed in the cluster, so there is no live value to lose.
-  if (valueAtPath(getUpToDateLiveObject(snapshot.live), field.path, snapshot.kind.type) === undefined) return {};
-  if (needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
-  if (applier.decided && applier.with === "helm3") return predictRemovalByHelm3(snapshot, field);
-  if (keepsLiveValue(withoutField, field.path)) return {};
-  const command = findResetPrevention(snapshot, field.path)?.command;
-  return command === undefined
-    ? { reasonToKeep: "without it the next apply deletes it from the cluster" }
-    : { command };
+  const { applier } = snapshot;
+  const { need, loss } = judgeRemoval(snapshot, field);
+  if (need !== undefined) return { reasonToKeep: need };
+  const isLive = valueAtPath(getUpToDateLiveObject(snapshot.live), field.path, snapshot.kind.type) !== undefined;
+  if (isLive && needsIgnoreRule(snapshot, field)) return { reasonToKeep: "a new cluster would lack its items" };
+  if (loss === undefined) return {};
+  // Helm 3 deletes what its last manifest had and the new one lacks, whoever holds it, and no option prevents that.
+  if (loss.refill !== undefined && applier.decided && applier.with === "helm3")
+    return describeResetByHelm3(snapshot, field, loss.refill);
+  const command = loss.isPreventable ? findResetPrevention(snapshot, field.path)?.command : undefined;
+  return command === undefined ? { reasonToKeep: loss.text } : { command };
 }
 
-/**
- * Helm 3 deletes what its last manifest had and the new one lacks, whoever holds it, and no option prevents that. So a
- * field can be left only to a manager that will set it again, or if the chart's null deletes it anyway.
- */
-function predictRemovalByHelm3(snapshot: Snapshot, field: FieldToLeave): RemovalPrediction {
-  const { path, managers } = field;
-  // Helm 3 deletes the policy, and the API server's default puts the same value back.
-  if (compareLiveValueWithDefault(snapshot, path) === "default" && isWebhookFailurePolicy(snapshot, path)) return {};
-  // An injector writes its field again at once, as it does after each upgrade that sends the placeholder.
-  const resetValue =
-    includesKnownInjector(managers) && isFilledByClusterIfOmitted(snapshot, path, managers)
-      ? "empty"
-      : getInitialReplicas(snapshot, field);
-  if (resetValue !== undefined)
-    return { reset: { hazard: "drawback", text: `Helm 3 resets it to ${resetValue} once` } };
-  const isDeletedAnyway = valueAtPath(snapshot.object.value, path, snapshot.kind.type) === null;
-  if (!(isDeletedAnyway || areControllers(snapshot, managers)) || describeRemovalHarm(snapshot, path) !== undefined)
-    return { reasonToKeep: "Helm 3 would delete it from the cluster" };
+function describeResetByHelm3(snapshot: Snapshot, field: FieldToLeave, refill: "atOnce" | "later"): RemovalPrediction {
+  const { path } = field;
+  if (refill === "atOnce") {
+    // The API server's default puts the same policy back.
+    if (isWebhookFailurePolicy(snapshot, path)) return {};
+    const text = `Helm 3 resets it to ${getInitialReplicas(snapshot, field) ?? "empty"} once`;
+    return { reset: { hazard: "drawback", text } };
+  }
   const fieldDefault = findDefaultOfLiveField(snapshot, path);
   const change =
     typeof fieldDefault === "string" ? "deletes it" : `resets it to ${formatShortValue(fieldDefault.value)}`;

@@ -25,6 +25,7 @@ import { renderWithEdits } from "../goal.ts";
 import { describeNeededFlags } from "../neededFlags.ts";
 import type { Effect, Hazard } from "./policy.ts";
 import { findRefusedEffect, toFieldEffects } from "./policy.ts";
+import { judgeTemplateEdits } from "./templates.ts";
 import { judgeSharedFiles, judgeTexts } from "./texts.ts";
 
 export const missedGoal: Effect = { hazard: "missedGoal", text: "the edited files do not render as wanted" };
@@ -43,6 +44,7 @@ export async function judgeCandidate<Tried extends Candidate>(
   const textEffects = [
     ...judgeSharedFiles(scope.knownUnit, candidate),
     ...judgeTexts(files, scope.knownUnit.rendering),
+    ...judgeTemplateEdits(unit.rendering, candidate.texts),
   ];
   const refusal = findRefusedEffect(textEffects, scope.policy) ?? (await goal.judgeDraft?.(candidate));
   if (refusal !== undefined) return { effects: [refusal] };

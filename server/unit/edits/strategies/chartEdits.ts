@@ -2,13 +2,15 @@
  * Proposes edits that stop a chart from printing a field. Invariant: no file of a fetched or packed chart is edited.
  */
 import path from "node:path";
+import { toJsonPointer } from "../../../../shared/fieldpath/jsonPointer.ts";
+import { stringAt } from "../../../../shared/fieldpath/value.ts";
 import { removeValueFromYamlText } from "../../../../shared/manifest/keyPaths.ts";
 import { endOfLine, findNextLineStart, startOfLine } from "../../../../shared/manifest/lineIndex.ts";
 import type { Range } from "../../../../shared/manifest/model.ts";
 import { parseYamlDocumentAt, setValueInYamlText, valueAtKeyPath } from "../../../../shared/manifest/setValue.ts";
 import { detectNewline } from "../../../../shared/manifest/writeValues.ts";
 import { isWebhookFailurePolicy } from "../../../checks/rules/public.ts";
-import { type ChartSwitch, flagValuesName } from "../../../repository/render/public.ts";
+import { type ChartSwitch, type FieldSource, flagValuesName } from "../../../repository/render/public.ts";
 import {
   type CandidateEdit,
   type CandidateTexts,
@@ -26,7 +28,7 @@ const maxSwitches = 8;
 export function listValueEdits(field: RenderedField): readonly CandidateEdit[] {
   const { unit } = field;
   if (unit.release === undefined) return [];
-  return listSwitches(field)
+  return listSwitches(withValueOfItem(field))
     .slice(0, maxSwitches)
     .flatMap(({ keys, value: switchValue }) =>
       listValuesLocations(unit, [keys]).flatMap((location): CandidateEdit | readonly never[] => {
@@ -46,10 +48,10 @@ export function listValueEdits(field: RenderedField): readonly CandidateEdit[] {
 
 /**
  * Proposes deleting the chart value that sets the field. That removes the field if a template copies the whole
- * enclosing map, and no other values file sets the value.
+ * enclosing map or loops over it, and no other values file sets the value.
  */
 export function listValueRemovals(field: RenderedField): readonly CandidateEdit[] {
-  const { unit, source, name } = field;
+  const { unit, source, name } = withValueOfItem(field);
   const keys = source?.chartValue?.path;
   const location = unit.release && locateReleaseValues(unit, unit.release);
   if (location === undefined || keys?.at(-1) !== name || source?.file !== location.file) return [];
@@ -59,6 +61,20 @@ export function listValueRemovals(field: RenderedField): readonly CandidateEdit[
   );
   const instruction = `remove ${keys.join(".")} from ${path.basename(file)}`;
   return texts === undefined ? [] : [{ instruction, texts }];
+}
+
+/** A loop over a map prints an item such as a variable from one entry, whose key is the item's name. */
+function withValueOfItem(field: RenderedField): RenderedField {
+  const name = readItemName(field);
+  return name === undefined ? field : { ...field, name, source: findSourceInItem(field, "value") };
+}
+
+function readItemName({ object, keys }: RenderedField): string | undefined {
+  return typeof keys.at(-1) === "number" ? stringAt(valueAtKeyPath(object.value, keys), "name") : undefined;
+}
+
+function findSourceInItem({ object, keys }: RenderedField, key: string): FieldSource | undefined {
+  return object.sources.get(toJsonPointer([...keys, key]));
 }
 
 /**
@@ -107,7 +123,8 @@ function setChartValue(
  * its own, other releases may need the field: its line then gets a condition that only this release switches off.
  */
 export async function listTemplateEdits(field: RenderedField): Promise<readonly CandidateEdit[]> {
-  const { unit, name } = field;
+  const { unit } = field;
+  const name = readItemName(field) ?? field.name;
   const { release } = unit;
   const entry = findTemplateEntry(field);
   if (release === undefined || entry === undefined) return [];
@@ -179,14 +196,19 @@ export function listInstallOnlyEdits(fields: readonly RenderedField[]): readonly
 }
 
 /** The lines that print the field, if they are in a template that the user can edit. */
-function findTemplateEntry({
-  unit,
-  object,
-  source,
-  name,
-}: RenderedField): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
-  const line = findOwnTemplateLine(unit, object, source, name);
-  return line && { file: line.file, text: line.text, lines: locateEntryLines(line.text, line.key.start) };
+function findTemplateEntry(
+  field: RenderedField,
+): { readonly file: string; readonly text: string; readonly lines: Range } | undefined {
+  const { unit, object, source, name } = field;
+  const isItem = readItemName(field) !== undefined;
+  const line = isItem
+    ? findOwnTemplateLine(unit, object, findSourceInItem(field, "name"), "name")
+    : findOwnTemplateLine(unit, object, source, name);
+  if (line === undefined) return undefined;
+  const { file, text, key } = line;
+  // An item starts at its dash, which must be on the line of its name.
+  const start = isItem ? text.lastIndexOf("-", key.start) : key.start;
+  return start < startOfLine(text, key.start) ? undefined : { file, text, lines: locateEntryLines(text, start) };
 }
 
 /** The lines of a key and its value, with the last line break. */

@@ -1,6 +1,6 @@
 /**
  * Changes the literal text of the template lines that print a field. Unlike `declaringFile.ts`, it does not parse the
- * template, so the lines may stand in any `if` or `range`.
+ * template, so the lines may stand in any `if` or `with`.
  */
 import type { Value } from "../../../../shared/fieldpath/value.ts";
 import { applyEdits } from "../../../../shared/manifest/applyEdits.ts";

@@ -109,10 +109,12 @@ export function describeCaveats({
   chartCaveat,
   writesHiddenValue,
   removalCost,
+  mayWidenAccess,
 }: Resolution): readonly string[] {
   const remarks = [
     writesHiddenValue && hiddenValueWarning,
     removalCost?.isAccessRule ? "decides access, so check what a new cluster allows without it" : undefined,
+    mayWidenAccess && !removalCost?.isAccessRule ? "may allow more access" : undefined,
     dropsEdit ? droppedEditWords.remark : undefined,
     isAgainstSingleWrite ? undefined : remarksByNextApply[nextApply],
     remarksByLaterEdit[laterEdit],

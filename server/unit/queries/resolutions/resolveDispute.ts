@@ -20,15 +20,15 @@ import {
   explainRefusedProposal,
   explainUnkeptExclusion,
   findAdoption,
-  findRemovalCost,
+  findCostOfProposal,
+  findReasonToAsk,
   isRemoval,
   listDisputeHunks,
   listProposals,
   looksLikeSingleWrite,
   mayDropUnknownEdit,
-  mayFollowUnasked,
+  mayWidenAccess,
   orderIntents,
-  removesAccessRule,
   selectAdvisedIntents,
   simulateOnObject,
 } from "../../../checks/resolutions/public.ts";
@@ -99,12 +99,13 @@ export async function resolveDispute(
     else passed.set(intent, result);
   }
   const { recommended } = advise();
+  const mayFollow = (intent: Intent): boolean => findReasonToAsk({ dispute, intent }, "recommendation") === undefined;
   const needsNoQuestion =
     finding.isForceHarmless === true &&
-    mayFollowUnasked(dispute, "keep-mine") &&
+    mayFollow("keep-mine") &&
     selectAdvisedIntents(dispute, { failures, risky: listRisky() }).recommended === "keep-mine";
   const unasked = needsNoQuestion && request.mayForceUnasked ? "keep-mine" : undefined;
-  const followed = recommended !== undefined && mayFollowUnasked(dispute, recommended) ? recommended : undefined;
+  const followed = recommended !== undefined && mayFollow(recommended) ? recommended : undefined;
   const chosen = (wanted === "recommended" ? followed : wanted) ?? unasked;
   const resolutions = [...new Set([recommended, ...orderIntents(dispute)])]
     .flatMap((intent) => {
@@ -139,7 +140,7 @@ export async function resolveDispute(
   });
   const offers = contested?.offers.map((offer) => {
     const result = passed.get(offer.intent);
-    return result === undefined ? offer : { ...offer, needsReview: needsReview(result, offer.isRecommended) };
+    return result === undefined ? offer : { ...offer, needsReview: needsReview(result) };
   });
   // A take-over can replace a premature force. Otherwise the advice stays, and `withSafeAdvice` says to wait.
   const risky = [...listRisky(), ...(recommended === undefined ? [] : prematureIntents)];
@@ -197,8 +198,8 @@ function needsRuleElsewhere({ object: { scope }, dispute }: UnitDispute): boolea
 }
 
 /** Whether a resolution does more than to edit the files for its field. */
-function needsReview({ choice, trial: { preview } }: TriedResolution, isRecommended: boolean): boolean {
-  if (!isRecommended && removesAccessRule(choice.dispute, choice.proposal)) return true;
+function needsReview({ choice, trial: { preview } }: TriedResolution): boolean {
+  if (findReasonToAsk({ dispute: choice.dispute, intent: choice.proposal.intent }, "click") !== undefined) return true;
   if (preview.files.length === 0 || selectRequiredCommands(preview.commands).length + preview.options.length > 0)
     return true;
   const { resetsOnce, coupled } = choice.proposal;
@@ -251,7 +252,9 @@ function toResolution(
   return {
     ...trial.preview,
     intent,
-    ...(isRemoval(proposal) && { isRemoval: true, removalCost: findRemovalCost(dispute.snapshot, dispute.field) }),
+    ...(isRemoval(proposal) && { isRemoval: true, removalCost: findCostOfProposal(dispute, proposal) }),
+    mayWidenAccess: mayWidenAccess(dispute, intent),
+    needsOwnQuestion: findReasonToAsk({ dispute, intent }, "list") !== undefined,
     isRecommended,
     dropsEdit,
     mayDropEdit: mayDropUnknownEdit(dispute, intent),

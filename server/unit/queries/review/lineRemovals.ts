@@ -14,7 +14,6 @@ import { formatList } from "../../../../shared/util/text.ts";
 import {
   findUnownedFields,
   isExportedFromCluster,
-  isPlainlyRemovable,
   listFieldsNotRecreated,
   listPossibleAppliers,
   type UnownedField,
@@ -203,13 +202,14 @@ function planObjectFieldRemoval(
     forbidden ? paths.map((path) => [path, forbidden.text]) : removal.refused.map(({ path, reason }) => [path, reason]),
   );
   const rows = unownedFields.flatMap((field): readonly LocatedUnownedField[] => {
+    const { isCoveredBy: _, ...facts } = field;
     const { path, cause } = field;
     const range = fieldEditor.locateField(path);
     if (range === undefined) return [];
     const id = getFieldId(object, path);
     const place = { id, objectId: object.summary.id, file: getPlanFileName(target.file), range };
     const row = {
-      ...field,
+      ...facts,
       ...place,
       object: name,
       name: formatShortFieldPath(path),
@@ -228,7 +228,7 @@ function planObjectFieldRemoval(
         ...row,
         reason,
         state: "unticked",
-        isSafeToRemove: field.state === "ticked" || isKeptWriting,
+        isSafeToRemove: field.state === "ticked" || (isKeptWriting && field.isCoveredBy("click")),
       } as const;
       if (!disputedIds?.has(id)) pending.push({ ...target, row: pendingRow, field: ownedField });
       return [pendingRow];
@@ -257,7 +257,7 @@ function describeOtherManagers(snapshot: Snapshot, field: UnownedField): OtherMa
   const ownedField = { path: field.path, managers: field.owners };
   const cost = findRemovalCost(snapshot, ownedField);
   const keeper = isControllersField(snapshot, ownedField) ? formatOwnerNames(snapshot, field.owners) : undefined;
-  return { keeper, cost, isPlainlyRemovable: isPlainlyRemovable(snapshot, field, cost) };
+  return { keeper, cost, isPlainlyRemovable: field.isCoveredBy("list"), needsReview: !field.isCoveredBy("click") };
 }
 
 /**

@@ -10,7 +10,7 @@ import { formatShortFieldPath } from "../../../../shared/ownership/wording/words
 import type { VerdictAfterEdits } from "../../../../shared/protocol/review.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatList } from "../../../../shared/util/text.ts";
-import { explainNotLeaving, startsTickedInReview, toWrittenPath } from "../../../checks/resolutions/public.ts";
+import { findReasonToAsk, startsTickedInReview, toWrittenPath } from "../../../checks/resolutions/public.ts";
 import { hasFieldSetInFile } from "../../../repository/render/public.ts";
 import type { UnitBuild } from "../../builds/builds.ts";
 import { noChange } from "../../edits/change.ts";
@@ -148,7 +148,7 @@ function followResolution(field: LocatedUnownedField, resolved: ResolvedDispute 
   const leaving = finding.dispute.resolutions.find(({ intent }) => intent === "leave");
   if (choice?.proposal.intent !== "leave") {
     const obstacle =
-      explainNotLeaving(target.dispute) ??
+      findReasonToAsk({ dispute: target.dispute, intent: "leave" }, "command") ??
       finding.dispute.failures.get("leave") ??
       leaving?.editTexts.map((text) => `edit: ${text}`).join();
     return field.isSafeToRemove && obstacle !== undefined

@@ -81,7 +81,7 @@ spec:
 
   test("keeps an item to which it adds a field, with what that item requires", () =>
     expect(listFields(withSidecar(", tty: true"))).toEqual([
-      'locked containers[proxy].image: set by "mesh"; the object cannot be created without it',
+      'locked containers[proxy].image: set by "mesh"; a container needs one',
     ]));
 
   test("keeps what a CRD requires", () =>
@@ -101,7 +101,7 @@ type: object
 properties:
   spec: {type: object, required: [size], properties: {size: {type: integer}, colour: {type: string}, own: {type: string}}}
 `),
-    ).toEqual(['locked size: set by "ops"; the object cannot be created without it', 'ticked colour: set by "ops"']));
+    ).toEqual(['locked size: set by "ops"; a new Widget needs it', 'ticked colour: set by "ops"']));
 
   test("keeps a contested field of a traffic rule, which a new cluster would lack", () =>
     expect(

@@ -113,7 +113,7 @@ describe("an atomic list", () => {
     });
 
   test.each([
-    ["a program only added an item", "a", "a", "ab", "@tuner=Update", "take-theirs"],
+    ["a program only added a rule", "a", "a", "ab", "@tuner=Update", undefined],
     ["a controller removed an item", "ab", "ab", "a", "@access-controller=Update", undefined],
     ["an unknown manager removed an item", "ab", "ab", "a", "@tuner=Update", undefined],
     ["both added an item", "a", "ab", "ac", "@kubectl-edit=Update", undefined],
@@ -182,9 +182,9 @@ test.each([
 });
 
 test("a controller's field is not left to it while a commit may hold an edit that was never applied", () => {
-  const readVersion = (account: string) =>
+  const readVersion = (name: string) =>
     readFixture(
-      `//- manifest manager=ci\nkind: Pod\nspec: {serviceAccountName: ${account}}\n//- live\nspec:\n  hostname: a # @ci\n  serviceAccountName: theirs # @crossplane=Update\nmetadata:\n  ownerReferences: # @crossplane=Update\n    - {uid: "1", controller: true}\n`,
+      `//- manifest manager=ci\nkind: Pod\nspec: {subdomain: ${name}}\n//- live\nspec:\n  hostname: a # @ci\n  subdomain: theirs # @crossplane=Update\nmetadata:\n  ownerReferences: # @crossplane=Update\n    - {uid: "1", controller: true}\n`,
     ).snapshots[0] ?? expect.unreachable();
   const written = readVersion("mine");
   const live = written.live.state === "live" ? written.live : expect.unreachable();
@@ -206,7 +206,7 @@ test("a controller's field is not left to it while a commit may hold an edit tha
       removesLines: () => false,
     };
     const snapshot = { ...written, live: { ...live, live: { ...live.live, managedFields } }, committed: () => history };
-    const dispute = findDisputeAt(snapshot, fieldPath("spec", "serviceAccountName")) ?? expect.unreachable();
+    const dispute = findDisputeAt(snapshot, fieldPath("spec", "subdomain")) ?? expect.unreachable();
     return recommendIntent(dispute, () => true);
   };
   expect(recommend(written.object.value)).toBe("leave");

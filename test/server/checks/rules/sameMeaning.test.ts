@@ -3,7 +3,7 @@
 import { assert, describe, expect, test } from "vitest";
 import { checkSnapshot } from "../../../../server/checks/resolutions/checkSnapshot.ts";
 import { findDisputeAt } from "../../../../server/checks/resolutions/dispute.ts";
-import { mayFollowUnasked } from "../../../../server/checks/resolutions/recommendation.ts";
+import { findReasonToAsk } from "../../../../server/checks/resolutions/reasonToAsk.ts";
 import { listPlanRows } from "../../../../server/checks/rules/ledger/planRows.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { setUp } from "../../../support/resolve.ts";
@@ -146,6 +146,6 @@ describe("a flag that somebody appended", () => {
     const dispute = findDisputeAt(snapshot, checkSnapshot(snapshot)[0]?.path ?? []);
     assert(dispute);
     expect(listRecommended(snapshot)).toEqual(["keep-mine"]);
-    expect(mayFollowUnasked(dispute, "keep-mine")).toBe(false);
+    expect(findReasonToAsk({ dispute, intent: "keep-mine" }, "recommendation") === undefined).toBe(false);
   });
 });
