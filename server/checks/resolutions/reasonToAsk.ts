@@ -9,6 +9,8 @@ import { type Intent, labelIntent } from "../../../shared/intents.ts";
 import { areControllers } from "../../../shared/ownership/consequences/controllers.ts";
 import type { Snapshot } from "../../../shared/ownership/model/snapshot.ts";
 import { areAllAutomaticWriters } from "../../../shared/ownership/owners/roles.ts";
+import { listFieldHunks } from "../../../shared/ownership/prediction/history/fieldHunks.ts";
+import { movesOnlyAddedItem } from "../../../shared/ownership/prediction/ledger/outcome.ts";
 import { dropsOwnEdit } from "./dispute.ts";
 import { type FieldToLeave, isControllersField } from "./leaveField.ts";
 import type { Dispute } from "./model.ts";
@@ -84,6 +86,8 @@ function explainUnfollowedRecommendation(dispute: Dispute, intent: Intent): stri
     return listProposals(dispute, intent)[0]?.leaving === "ignore-rule"
       ? "it adds an ignore rule for a field that your files lack"
       : undefined;
+  const isMerged = intent === "keep-mine" && findHarmlessForce(dispute) === "includesTheirs";
+  if (isMerged && listFieldHunks(snapshot, field).some(movesOnlyAddedItem)) return "it moves an item that they added";
   const overwritesValue =
     intent === "keep-mine" && (kind === "conflict" || kind === "overwrite") && !hasChildren(field.sent);
   return overwritesValue && areControllers(snapshot, field.managers) && areAllAutomaticWriters(snapshot, field.managers)

@@ -146,6 +146,8 @@ describe("a flag that somebody appended", () => {
     const dispute = findDisputeAt(snapshot, checkSnapshot(snapshot)[0]?.path ?? []);
     assert(dispute);
     expect(listRecommended(snapshot)).toEqual(["keep-mine"]);
-    expect(findReasonToAsk({ dispute, intent: "keep-mine" }, "recommendation") === undefined).toBe(false);
+    expect(findReasonToAsk({ dispute, intent: "keep-mine" }, "recommendation")).toBe(
+      "it moves an item that they added",
+    );
   });
 });
