@@ -3,7 +3,6 @@ import { findAliasUsesAt, findFieldLocations } from "../../../shared/manifest/lo
 import { suggestFieldName } from "../../../shared/ownership/prediction/schemaProblems.ts";
 import { typeAtPath, valueAtPath } from "../../../shared/typed/atPath.ts";
 import { validate } from "../../../shared/typed/validate.ts";
-import { fitTextIntoTitle } from "../resolutions/titles.ts";
 import type { FindingToFix, FixProvider } from "./fix.ts";
 
 /**
@@ -25,7 +24,7 @@ export const renameField: FixProvider = {
     const isUsedElsewhere = findAliasUsesAt(object, keyRange.start, path, kind.type).length > 0;
     const preferred = kind.schemaSource === "server" && !isUsedElsewhere && isValueValidForField(target, suggestion);
     return {
-      title: fitTextIntoTitle(suggestion, (name) => `Rename it to ${name} in the file`),
+      title: `Rename it to ${suggestion} in the file`,
       link: `Rename to ${suggestion}`,
       preferred,
       isSkippedOnSave: true,

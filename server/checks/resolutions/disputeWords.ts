@@ -52,7 +52,6 @@ interface LineWords {
 }
 
 const maxValueLength = 14;
-const maxItemLength = 20;
 const maxNameLength = 32;
 
 /** Memoized, since the advice and every offer of a dispute need them. */
@@ -67,7 +66,7 @@ export const getDisputeWords: (dispute: Dispute) => DisputeWords = memoize((disp
     fields:
       leftovers.length > 1
         ? formatCount(leftovers.length, "field")
-        : truncate(formatShortFieldPath((leftovers[0] ?? field).path), maxNameLength),
+        : formatShortFieldPath((leftovers[0] ?? field).path),
     ...formatScalars(dispute),
     ...formatItems(dispute),
     respelled: nameRespellings(dispute),
@@ -78,7 +77,7 @@ export const getDisputeWords: (dispute: Dispute) => DisputeWords = memoize((disp
 
 function nameRespellings({ respellings: [first, ...others] }: Dispute): string | undefined {
   if (first === undefined) return undefined;
-  const name = truncate(formatShortFieldPath(first.path.slice(-1)), maxNameLength);
+  const name = formatShortFieldPath(first.path.slice(-1));
   const rest = others.length === 0 ? "" : ` and ${formatCount(others.length, "more value")} in their notation`;
   return `${name} as ${formatShortValue(first.live ?? null, maxValueLength)}${rest}`;
 }
@@ -128,10 +127,7 @@ function formatItems(dispute: Dispute): Pick<DisputeWords, "lostItems" | "itemEf
     lostName === undefined
       ? undefined
       : {
-          short:
-            lacks.length > 1
-              ? formatCount(lacks.length, noun)
-              : truncate(nestedItems?.get(lostName)?.ownName ?? lostName, maxItemLength),
+          short: lacks.length > 1 ? formatCount(lacks.length, noun) : (nestedItems?.get(lostName)?.ownName ?? lostName),
           long: describeItemsOrKeys(changes, lacks),
         };
   const effects = lostItems === undefined ? [] : [`removes ${lostItems.long}`];

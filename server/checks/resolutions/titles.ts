@@ -1,9 +1,9 @@
 /**
  * Shortens field names and values for fix titles. A menu shows about 60 characters, and the diagnostic already marks
- * the field.
+ * the field. A name is never cut, so a long one makes a longer title.
  */
 
-import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
+import { type FieldPath, getFieldName } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { removalLabel } from "../../../shared/intents.ts";
 import { shortenDifferingValues } from "../../../shared/ownership/wording/differingText.ts";
@@ -58,12 +58,16 @@ export function composeRemovalTitle(path: FieldPath, { keeper, cost, dropsEdit }
   return fitFieldIntoTitle(path, (name) => `${removalLabel} ${name}${ending}`);
 }
 
-/** The longest suffix of a field's name that fits. */
+/** The longest suffix of a field's name that fits, or else its last step. */
 function fitFieldName(path: FieldPath, maxLength: number): string {
+  // The `value` of a named item, such as a variable, goes by that name.
+  const lastStart = path.length - (getFieldName(path.at(-1)) === "value" && path.at(-2)?.kind === "key" ? 2 : 1);
   const nameSuffixes = path.flatMap((step, startIndex) =>
-    startIndex === 0 || step.kind === "field" ? [formatFieldName(path.slice(startIndex))] : [],
+    startIndex === 0 || (step.kind === "field" && startIndex <= lastStart)
+      ? [formatFieldName(path.slice(startIndex))]
+      : [],
   );
-  return nameSuffixes.find((name) => name.length <= maxLength) ?? truncate(formatFieldName(path.slice(-1)), maxLength);
+  return nameSuffixes.find((name) => name.length <= maxLength) ?? formatFieldName(path.slice(lastStart));
 }
 
 /** Formats a field's name for a title. A leading list item is named by its bare key: `LOG_LEVEL`, not `[LOG_LEVEL]`. */
@@ -93,11 +97,8 @@ export function fitValueIntoTitle(
   return fitTextIntoTitle(text, composeTitle);
 }
 
-/** Appends `remark` in parentheses. Uses the first of `titles` that leaves room for it, or else shortens the last. */
+/** Appends `remark` in parentheses. Uses the first of `titles` that leaves room for it, or else the last. */
 export function addRemarkToTitle(titles: readonly string[], remark: string): string {
   const composeTitle = (text: string): string => `${text} (${remark})`;
-  return fitTextIntoTitle(
-    titles.find((title) => composeTitle(title).length <= maxTitleLength) ?? titles.at(-1) ?? "",
-    composeTitle,
-  );
+  return composeTitle(titles.find((title) => composeTitle(title).length <= maxTitleLength) ?? titles.at(-1) ?? "");
 }

@@ -6,7 +6,7 @@ import { isCollection, isList, isMap, listScalars, type Value } from "../../fiel
 import type { Hunk } from "../../hunks/hunks.ts";
 import { findIdentity, listIdentityValues } from "../../hunks/itemIdentity.ts";
 import { shortenDifferingValues } from "./differingText.ts";
-import { formatShortValue } from "./words.ts";
+import { formatShortValue, maxItemNameLength } from "./words.ts";
 
 const maxNameLength = 40;
 
@@ -18,7 +18,10 @@ export function getItemDisplayName(item: Value): string {
     isList(subject) && !subject.some(isCollection)
       ? subject.join(", ")
       : String(listIdentityValues(subject)[0]?.value ?? listScalars(item)[0] ?? "");
-  return name.length <= maxNameLength && /^[\w./:, -]+$/.test(name) ? name : formatShortValue(item, maxNameLength);
+  if (name.length <= maxItemNameLength && /^[\w./:, -]+$/.test(name)) return name;
+  // Of a long flag, only the value is cut.
+  const flagLength = isCollection(item) ? 0 : name.slice(0, maxItemNameLength).indexOf("=") + 1;
+  return formatShortValue(item, Math.max(maxNameLength, flagLength + '"…"'.length));
 }
 
 /** The item's scalars, if it has any. A nested value, such as a container's first variable, names only a part. */

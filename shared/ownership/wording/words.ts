@@ -193,7 +193,7 @@ export function formatItemName(step: Exclude<PathElement, { readonly kind: "fiel
 }
 
 /** The length of the longest qualified name, so that only an item that is no name is cut. */
-const maxItemNameLength = 317;
+export const maxItemNameLength = 317;
 
 /** A value in one short line, as compact JSON. Secret values print as their length. */
 export function formatShortValue(value: Value, maxLength = 60): string {

@@ -14,7 +14,6 @@ import {
 } from "../../../../shared/manifest/setValue.ts";
 import { formatShortValue } from "../../../../shared/ownership/wording/words.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
-import { fitTextIntoTitle } from "../../../checks/resolutions/public.ts";
 import type { FieldSource, RenderedObject } from "../../../repository/render/public.ts";
 import {
   doAllUsesMatchLiveValue,
@@ -63,10 +62,7 @@ export function writeFixAsChartValues(
         : setValueInYamlText(text, valuesLocation.offset, [...valuesLocation.keys, ...keys], value);
   const editLabels = [...new Set(valueEdits.map(describeValueEdit))];
   const editSummary = editLabels.length === 1 ? editLabels.join() : formatCount(editLabels.length, "value");
-  const title = fitTextIntoTitle(
-    `${editSummary} in ${path.basename(valuesLocation.file)}`,
-    (fittedText) => `Set ${fittedText}`,
-  );
+  const title = `Set ${editSummary} in ${path.basename(valuesLocation.file)}`;
   // A chart that a kustomize base inflates is shared by every overlay of that base.
   const otherAffectedUnits = object.chartEntry === undefined ? [] : build.listOtherUnitNamesUsing(valuesLocation.file);
   return text === undefined ? undefined : { title, file: valuesLocation.file, text, otherAffectedUnits };

@@ -11,6 +11,7 @@ import {
 } from "../../../../server/checks/resolutions/titles.ts";
 import { rules } from "../../../../server/checks/rules/rules.ts";
 import { fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
+import { getItemDisplayName } from "../../../../shared/ownership/wording/hunkText.ts";
 import { readFixture } from "../../../support/fixture.ts";
 import { ruleExamples } from "../../../support/ruleExamples.ts";
 
@@ -38,11 +39,6 @@ describe("a title fits a menu", () => {
 
   test.each([
     ["on every example", ...titlesOfExamples()],
-    ["with a long field", fitFieldIntoTitle(steps, (name) => `Remove ${name} from the file`, ["5 stays", long])],
-    [
-      "with a long item",
-      fitFieldIntoTitle([{ kind: "key", keys: [{ name: "name", value: long }] }], (name) => `Add ${name} to the file`),
-    ],
     ["with a long text", fitTextIntoTitle(long, (text) => `Applied by ${text}`)],
     [
       "with long values",
@@ -52,6 +48,15 @@ describe("a title fits a menu", () => {
     ],
   ])("%s", (_, ...titles) => {
     for (const title of titles) expect(title.length, title).toBeLessThanOrEqual(maxTitleLength);
+  });
+
+  test("unless a name is too long, which stays whole", () => {
+    const remove = (name: string) => `Remove ${name} from the file`;
+    const item = { kind: "key", keys: [{ name: "name", value: long }] } as const;
+    expect(fitFieldIntoTitle(steps, remove, ["5 stays", long])).toBe(remove(long));
+    expect(fitFieldIntoTitle([item], remove)).toBe(remove(long));
+    expect(fitFieldIntoTitle([...fieldPath("env"), item, ...fieldPath("value")], remove)).toBe(remove(`${long}.value`));
+    expect(getItemDisplayName(`--${long}=${long}`)).toBe(`"--${long}=…"`);
   });
 
   test("keeps the end of a long path, and the differing part of long values", () => {
