@@ -4,17 +4,12 @@
  */
 
 import type { ManagerIdentity } from "../../../shared/apply/model.ts";
-import {
-  equalPaths,
-  type FieldPath,
-  field,
-  getFieldName,
-  pathsOverlap,
-} from "../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, type FieldPath, pathsOverlap } from "../../../shared/fieldpath/pathElement.ts";
 import type { Value } from "../../../shared/fieldpath/value.ts";
 import { readObjectKey } from "../../../shared/manifest/objectKey.ts";
 import type { ObjectName } from "../../../shared/ownership/model/finding.ts";
 import { getUpToDateLiveObject, type Snapshot } from "../../../shared/ownership/model/snapshot.ts";
+import { toStoredPath } from "../../../shared/ownership/model/stringData.ts";
 import { isEntryOfApplier, listOwnersAtOrBelow } from "../../../shared/ownership/owners/owners.ts";
 import { splitDifference } from "../../../shared/ownership/prediction/fields/valueDifferences.ts";
 import { isStoredAs } from "../../../shared/ownership/prediction/history/threeWayMerge.ts";
@@ -47,7 +42,7 @@ export function listChosenValues(accepted: UnownedFieldRemoval): readonly Chosen
     const reviewed = accepted.basis?.snapshotsById.get(objectId);
     const liveObject = reviewed && getUpToDateLiveObject(reviewed.live);
     if (reviewed === undefined || liveObject === undefined) return [];
-    const path = toStoredPath(reviewed, writtenPath);
+    const path = toStoredPath(reviewed.object.kind, writtenPath);
     const announced = listAnnouncedChanges(accepted, liveObject).filter((change) => pathsOverlap(change.path, path));
     if (announced.length === 0)
       return [{ objectId, reviewed, path, value: valueAtPath(liveObject, path, reviewed.kind.type), isKept: true }];
@@ -79,12 +74,6 @@ function listChosenFields({ disputes, fields }: UnownedFieldRemoval): readonly C
     .filter(({ id }) => !disputes.some(({ fieldId }) => fieldId === id))
     .map(({ objectId, path }) => ({ objectId, path, isLeft: true }));
   return [...decided, ...removed];
-}
-
-/** The server stores a Secret's `stringData` in its `data`. */
-function toStoredPath({ object }: Snapshot, path: FieldPath): FieldPath {
-  const isStringData = object.kind === "Secret" && getFieldName(path[0]) === "stringData";
-  return isStringData ? [field("data"), ...path.slice(1)] : path;
 }
 
 function listAnnouncedChanges({ preview }: UnownedFieldRemoval, liveObject: Value): readonly Consequence[] {

@@ -1,7 +1,8 @@
 /** The rows of a planned object, as they stand once its deployer has run. */
 
-import { type FieldPath, field, fieldPath, isAtOrBelow } from "../../../shared/fieldpath/pathElement.ts";
+import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { fieldSetFromPaths, has, hasAtOrBelow } from "../../../shared/fieldpath/set.ts";
+import { toStoredPath } from "../../../shared/ownership/model/stringData.ts";
 import { memoize } from "../../../shared/util/collections.ts";
 import { type PlanRow, staysAsLive } from "../../checks/rules/public.ts";
 import type { PlanFinding } from "../types/findings.ts";
@@ -24,12 +25,9 @@ export function listRows({
   return certainRows.filter(({ path }) => findings.some((finding) => isAboutField(finding, path)));
 }
 
-const getFields = memoize(({ path, fields = [path] }: PlanFinding) => fieldSetFromPaths(fields.map(toStoredPath)));
-
-/** The server moves a Secret's `stringData` into `data`, where the rows have it. */
-function toStoredPath(path: FieldPath): FieldPath {
-  return isAtOrBelow(path, fieldPath("stringData")) ? [field("data"), ...path.slice(1)] : path;
-}
+const getFields = memoize(({ object, path, fields = [path] }: PlanFinding) =>
+  fieldSetFromPaths(fields.map((field) => toStoredPath(object?.kind, field))),
+);
 
 /** Whether one of a finding's fields is this one, a part of it, or around it. */
 export function isAboutField(finding: PlanFinding, path: FieldPath): boolean {

@@ -1,5 +1,5 @@
 /** Converts a Secret's `stringData` to `data`, as the server and some deployers do. */
-import { type FieldPath, field, fieldPath } from "../../fieldpath/pathElement.ts";
+import { type FieldPath, field, fieldPath, getFieldName } from "../../fieldpath/pathElement.ts";
 import {
   childAt,
   createFieldSet,
@@ -12,6 +12,11 @@ import {
 import { isMap, type Value, type ValueMap, valueAt, withEntry } from "../../fieldpath/value.ts";
 import { readMaskedByteLength } from "../../masking/tokens.ts";
 import { memoize } from "../../util/collections.ts";
+
+/** The path at which the server stores a field: a Secret's `stringData` goes into its `data`. */
+export function toStoredPath(kind: string | undefined, path: FieldPath): FieldPath {
+  return kind === "Secret" && getFieldName(path[0]) === "stringData" ? [field("data"), ...path.slice(1)] : path;
+}
 
 /** Renames `stringData` to `data` in a field set. */
 export function renameStringDataToData(set: FieldSet): FieldSet {
