@@ -65,7 +65,7 @@ footer.losses { max-height: 85%; }
 .notice { display: block; font-weight: normal; }
 .outlook { overflow-y: auto; }
 .consequences, footer .steps { margin-top: 3px; }
-.consequences ul { color: var(--vscode-foreground); list-style: none; }
+.consequences ul { color: var(--vscode-foreground); list-style: none; white-space: pre-wrap; }
 footer .steps { font-size: 0.92em; }
 footer pre { border: 1px solid var(--rule); font-size: 0.95em; background: var(--vscode-editor-background); }
 .steps:has(> :only-child) { padding-left: 0; list-style: none; }

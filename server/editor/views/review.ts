@@ -1,7 +1,7 @@
 /** Builds the review's content: its heading, its rows, the verdict, and the consequences of the choices. */
 
 import type { ConsequenceGroup, Review, ReviewProblem, ReviewRow } from "../../../shared/protocol/review.ts";
-import { formatCount, formatList, toSanitizedLine } from "../../../shared/util/text.ts";
+import { formatCount, formatList, replaceUnsafeCharacters, toSanitizedLine } from "../../../shared/util/text.ts";
 import { exportFixName } from "../../checks/fixes/public.ts";
 import { listPlainRows, toChangedObject } from "../../checks/printers/public.ts";
 import { hideChanges } from "../../unit/hiding/public.ts";
@@ -111,7 +111,8 @@ export function groupChanges(
   );
   const changes = listPlainRows(objects).map(({ heading, lines }) => ({
     ...(heading !== undefined && { objects: toSanitizedLine(heading) }),
-    lines: lines.map(toSanitizedLine),
+    // The lines of a diff keep their indentation.
+    lines: lines.map((line) => replaceUnsafeCharacters(line.replaceAll("\t", "  "))),
   }));
   const remarks = [describeWhatNewClusterLacks(fields), problems[0]].filter((remark) => remark !== undefined);
   return remarks.length === 0 ? changes : [...changes, { lines: remarks.map(toSanitizedLine) }];

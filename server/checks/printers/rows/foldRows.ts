@@ -7,6 +7,7 @@
 import type { NonEmptyArray } from "../../../../shared/ownership/wording/groupByAncestor.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import { formatCount } from "../../../../shared/util/text.ts";
+import type { PlanRow } from "../../rules/ledger/planRows.ts";
 import { countUnnamedObjects, maxListedObjects, nameObjects } from "./objectNames.ts";
 import {
   type ChangedObject,
@@ -66,10 +67,13 @@ export function foldRows<Row extends RankedRow>(
   const headedObjects = new Set(listObjects("shown"));
   const restarting = objects.filter((object) => object.restartsPods && !headedObjects.has(object));
   const [crds, relabelled] = [listObjects("schema"), listObjects("label")];
+  const rehashed = listObjects("checksum").filter((object) => !object.restartsPods && !headedObjects.has(object));
+  const otherwiseChanged = new Set([...headedObjects, ...crds, ...restarting, ...rehashed]);
   const counts = [
     restarting.length > 0 && `${nameObjects(restarting, maxListedObjects)}: pods restart`,
+    rehashed.length > 0 && `${nameObjects(rehashed)}: checksums change`,
     crds.length > 0 && countSchemas(crds),
-    relabelled.length > 0 && countVersionLabels(relabelled, new Set([...headedObjects, ...crds, ...restarting])),
+    relabelled.length > 0 && countVersionLabels(relabelled, otherwiseChanged),
   ].filter((text) => text !== false);
   const foldedCount = groups.reduce(
     (sum, group) => sum + countFoldedInGroup(group, detail),
@@ -78,29 +82,37 @@ export function foldRows<Row extends RankedRow>(
   return { sections: toSections(groups), counts, foldedCount };
 }
 
-type Topic = "shown" | "label" | "checksum" | "schema";
+type Topic = "shown" | "label" | "checksum" | "schema" | "conflictingSchema";
+
+interface EntryPart<Row extends RankedRow> {
+  readonly topic: Topic;
+  readonly entry: RowEntry<Row>;
+}
 
 /** Says what an entry is about. The versions of a CRD may change in their schemas and in more. */
-function splitEntry<Row extends RankedRow>(
-  entry: RowEntry<Row>,
-): readonly { readonly topic: Topic; readonly entry: RowEntry<Row> }[] {
+function splitEntry<Row extends RankedRow>(entry: RowEntry<Row>): readonly EntryPart<Row>[] {
   const { object, row } = entry;
+  const show = (values: Partial<PlanRow>): EntryPart<Row> => ({
+    topic: "shown",
+    entry: { ...entry, row: { ...row, ...values } },
+  });
+  const schemaChange = object.hasOnlyOwnChanges ? undefined : splitSchemaChange(row, object.kind);
+  // A CRD is kept or replaced as a whole, so the lines of its schema decide no conflict.
+  if (schemaChange !== undefined && row.effect === "conflicts") {
+    const values = schemaChange.rest ?? { before: undefined, after: undefined, summary: "the schema differs" };
+    return [{ topic: "conflictingSchema", entry }, show({ ...values, base: undefined })];
+  }
   if (row.rank !== undefined || object.hasOnlyOwnChanges) return [{ topic: "shown", entry }];
+  if (schemaChange !== undefined)
+    return [{ topic: "schema", entry }, ...(schemaChange.rest ? [show(schemaChange.rest)] : [])];
   if (isVersionLabel(row)) return [{ topic: "label", entry }];
-  if (object.restartsPods && isChecksum(row)) return [{ topic: "checksum", entry }];
-  const schemaChange = splitSchemaChange(row, object.kind);
-  if (schemaChange === undefined) return [{ topic: "shown", entry }];
-  const { rest } = schemaChange;
-  return [
-    { topic: "schema", entry },
-    ...(rest === undefined ? [] : [{ topic: "shown" as const, entry: { ...entry, row: { ...row, ...rest } } }]),
-  ];
+  return [{ topic: isChecksum(row) ? "checksum" : "shown", entry }];
 }
 
 function countFoldedInGroup({ objects, entries }: Group<RankedRow>, detail: RowDetail): number {
-  const countFolded = ({ row, foldedCount = 0 }: RowEntry<RankedRow>): number =>
-    foldedCount + describeValues(row, detail).foldedCount;
-  return entries.reduce((sum, entry) => sum + objects.length * countFolded(entry) + countUnnamedObjects(objects), 0);
+  const countFolded = ({ row }: RowEntry<RankedRow>): number =>
+    objects.length * describeValues(row, detail).foldedCount + countUnnamedObjects(objects);
+  return entries.reduce((sum, entry) => sum + countFolded(entry), 0);
 }
 
 function groupEqualEntries<Row extends RankedRow>(entries: readonly RowEntry<Row>[]): readonly Group<Row>[] {

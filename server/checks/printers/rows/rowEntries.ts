@@ -5,10 +5,9 @@ import { printContent } from "../../../../shared/hunks/pairItems.ts";
 import { findContainerIndex, nameFieldBriefly } from "../../../../shared/ownership/wording/fieldNames.ts";
 import { formatItemName } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
-import { formatList } from "../../../../shared/util/text.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 import type { NamedObject } from "./objectNames.ts";
-import { changesWorkload, isLong, isOnlyAddition, isSetting } from "./rowKinds.ts";
+import { changesWorkload, isOnlyAddition, isSetting } from "./rowKinds.ts";
 import { describeTags } from "./rowText.ts";
 
 /** The order of a plan. */
@@ -49,8 +48,6 @@ export interface RowEntry<Row extends RankedRow> extends NamedRow<Row> {
   readonly object: ChangedObject<Row>;
   readonly position: number;
   readonly rank: number;
-  /** How many rows the entry stands for without showing their values. */
-  readonly foldedCount?: number;
 }
 
 export function listRowEntries<Row extends RankedRow>(
@@ -65,8 +62,7 @@ export function listRowEntries<Row extends RankedRow>(
     row,
     rank: row.rank ?? rankRow(row, object.kind),
   }));
-  if (isVerbose) return entries;
-  return object.kind === "CustomResourceDefinition" ? joinConflicts(entries) : joinContainers(entries);
+  return isVerbose ? entries : joinContainers(entries);
 }
 
 function rankRow(row: PlanRow, kind: string): number {
@@ -109,30 +105,5 @@ function joinContainers<Row extends RankedRow>(entries: readonly RowEntry<Row>[]
       return container === undefined || container.kind === "field" ? [] : formatItemName(container);
     });
     return { ...first, name: `[${names.join(", ")}] ${nameFieldBriefly(first.row.path)}` };
-  });
-}
-
-/** A CRD is kept or replaced as a whole, so the values of its conflicts decide nothing. */
-function joinConflicts<Row extends RankedRow>(entries: readonly RowEntry<Row>[]): readonly RowEntry<Row>[] {
-  const equalEntries = groupBy(entries, (entry) =>
-    entry.row.effect === "conflicts" ? [entry.rank, entry.row.author, entry.row.identity].join("\n") : entry,
-  );
-  return [...equalEntries.values()].map((equal) => {
-    // The last row of a finding has its notes.
-    const last = equal.at(-1) ?? equal[0];
-    if (last.row.effect !== "conflicts" || (equal.length === 1 && !isLong(last.row))) return last;
-    const summary =
-      equal.length === 1
-        ? ""
-        : formatList(
-            equal.map(({ name }) => name),
-            equal.length,
-          );
-    return {
-      ...last,
-      name: equal.length === 1 ? last.name : `${equal.length} fields`,
-      row: { ...last.row, before: undefined, after: undefined, summary },
-      foldedCount: equal.length,
-    };
   });
 }

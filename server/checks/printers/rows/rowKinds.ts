@@ -1,7 +1,7 @@
 /** The kinds of row that a plan puts first or folds. They go by Kubernetes' conventions, and never by a chart. */
 
 import { equalValues } from "../../../../shared/fieldpath/compare.ts";
-import { equalPaths, fieldPath, isAtOrBelow } from "../../../../shared/fieldpath/pathElement.ts";
+import { equalPaths, fieldPath } from "../../../../shared/fieldpath/pathElement.ts";
 import {
   asMap,
   isCollection,
@@ -13,14 +13,12 @@ import {
 } from "../../../../shared/fieldpath/value.ts";
 import { isImageField } from "../../../../shared/manifest/imageReference.ts";
 import { containsMaskToken } from "../../../../shared/masking/tokens.ts";
-import { podTemplatePath } from "../../../../shared/ownership/prediction/fields/changedFields.ts";
 import { printFlowValue } from "../../../../shared/ownership/wording/diffText.ts";
 import { containerListNames, findContainerIndex } from "../../../../shared/ownership/wording/fieldNames.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 
 const chartLabels: readonly string[] = ["helm.sh/chart", "chart"];
 const crdVersionsPath = fieldPath("spec", "versions");
-const podAnnotationsPath = [...podTemplatePath, ...fieldPath("metadata", "annotations")];
 const minLongLength = 1_000;
 
 function getFieldName({ path }: PlanRow, index: number): string {
@@ -72,12 +70,12 @@ function isLabel(row: PlanRow): boolean {
   return getFieldName(row, -2) === "labels";
 }
 
-/** Whether the row is a pod annotation whose only purpose is a restart. A `hash-policy: maglev` is a setting. */
+/** Whether the row is an annotation with the digest of something else. A `hash-policy: maglev` is a setting. */
 export function isChecksum(row: PlanRow): boolean {
   const isDigest = (value: Value | undefined): boolean =>
     value === undefined || containsMaskToken(value) || (/^\S{6,}$/.test(String(value)) && /\d/.test(String(value)));
   return (
-    isAtOrBelow(row.path, podAnnotationsPath) &&
+    getFieldName(row, -2) === "annotations" &&
     /checksum|(?<![a-z])hash(?![a-z])/i.test(getFieldName(row, -1)) &&
     [row.before, row.after].every(isDigest)
   );
