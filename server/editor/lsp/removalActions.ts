@@ -37,12 +37,15 @@ function findFinding({ findings }: ClickedFields, field: LocatedUnownedField): C
 }
 
 const maxRefusalLength = 90;
+/** A long name is not cut, and leaves the reason this much room. */
+const minObstacleLength = 20;
 
 /** Builds the disabled quick fix that says why a field cannot be removed. */
 export function toRefusedRemoval(path: FieldPath, obstacle: string, place = ""): CodeAction {
+  const lead = `${removalLabel} ${nameFieldBriefly(path)}${place}: `;
   const title = truncate(
-    toSanitizedLine(`${removalLabel} ${nameFieldBriefly(path)}${place}: ${obstacle}`),
-    maxRefusalLength,
+    toSanitizedLine(`${lead}${obstacle}`),
+    Math.max(maxRefusalLength, lead.length + minObstacleLength),
   );
   return {
     title,

@@ -71,7 +71,7 @@ describe("a container that was injected into a custom resource, with its volume"
   test("is one question, and take-theirs writes both", async () => {
     const { run, readSpec } = setUpWorker(base);
     const { stdout } = await run("2");
-    expect(stdout).toMatch(/1 of 1\n.*containers.*\n(?: {6}.*\n)+ {2}Your choice also decides volumes/);
+    expect(stdout).toMatch(/1 of 1\n.*containers.*\n(?: {4}- .*theirs\n)+ {2}Your choice also decides volumes/);
     expect(readSpec()).toEqual({ containers: [app, sidecar], volumes: [data, logs] });
   });
 

@@ -33,7 +33,7 @@ describe("a text", () => {
     const { run, read, text } = setUpText(mine, theirs);
     const { stdout } = await run("resolve --yes --write");
     expect(read()).toBe(text.replace("workers 2", "workers 8"));
-    expect(stdout).toContain("~ server.conf  timeout 30; → timeout 60;");
+    expect(stdout).toContain("~ server.conf\n    - timeout 30;\n    + timeout 60;");
   });
 
   test("has a finding and hunks that name each side's lines", async () => {

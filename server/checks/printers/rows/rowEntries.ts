@@ -7,7 +7,7 @@ import { formatItemName } from "../../../../shared/ownership/wording/words.ts";
 import { groupBy } from "../../../../shared/util/collections.ts";
 import type { PlanRow } from "../../rules/ledger/planRows.ts";
 import type { NamedObject } from "./objectNames.ts";
-import { changesWorkload, isOnlyAddition, isSetting } from "./rowKinds.ts";
+import { changesWorkload, configuresProgram, isOnlyAddition } from "./rowKinds.ts";
 import { describeTags } from "./rowText.ts";
 
 /** The order of a plan. */
@@ -67,7 +67,7 @@ export function listRowEntries<Row extends RankedRow>(
 
 function rankRow(row: PlanRow, kind: string): number {
   if (changesWorkload(row)) return ranks.workload;
-  if (!isSetting(row, kind)) return ranks.plain;
+  if (!configuresProgram(row, kind)) return ranks.plain;
   return isOnlyAddition(row) ? ranks.addedSetting : ranks.setting;
 }
 

@@ -44,7 +44,7 @@ const containerSettingNames: readonly string[] = ["args", "command", "env", "env
 const accessKinds: readonly string[] = ["Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding"];
 
 /** Whether a row configures a program: a ConfigMap's key, a container's arguments or variables, or its access. */
-export function isSetting(row: PlanRow, kind: string): boolean {
+export function configuresProgram(row: PlanRow, kind: string): boolean {
   if (kind === "ConfigMap") return getFieldName(row, 0) === "data";
   if (accessKinds.includes(kind)) return getFieldName(row, 0) !== "metadata";
   const containerIndex = findContainerIndex(row.path);

@@ -152,7 +152,7 @@ describe("migrate --retire", () => {
     const [summary] = (await run("migrate --retire all")).stdout.split("\n\nObjects:");
     expect(summary?.split("\n").slice(2)).toEqual([
       "The next apply then:",
-      expect.stringMatching(/^ {2}15 ConfigMaps/),
+      expect.stringMatching(/^ {2}ConfigMap (?:shop\/flags-\d+, ){14}shop\/flags-14$/),
       "    - old: x",
     ]);
   });
