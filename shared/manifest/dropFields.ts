@@ -103,7 +103,7 @@ function listOccurrencesToRemove(
   type: SchemaType,
 ): readonly FieldOccurrence[] {
   const occurrences = findFieldOccurrences(root, path, type).filter(({ parent }) => parent?.effective !== false);
-  const indirection = occurrences.find((occurrence) => occurrence.indirection !== undefined)?.indirection;
+  const indirection = occurrences.find(({ effective }) => effective)?.indirection;
   if (indirection?.kind === "merge") throw new RemovalRefusedError("it comes through a merge key (<<)");
   if (indirection !== undefined)
     throw new RemovalRefusedError(`it comes from the anchor &${indirection.referenceNode.name}`);

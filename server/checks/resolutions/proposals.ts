@@ -61,7 +61,9 @@ import type { ApplyOption, Dispute, Proposal, WriterHabit } from "./model.ts";
 import { judgeRemoval, type Removability } from "./removability.ts";
 import { concernsRemoval } from "./removal.ts";
 import { keepPolicyInstruction, listFellowPlaceholders, needsSecretKeyInFile } from "./secretPlaceholders.ts";
+import { explainSharedRemoval, listAnchorPartners } from "./sharedTexts.ts";
 import { withApplyOptions } from "./steps.ts";
+import { findLiveValueWithoutDefaults } from "./withoutDefaults.ts";
 
 /** The proposals for one intent, best first. Memoized. */
 export function listProposals(dispute: Dispute, intent: Intent): readonly Proposal[] {
@@ -87,7 +89,7 @@ function judgeProposals(dispute: Dispute, intent: Intent): JudgedProposals {
     if (hasUnpassedPatch(snapshot, field.path))
       return { proposals: intent === "take-theirs" ? [{ intent, options: [{ kind: "post-renderer" }] }] : [] };
     const proposals = (proposersByKind[kind][intent]?.(dispute) ?? [])
-      .map((steps) => ({ ...steps, intent }))
+      .map((steps) => ({ ...(intent === "take-theirs" ? withAnchorPartners(snapshot, steps) : steps), intent }))
       .filter((proposal) => dispute.possibleSnapshots === undefined || isSameForEveryTool(dispute, proposal));
     if (snapshot.renderFacts?.unpassedPatches && proposals.some(({ options }) => options?.includes(force)))
       return {
@@ -255,7 +257,18 @@ function proposeTakingTheirs(dispute: Dispute): readonly Steps[] {
   if (isSuppliedByCluster(snapshot, field) || isInjectedCertificate(snapshot, path)) return [];
   if (live === undefined) return judgeDisputedRemoval(dispute).need === undefined ? [{ leaving: "removal" }] : [];
   if (live === null || sent === undefined || equalValues(live, sent)) return [];
-  return [withCoupledWrites({ path, value: live }, listPartnersOfLiveValue(dispute))];
+  // A conflict ends only if the file has the defaults too, since the server compares before it fills them in.
+  const withoutDefaults = dispute.kind === "conflict" ? undefined : findLiveValueWithoutDefaults(snapshot, field);
+  const values = withoutDefaults === undefined ? [live] : [withoutDefaults, live];
+  return values.map((value) => withCoupledWrites({ path, value }, listPartnersOfLiveValue(dispute)));
+}
+
+function withAnchorPartners(snapshot: Snapshot, steps: Steps): Steps {
+  const { writes = [], coupled = [] } = steps;
+  const partners = listAnchorPartners(snapshot, writes);
+  return partners.length === 0
+    ? steps
+    : { ...steps, writes: [...writes, ...partners], coupled: [...coupled, ...partners.map(({ path }) => path)] };
 }
 
 function withCoupledWrites(write: FieldValueWrite, partners: readonly FieldValueWrite[]): Steps {
@@ -374,9 +387,11 @@ function proposeLeavingField(dispute: Dispute): readonly Steps[] {
 }
 
 /** Memoized, since several proposals and the offers ask. */
-export const judgeDisputedRemoval: (dispute: Dispute) => Removability = memoize(({ snapshot, field }) =>
-  judgeRemoval(snapshot, field),
-);
+export const judgeDisputedRemoval: (dispute: Dispute) => Removability = memoize(({ snapshot, field }) => {
+  const removability = judgeRemoval(snapshot, field);
+  const need = removability.need ?? explainSharedRemoval(snapshot, removability.variable ?? field.path);
+  return need === undefined ? removability : { need };
+});
 
 /** A variable goes whole if it can. A chart may have no edit for that, so its value alone is proposed too. */
 function proposeRemoval(dispute: Dispute): readonly Steps[] {

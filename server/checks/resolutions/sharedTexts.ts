@@ -40,12 +40,19 @@ export function explainSharedWrite(snapshot: Snapshot, writes: readonly FieldVal
   return undefined;
 }
 
+/** Like `explainSharedWrite`, for the removal of a field. */
+export function explainSharedRemoval({ object, kind, rendered }: Snapshot, path: FieldPath): string | undefined {
+  if (rendered !== undefined || nodeAt(object, path, kind.type) === undefined) return undefined;
+  return dropFields(object, [path], kind.type).refused[0]?.reason;
+}
+
 /** Why the manifest's text cannot take these changes, phrased to end a sentence. */
 export function explainUneditableText(snapshot: Snapshot, changes: readonly FieldChange[]): string {
   const { object, kind } = snapshot;
-  const removedPaths = changes.flatMap(({ path, live }) => (live === undefined ? [path] : []));
-  const [refusal] = dropFields(object, removedPaths, kind.type).refused;
-  if (refusal !== undefined) return refusal.reason;
+  const [refusal] = changes.flatMap(({ path, live }) =>
+    live === undefined ? (explainSharedRemoval(snapshot, path) ?? []) : [],
+  );
+  if (refusal !== undefined) return refusal;
   const isShared = changes.some(({ path }) => {
     const target = nodeAt(object, findExistingPathPrefix(object.value, path, kind.type), kind.type);
     return target !== undefined && (target.isSharedByAnchor || containsSharedNode(target.node));

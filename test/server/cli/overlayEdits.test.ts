@@ -231,3 +231,24 @@ test.for(
   expect(read()).toContain("memory");
   expect(/also serves (.*)/.exec(output)?.[1]).toBe(others);
 });
+
+test("a value in a patch keeps its anchor, its quotes and its comment", async () => {
+  const patch = `apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: shop}
+spec:
+  template:
+    spec:
+      containers:
+        - name: app
+          env:
+            - name: MODE # read at start
+              value: &mode 'fast' # in production
+`;
+  const { takeTheirs, read } = setUp(
+    { "prod/kustomization.yaml": "resources: [../base]\npatches: [{path: web.yaml}]\n", "prod/web.yaml": patch },
+    printLive(web, [["value: fast", "value: slow"]]),
+  );
+  await takeTheirs("env[MODE].value");
+  expect(read("prod/web.yaml")).toBe(patch.replace("'fast'", "'slow'"));
+});
