@@ -5,10 +5,13 @@ import type { RefusedFixData } from "../../../shared/protocol/review.ts";
 import { capitalize, lowerFirst, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
 
 const maxTitleLength = 90;
+/** A long name is not cut, and leaves the reason this much room. */
+const minObstacleLength = 20;
 
 /** `action` is an imperative, such as "Remove replicas". `obstacle` is phrased to follow it after a colon. */
 export function toRefusedAction(action: string, obstacle: string): CodeAction {
-  const title = truncate(toSanitizedLine(`${action}: ${obstacle}`), maxTitleLength);
+  const lead = `${action}: `;
+  const title = truncate(toSanitizedLine(lead + obstacle), Math.max(maxTitleLength, lead.length + minObstacleLength));
   return {
     title,
     data: { refusal: `Can't ${lowerFirst(title)}` } satisfies RefusedFixData,

@@ -6,20 +6,15 @@ import type { FieldPath } from "../../../shared/fieldpath/pathElement.ts";
 import { removalLabel } from "../../../shared/intents.ts";
 import { rangesTouch } from "../../../shared/manifest/model.ts";
 import { nameFieldBriefly } from "../../../shared/ownership/wording/fieldNames.ts";
-import {
-  keepChoice,
-  type RefusedFixData,
-  type ReviewScope,
-  removeChoice,
-  reviewCommand,
-} from "../../../shared/protocol/review.ts";
-import { capitalize, lowerFirst, toSanitizedLine, truncate } from "../../../shared/util/text.ts";
+import { keepChoice, type ReviewScope, removeChoice, reviewCommand } from "../../../shared/protocol/review.ts";
+import { toSanitizedLine } from "../../../shared/util/text.ts";
 import { composeRemovalTitle } from "../../checks/resolutions/public.ts";
 import type { LocatedUnownedField, UnownedFieldRemoval } from "../../unit/types/public.ts";
 import type { Session } from "../session/model.ts";
 import { getRemoveUnownedTitle } from "../views/review.ts";
 import type { ContestedFinding } from "./contestedFields.ts";
 import type { LspHandlerContext } from "./feature.ts";
+import { toRefusedAction } from "./refusedActions.ts";
 import { toCodeActionEdit } from "./workspaceEdits.ts";
 
 interface ClickedFields {
@@ -36,23 +31,9 @@ function findFinding({ findings }: ClickedFields, field: LocatedUnownedField): C
   return findings.find(({ range, path }) => rangesTouch(range, field.range) && path.length <= field.path.length);
 }
 
-const maxRefusalLength = 90;
-/** A long name is not cut, and leaves the reason this much room. */
-const minObstacleLength = 20;
-
 /** Builds the disabled quick fix that says why a field cannot be removed. */
 export function toRefusedRemoval(path: FieldPath, obstacle: string, place = ""): CodeAction {
-  const lead = `${removalLabel} ${nameFieldBriefly(path)}${place}: `;
-  const title = truncate(
-    toSanitizedLine(`${lead}${obstacle}`),
-    Math.max(maxRefusalLength, lead.length + minObstacleLength),
-  );
-  return {
-    title,
-    data: { refusal: `Can't ${lowerFirst(title)}` } satisfies RefusedFixData,
-    kind: CodeActionKind.QuickFix,
-    disabled: { reason: toSanitizedLine(capitalize(obstacle)) },
-  };
+  return toRefusedAction(`${removalLabel} ${nameFieldBriefly(path)}${place}`, obstacle);
 }
 
 /**

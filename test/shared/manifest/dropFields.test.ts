@@ -207,7 +207,7 @@ const refusals: readonly { readonly path: FieldPath; readonly text: string; read
   {
     path: fieldPath("spec", "x", "app"),
     text: "  labels: &l\n    app: web\nspec:\n  x:\n    <<: *l\n    app: db\n",
-    reason: "it comes through a merge key (<<)",
+    reason: "a merge key (<<) would bring it back",
   },
 ];
 
